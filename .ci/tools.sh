@@ -83,6 +83,17 @@ install_servers() {
 # For the stacks that only the nightly suite simulates.
 install_stacks() {
   install_debian erlang-base python3-pip
+  has mvn || install_debian maven
+}
+
+arm64_compiler=(gcc-aarch64-linux-gnu libc6-dev-arm64-cross)
+
+# install_emulator DIR: for `npm run test:arm64`. DIR gets a Rust that can build for ARM64, unless the installed one can.
+install_emulator() {
+  local target=aarch64-unknown-linux-gnu
+  install_debian qemu-system-arm cpio xz-utils debian-archive-keyring "${arm64_compiler[@]}"
+  [ -d "$(rustc --print target-libdir --target $target)" ] || [ -d "$1" ] ||
+    micromamba create -q -y -p "$1" -c conda-forge rust "rust-std-$target>=1.82"
 }
 
 install_tools() {
@@ -90,7 +101,7 @@ install_tools() {
   has javac || install_debian default-jdk-headless
   has rustc || install_debian rustc
   has cargo || install_debian cargo
-  install_debian e2fsprogs python3 gcc gdb g++ libc6-dev faketime openssl openssh-client openssh-server
+  install_debian e2fsprogs python3 gcc gdb g++ libc6-dev faketime openssl openssh-client openssh-server "${arm64_compiler[@]}"
   install_toxiproxy
   install_servers
 }

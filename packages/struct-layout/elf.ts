@@ -4,7 +4,7 @@ import { chars, i64, struct, u8, u16, u32 } from './struct.ts';
 
 /** "\x7fELF". */
 export const ELFMAG = 0x464c_457f;
-export const [ELFCLASS64, EM_X86_64, STT_FUNC] = [2, 62, 2];
+export const [ELFCLASS64, EM_X86_64, EM_AARCH64, STT_FUNC] = [2, 62, 183, 2];
 
 // biome-ignore format: a table
 export const Elf64_Ehdr = struct({

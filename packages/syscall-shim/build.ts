@@ -1,18 +1,33 @@
 /**
- * Compiles `source/` to `built.ts`: `node packages/syscall-shim/build.ts`. Needs gcc and binutils,
- * on x86-64 Linux.
+ * Compiles `source/` to `built.ts`: `node packages/syscall-shim/build.ts`. Needs Linux, with gcc
+ * and binutils for both architectures.
  */
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as protocol from './protocol.ts';
 
 const builtFile = fileURLToPath(import.meta.resolve('#packages/syscall-shim/built'));
 const sourceFolder = join(dirname(builtFile), 'source');
+
+/** By Node's name, which is also that of a folder in `source/`. */
+const targets = {
+  x64: { crossCompiler: 'x86_64-linux-gnu-gcc', flags: ['-march=x86-64', '-fcf-protection=none'] },
+  arm64: {
+    crossCompiler: 'aarch64-linux-gnu-gcc',
+    flags: ['-march=armv8-a', '-mbranch-protection=none', '-Wl,-z,max-page-size=4096'],
+  },
+} as const;
+
+export type Architecture = keyof typeof targets;
+export const architectures = Object.keys(targets) as readonly Architecture[];
+
+export const compilerFor = (arch: Architecture): string =>
+  arch === process.arch ? 'gcc' : targets[arch].crossCompiler;
 
 const commonFlags = [
   '-std=gnu11',
@@ -27,9 +42,7 @@ const commonFlags = [
   '-nostdlib',
   '-fno-stack-protector',
   '-fno-strict-aliasing',
-  '-march=x86-64',
   '-mgeneral-regs-only',
-  '-fcf-protection=none',
   '-fno-asynchronous-unwind-tables',
   '-Wl,--build-id=none,-z,noseparate-code,-z,norelro',
 ];
@@ -60,32 +73,38 @@ function protocolHeader(): string {
   return lines.join('');
 }
 
-function sources(): readonly (readonly [name: string, text: string])[] {
-  const names = readdirSync(sourceFolder).sort();
+function sources(arch: Architecture): readonly (readonly [name: string, text: string])[] {
+  const names = readdirSync(sourceFolder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => extname(name) !== '' && ['.', arch].includes(dirname(name)))
+    .sort();
   const files = names.map(
-    (name) => [name, readFileSync(join(sourceFolder, name), 'utf8')] as const,
+    (name) => [basename(name), readFileSync(join(sourceFolder, name), 'utf8')] as const,
   );
   return [...files, ['protocol.h', protocolHeader()]];
 }
 
 /** Covers all inputs but the compiler, so that a stale build shows without one. */
-export const sourceHash = (): string =>
+export const sourceHash = (arch: Architecture): string =>
   createHash('sha256')
-    .update(JSON.stringify([sources(), commonFlags, vdsoFlags, shimFlags]))
+    .update(JSON.stringify([sources(arch), targets[arch], commonFlags, vdsoFlags, shimFlags]))
     .digest('hex');
 
-export const compilerHere = (): string =>
-  execFileSync('gcc', ['--version'], { encoding: 'utf8' }).split('\n')[0] ?? '';
+export const compilerHere = (arch: Architecture): string =>
+  execFileSync(compilerFor(arch), ['--version'], { encoding: 'utf8' }).split('\n')[0] ?? '';
 
 type Built = Readonly<Record<'code' | 'selfTest', Buffer>>;
 
 /** Throws when gcc is missing or fails. */
-export function build(): Built {
+export function build(arch: Architecture): Built {
   const cwd = mkdtempSync(join(tmpdir(), 'dissent-shim-'));
   const gcc = (...args: readonly string[]): string =>
-    execFileSync('gcc', [...commonFlags, ...args], { cwd, encoding: 'utf8', stdio: 'pipe' });
+    execFileSync(compilerFor(arch), [...commonFlags, ...targets[arch].flags, ...args], {
+      cwd,
+      encoding: 'utf8',
+      stdio: 'pipe',
+    });
   try {
-    const files = sources();
+    const files = sources(arch);
     for (const [name, text] of files) writeFileSync(join(cwd, name), text);
     const units = files
       .map(([name]) => name)
@@ -105,24 +124,25 @@ export function build(): Built {
 
 function literal(code: Buffer): string {
   const lines = code.toString('base64').match(/.{1,90}/g) ?? [];
-  return `Buffer.from(
-    [
+  return `[
 ${lines.map((line) => `      '${line}',`).join('\n')}
-    ].join(''),
-    'base64',
-  )`;
+    ].join('')`;
 }
 
-function render({ code, selfTest }: Built): string {
-  return `/** The executables that build.ts makes of source/; not to be edited. */
-
-export const shim = {
-  compiler: '${compilerHere()}',
-  sourceHash: '${sourceHash()}',
-  code: ${literal(code)},
-  selfTest: ${literal(selfTest)},
-} as const;
+function render(arch: Architecture): string {
+  const { code, selfTest } = build(arch);
+  return `  ${arch}: {
+    compiler: '${compilerHere(arch)}',
+    sourceHash: '${sourceHash(arch)}',
+    code: ${literal(code)},
+    selfTest: ${literal(selfTest)},
+  },
 `;
 }
 
-if (import.meta.main) writeFileSync(builtFile, render(build()));
+if (import.meta.main) {
+  const header =
+    '/** The executables that build.ts makes of source/, in Base64; not to be edited. */';
+  const entries = architectures.map(render).join('');
+  writeFileSync(builtFile, `${header}\n\nexport const shims = {\n${entries}} as const;\n`);
+}

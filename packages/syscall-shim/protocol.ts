@@ -11,7 +11,7 @@
 export const command = {
   /** The clock, its horizon, and the wall clock's offset in s and ns. Data: hints. */
   run: 0,
-  /** Ends a stop, and has the response of `run`. Whether the trap was the program's own `int3`. */
+  /** Ends a stop, and has the response of `run`. Whether the trap was the program's own. */
   resume: 30,
 
   // Without a response:
@@ -29,7 +29,7 @@ export const command = {
    * range of code with frame pointers.
    */
   start: 5,
-  /** The pid, tid, stack and FS base of a copy of the running thread. */
+  /** The pid, tid, stack and thread pointer of a copy of the running thread. */
   clone: 6,
   /** A thread. */
   endThread: 7,
@@ -75,14 +75,15 @@ export const command = {
    * pending signals.
    */
   signalState: 18,
-  /** A thread. Returns whether it waits on a futex, and its `gregset_t`. */
-  registers: 19,
+  /** A thread. Returns whether it waits on a futex. */
+  isOnFutex: 19,
   /** The address of `pthread_mutex_lock`. Returns the address to call instead. */
   hookLock: 20,
   /** A count. Data: addresses in code, then a byte for each. Returns a count and the old bytes. */
   patch: 32,
   /**
-   * A thread, or 0 for the last that ran. Returns its tid, `gregset_t`, FS base and FXSAVE area.
+   * A thread, or 0 for the last that ran. Returns its tid, `registers_t`, thread pointer and
+   * `struct fpu`.
    */
   threadState: 33,
 } as const;

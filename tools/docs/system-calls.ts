@@ -1,8 +1,8 @@
 /** The system calls of the native kernel, from its dispatch tables and the shim's source. */
 
 import { globSync, readFileSync } from 'node:fs';
+import { x64Calls } from '#src/sim/runtime/native/arch/call-names';
 import { implementedCalls } from '#src/sim/runtime/native/dispatch';
-import { callNames } from '#src/sim/runtime/native/numbers';
 import { probeCalls } from '#src/sim/runtime/native/probes';
 
 const block = (names: readonly string[]): string =>
@@ -16,7 +16,7 @@ export function systemCalls(): string {
     readFileSync(file, 'utf8'),
   );
   const inShim = new Set(sources.join('').match(/(?<=(?:case|number ==) SYS_)\w+/g));
-  const served = callNames.flatMap((name) =>
+  const served = x64Calls.flatMap((name) =>
     name && (name in implementedCalls || inShim.has(name)) ? name : [],
   );
   return [

@@ -2,7 +2,6 @@
  * Dispatches a system call. The shim handles those that concern only threads, because they are too
  * frequent for a round trip each.
  */
-#include <asm/prctl.h>
 #include <linux/random.h>
 #include "shim.h"
 
@@ -36,14 +35,6 @@ static long advise(long at, long size, int advice) {
   }
 }
 
-static long control_fs_base(int operation, long value) {
-  if (operation == ARCH_GET_FS) return STORE(value, current->fs_base) ? 0 : -EFAULT;
-  if (operation != ARCH_SET_FS) return NOT_HANDLED;
-  if (!is_program_range(value, 0)) return -EPERM;
-  load_fs_base(current->fs_base = value);
-  return 0;
-}
-
 static long poll_with_mask(long at, long size) { return (at ? use_temporary_mask(at, size) : 0) ?: NOT_HANDLED; }
 
 static long select_with_mask(long at) {
@@ -58,7 +49,6 @@ long local_call(long number, const long *a) {
   case SYS_getpid: return current->process->pid;
   case SYS_gettid: return current->tid;
   case SYS_getrandom: return get_random(a[0], a[1], a[2]);
-  case SYS_arch_prctl: return control_fs_base(a[0], a[1]);
   case SYS_mprotect: return is_program_range(a[0], a[1]) ? REAL(mprotect, a[0], a[1], a[2] & ~PROT_GROWSDOWN) : -ENOMEM;
   case SYS_madvise: return advise(a[0], a[1], a[2]);
   case SYS_ppoll: return poll_with_mask(a[3], a[4]);
@@ -66,7 +56,8 @@ long local_call(long number, const long *a) {
   case SYS_pselect6: return select_with_mask(a[5]);
   }
   long result = signal_call(number, a);
-  return result == NOT_HANDLED ? time_call(number, a) : result;
+  if (result == NOT_HANDLED) result = time_call(number, a);
+  return result == NOT_HANDLED ? arch_call(number, a) : result;
 }
 
 static bool has_found_nothing(long number, long result) {

@@ -16,10 +16,10 @@ static long *request;
 
 void open_first_channel(void) {
   int down[2] = {0}, up[2] = {0};
-  if (REAL(pipe, down) < 0 || REAL(pipe, up) < 0) REAL(exit_group, 1);
+  if (REAL(pipe2, down) < 0 || REAL(pipe2, up) < 0) REAL(exit_group, 1);
   input = down[0];
   output = up[1];
-  if (REAL(dup2, down[1], FIRST_CHANNEL_DOWN) < 0 || REAL(dup2, up[0], FIRST_CHANNEL_UP) < 0) REAL(exit_group, 1);
+  if (REAL(dup3, down[1], FIRST_CHANNEL_DOWN) < 0 || REAL(dup3, up[0], FIRST_CHANNEL_UP) < 0) REAL(exit_group, 1);
   REAL(close, down[1]);
   REAL(close, up[0]);
 }
@@ -31,8 +31,8 @@ void open_first_channel(void) {
 long fork_with_channel(bool is_launcher) {
   int down[2] = {-1, -1}, up[2] = {-1, -1};
   long launcher = is_launcher ? REAL(getpid, 0) : REAL(getppid, 0);
-  long pid = REAL(pipe, down);
-  if (pid == 0) pid = REAL(pipe, up);
+  long pid = REAL(pipe2, down);
+  if (pid == 0) pid = REAL(pipe2, up);
   if (pid == 0) pid = REAL(clone, SIGCHLD | (is_launcher ? 0 : CLONE_PARENT));
   if (pid == 0) {
     REAL(prctl, PR_SET_PDEATHSIG, SIGKILL);

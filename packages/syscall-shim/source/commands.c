@@ -1,6 +1,4 @@
 /* Executes the simulator's commands. protocol.ts describes their arguments. */
-#include <asm/prctl.h>
-#include <cpuid.h>
 #include <elf.h>
 #include "shim.h"
 
@@ -19,16 +17,10 @@ static void make_real_call(struct command *command) {
 
 static void map_file(const struct command *command) {
   const long *args = command->data;
-  long fd = REAL(open, args + 6, command->a);
+  long fd = REAL(openat, AT_FDCWD, args + 6, command->a);
   long result = fd < 0 ? fd : REAL(mmap, args[0], args[1], args[2], args[3], fd, args[5]);
   REAL(close, fd);
   reply(result, 0, 0);
-}
-
-static void read_cpuid(unsigned leaf, unsigned subleaf) {
-  unsigned values[4];
-  __cpuid_count(leaf, subleaf, values[0], values[1], values[2], values[3]);
-  reply(0, values, sizeof values);
 }
 
 /* A second copy of the C library keeps its own function. */
@@ -45,7 +37,6 @@ static void start_program(const struct command *command) {
     if (command->data[1] & SIGNAL_BIT(signal)) current->process->actions[signal].handler = (u64)SIG_IGN;
   }
   set_program_text(command->data[2], command->data[3]);
-  REAL(arch_prctl, ARCH_SET_CPUID, 0); /* fails on CPUs that cannot trap it */
   start_cpu_timer(cpu_limit_ms = command->d);
 }
 
@@ -87,12 +78,6 @@ static void execute(struct command *command) {
   case COMMAND_CLONE: clone_thread(a, b, c, d); break;
   case COMMAND_END_THREAD: end_thread(thread_of(a)); break;
   case COMMAND_UNMAP: REAL(munmap, a, b); break;
-  case COMMAND_SET_CPUID:
-    current->registers[REG_RAX] = a;
-    current->registers[REG_RBX] = b;
-    current->registers[REG_RCX] = c;
-    current->registers[REG_RDX] = d;
-    break;
   case COMMAND_OFFER: memcpy(&offer, &command->a, offsetof(struct offer, bytes) + command->size); break;
   case COMMAND_CONFIGURE_STOPS: configure_stops(a, b); break;
   case COMMAND_PATCH: reply(patch_code(command->data, (char *)(command->data + a), a), command->data + a, a); break;
@@ -101,7 +86,6 @@ static void execute(struct command *command) {
   case COMMAND_REAL_CALL: make_real_call(command); break;
   case COMMAND_MAP_FILE: map_file(command); break;
   case COMMAND_HOOK_LOCK: reply(hook_lock(a), 0, 0); break;
-  case COMMAND_CPUID: read_cpuid(a, b); break;
   case COMMAND_FORK:
     if (fork_with_channel(!current) == 0 && current) start_cpu_timer(cpu_limit_ms);
     break;
@@ -109,7 +93,8 @@ static void execute(struct command *command) {
   case COMMAND_SIGNAL: reply(send_signal(a, b, (struct signal_info *)command->data), 0, 0); break;
   case COMMAND_TAKE_SIGNAL: reply(take_signal(thread_of(a), command->data[0], &info), &info, sizeof info); break;
   case COMMAND_SIGNAL_STATE: describe_signals(thread_of(a)); break;
-  case COMMAND_REGISTERS: reply(thread_of(a)->state == ON_FUTEX, thread_of(a)->registers, sizeof(gregset_t)); break;
+  case COMMAND_IS_ON_FUTEX: reply(thread_of(a)->state == ON_FUTEX, 0, 0); break;
+  default: arch_command(command->kind, a, b, c, d);
   }
 }
 

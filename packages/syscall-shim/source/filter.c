@@ -15,14 +15,14 @@
 
 static struct sock_filter rules[] = {
     FIELD(instruction_pointer, 4), TRAP_UNLESS(ADDRESS_SHIM >> 32),
-    FIELD(arch, 0), TRAP_UNLESS(AUDIT_ARCH_X86_64),
+    FIELD(arch, 0), TRAP_UNLESS(SECCOMP_ARCH),
     FIELD(nr, 0),
     /* The channel. */
-    ALLOW(read), ALLOW(write), ALLOW(pipe), ALLOW(close),
+    ALLOW(read), ALLOW(write), ALLOW(pipe2), ALLOW(close),
     /* Memory, and the files behind it. */
-    ALLOW(mmap), ALLOW(munmap), ALLOW(mremap), ALLOW(mprotect), ALLOW(madvise), ALLOW(mincore), ALLOW(open), ALLOW(lseek),
+    ALLOW(mmap), ALLOW(munmap), ALLOW(mremap), ALLOW(mprotect), ALLOW(madvise), ALLOW(mincore), ALLOW(openat), ALLOW(lseek),
     /* Traps. */
-    ALLOW(rt_sigreturn), ALLOW(arch_prctl), ALLOW(setitimer),
+    ALLOW(rt_sigreturn), ALLOW(setitimer), ALLOW_ARCH_CALLS
     /* Processes. */
     ALLOW(clone), ALLOW(prctl), ALLOW(getpid), ALLOW(getppid), ALLOW(wait4), ALLOW(exit_group), ALLOW(restart_syscall),
     ALLOW(getcpu), ALLOW(sched_getaffinity), ALLOW(sched_setaffinity),

@@ -2,6 +2,7 @@
  * Passes a system call to the simulator, in as few round trips as possible. Nothing here changes a
  * call's result.
  */
+#include <sys/epoll.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 #include "shim.h"
@@ -51,7 +52,7 @@ static void attach_inputs(long number, const long *a) {
   case SYS_accept: case SYS_accept4: case SYS_getsockname: case SYS_getpeername: attach(a[2], 4); break;
   case SYS_setsockopt: attach(a[3], (int)a[4]); break;
   case SYS_getsockopt: attach(a[4], 4); break;
-  case SYS_epoll_ctl: attach(a[3], 12); break;
+  case SYS_epoll_ctl: attach(a[3], sizeof(struct epoll_event)); break;
   case SYS_epoll_pwait2: attach(a[3], sizeof(struct timespec)); break;
   case SYS_timerfd_settime: attach(a[2], sizeof(struct itimerspec)); break;
   case SYS_poll: case SYS_ppoll:
@@ -149,5 +150,5 @@ long forward(long number, const long *args) {
     long deadline = next_deadline();
     exchange(deadline > SHARED->horizon ? deadline : 0);
   }
-  return current->registers[REG_RAX];
+  return current->registers[REG_RESULT];
 }

@@ -2,8 +2,6 @@
  * The first process is the launcher. It never runs a program: the simulator has it fork a child for
  * each one.
  */
-#include <asm/hwcap2.h>
-#include <elf.h>
 #include <linux/prctl.h>
 #include <sys/resource.h>
 #include "shim.h"
@@ -12,13 +10,6 @@ static long parse_decimal(const char *text) {
   long value = 0;
   while (*text) value = 10 * value + *text++ - '0';
   return value;
-}
-
-static long auxiliary_value(const long *stack, long type) {
-  const long *word = stack + stack[0] + 2;
-  while (*word++) {} /* the environment */
-  while (word[0] != AT_NULL && word[0] != type) word += 2;
-  return word[1];
 }
 
 static bool map_vdso(void) {
@@ -32,14 +23,13 @@ static bool map_vdso(void) {
 __attribute__((used)) _Noreturn void start(const long *stack) {
   REAL(prctl, PR_SET_PDEATHSIG, SIGKILL);
   if (stack[0] != 2 || REAL(getppid, 0) != parse_decimal((char *)stack[2])) REAL(exit_group, 1);
-  has_fsgsbase = auxiliary_value(stack, AT_HWCAP2) & HWCAP2_FSGSBASE;
   struct rlimit no_core_files = {0, 0};
   REAL(setrlimit, RLIMIT_CORE, &no_core_files);
   /* The kernel may have put its own vDSO among the program's addresses. */
   REAL(munmap, 0, ADDRESS_SHIM);
   install_trap_handler();
   open_first_channel();
-  if (!map_vdso() || REAL(prctl, PR_SET_TSC, PR_TSC_SIGSEGV) < 0 || !install_filter()) REAL(exit_group, 1);
+  if (!map_vdso() || !prepare_launcher(stack) || REAL(prctl, PR_SET_TSC, PR_TSC_SIGSEGV) < 0 || !install_filter()) REAL(exit_group, 1);
   run_commands();
   continue_program();
 }

@@ -67,6 +67,6 @@ bool try_quiet_call(long number) {
     return false;
   }
   long result = take_quiet_call() ? perform(number, args) : NOT_HANDLED;
-  if (result != NOT_HANDLED) current->registers[REG_RAX] = result;
+  if (result != NOT_HANDLED) current->registers[REG_RESULT] = result;
   return result != NOT_HANDLED;
 }

@@ -37,7 +37,7 @@ long block(enum state state, long deadline, long timeout_result) {
 void wake(struct thread *t, long result) {
   if (t->state == STALLED) t->blocked_at = LIMIT_NEVER;
   t->state = READY;
-  t->registers[REG_RAX] = result;
+  t->registers[REG_RESULT] = result;
   t->deadline = LIMIT_NEVER;
   t->slack = t->remaining_at = 0;
   t->has_wall_deadline = false;
@@ -83,7 +83,7 @@ static struct thread *draw_ready_thread(void) {
   struct thread *chosen = 0;
   unsigned ready = 0;
   EACH_THREAD(t) {
-    if (t->deadline <= SHARED->now) wake(t, t->registers[REG_RAX]);
+    if (t->deadline <= SHARED->now) wake(t, t->registers[REG_RESULT]);
     if (t->state == READY && (unsigned)next_random(&SHARED->random) % ++ready == 0) chosen = t;
   }
   return chosen;

@@ -2,10 +2,10 @@
  * Not part of the shim: the program that `dissent doctor` simulates. It prints lines of a name and
  * a hexadecimal value.
  */
-#include <cpuid.h>
 #include <linux/futex.h>
 #include <linux/sched.h>
 #include "shim.h"
+#include "self-test.h"
 
 #define THREADS 3
 #define STEPS 10
@@ -25,11 +25,11 @@ static void print(const char *name, u64 value) {
 
 /* A switch must keep the thread's own storage and vector registers. */
 __attribute__((used)) static void work(u64 id) {
-  __asm__ volatile("movq %0, %%xmm7" : : "r"(id));
+  __asm__ volatile(SET_VECTOR : : "r"(id));
   for (int step = 0; step < STEPS; step++) {
     u64 local, vector;
     REAL(getppid, 0);
-    __asm__ volatile("mov %%fs:0, %0; movq %%xmm7, %1" : "=r"(local), "=r"(vector));
+    __asm__ volatile(GET_LOCAL_AND_VECTOR : "=r"(local), "=r"(vector));
     intact_steps += local == id && vector == id;
     order = order << 2 | id;
   }
@@ -41,12 +41,7 @@ __attribute__((used)) static void work(u64 id) {
 static void start_thread(u64 id) {
   static _Alignas(16) u64 stacks[THREADS][512];
   stacks[id][0] = id;
-  long number = SYS_clone;
-  register u64 *storage __asm__("r8") = stacks[id];
-  __asm__ volatile("syscall; test %%eax, %%eax; jnz 1f; mov %%rbx, %%rdi; call work; 1:"
-                   : "+a"(number)
-                   : "D"((long)THREAD_FLAGS), "S"(stacks + id + 1), "b"(id), "r"(storage)
-                   : "rcx", "r11", "memory");
+  clone_and_work(THREAD_FLAGS, stacks + id + 1, stacks[id], id);
 }
 
 static long monotonic_ns(void) {
@@ -55,23 +50,21 @@ static long monotonic_ns(void) {
   return time.tv_sec * SECOND + time.tv_nsec;
 }
 
-__attribute__((force_align_arg_pointer)) void _start(void) {
+ENTRY_POINT void _start(void) {
   for (int id = 0; id < THREADS; id++) start_thread(id);
   for (int seen; (seen = finished) < THREADS;) REAL(futex, &finished, FUTEX_WAIT_PRIVATE, seen);
   print("order", order);
   print("corruptSteps", THREADS * STEPS - intact_steps);
 
   struct timespec hour = {3600, 0};
-  u64 ns = monotonic_ns(), ticks = __builtin_ia32_rdtsc();
+  u64 ns = monotonic_ns(), ticks = cpu_counter();
   REAL(nanosleep, &hour);
   print("sleptSeconds", (monotonic_ns() - ns) / SECOND);
-  print("counterSeconds", (__builtin_ia32_rdtsc() - ticks) / SECOND);
+  print("counterSeconds", (cpu_counter() - ticks) / SECOND);
 
   u64 bits = 0;
-  unsigned a, b, c, d;
   REAL(getrandom, &bits, sizeof bits);
-  __cpuid(1, a, b, c, d);
   print("random", bits);
-  print("rdrand", c & bit_RDRND);
+  print("hardwareRandom", sees_hardware_randomness());
   REAL(exit_group, 0);
 }

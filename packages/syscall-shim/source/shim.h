@@ -4,35 +4,26 @@
  */
 #pragma once
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stddef.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <ucontext.h>
+#include "arch.h"
 #include "clock.h"
 
 #pragma GCC visibility push(hidden)
 
 #define PAGE 4096L
-#define RED_ZONE 128
 #define COUNT(array) ((long)(sizeof(array) / sizeof *(array)))
 #define MIN(a, b) ((a) < (b) ? (a) : (b))
 #define SIGNAL_BIT(signal) (1UL << ((signal) - 1))
 #define UNBLOCKABLE (SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP))
-#define TRAP_FLAG 0x100L
-#define DIRECTION_FLAG 0x400L
-#define RESUME_FLAG 0x10000L
+#define HAS_RESTORER 0x4000000
 /* The result of a handler that leaves the call to the simulator. */
 #define NOT_HANDLED (-4096L)
 
-static inline long real_call(long number, long a, long b, long c, long d, long e, long f) {
-  register long r10 __asm__("r10") = d, r8 __asm__("r8") = e, r9 __asm__("r9") = f;
-  __asm__ volatile("syscall"
-                   : "+a"(number)
-                   : "D"(a), "S"(b), "d"(c), "r"(r10), "r"(r8), "r"(r9)
-                   : "rcx", "r11", "memory");
-  return number;
-}
 #define FIRST_SIX(a, b, c, d, e, f, ...) (long)(a), (long)(b), (long)(c), (long)(d), (long)(e), (long)(f)
 /* A system call that reaches Linux. */
 #define REAL(name, ...) real_call(SYS_##name, FIRST_SIX(__VA_ARGS__, 0, 0, 0, 0, 0, 0))
@@ -40,6 +31,11 @@ static inline long real_call(long number, long a, long b, long c, long d, long e
 static inline u64 hash_word(u64 hash, u64 word) {
   hash = (hash ^ word) * 0x9e3779b97f4a7c15;
   return hash ^ hash >> 29;
+}
+
+static inline u64 hash_bytes(u64 hash, const void *bytes, long size) {
+  for (long i = 0; i < size / 8; i++) hash = hash_word(hash, ((const u64 *)bytes)[i]);
+  return hash;
 }
 
 /* The kernel's `struct sigaction`. */
@@ -54,12 +50,6 @@ struct process {
   struct action actions[65];
 };
 
-/* The XSAVE area, up to and including AVX-512. */
-struct fpu {
-  _Alignas(64) struct _libc_fpstate legacy;
-  char extended[2176];
-};
-
 enum state { FREE, READY, STALLED, SLEEPING, ON_FUTEX, IN_SIMULATOR };
 
 struct thread {
@@ -71,13 +61,14 @@ struct thread {
   bool has_wall_deadline, has_saved_mask, has_write_fault;
   struct process *process;
   long call;         /* the system call in progress, or -1 */
+  long restart_with; /* what the register of its result held before */
   long remaining_at; /* where an interrupted sleep stores the time left */
   long polls, throttles, yields, sleeps, spins, quiet_reads, quiet_calls;
-  long fs_base, stack_top;
+  long thread_pointer, stack_top;
   u64 mask, saved_mask, pending, awaited;
   stack_t altstack;
   struct fpu *fpu; /* in the kernel's signal frame until another thread runs */
-  gregset_t registers;
+  registers_t registers;
 };
 
 /* The first 32 bytes of a `siginfo_t`; the rest is zero. */
@@ -86,11 +77,44 @@ struct signal_info {
   long fields[2];
 };
 
+/* Each architecture's folder implements the functions from here to those of channel.c. */
+
+/* cpu.c */
+/* In the launcher, before its filter. `stack` is the initial one. */
+bool prepare_launcher(const long *stack);
+void prepare_first_thread(void);
+void save_thread(int signal, ucontext_t *context);
+_Noreturn void resume(const long *registers, const struct fpu *fpu);
+void load_thread_pointer(long value);
+/* For a protection fault. False if the instruction is not one that is made to trap. */
+bool emulate_instruction(void);
+/* The same for an instruction that is no scheduling point. */
+bool emulate_quietly(void);
+/* The system calls and commands of one architecture. */
+long arch_call(long number, const long *args);
+void arch_command(long kind, long a, long b, long c, long d);
+u64 hash_registers(ucontext_t *context);
+
+/* steps.c */
+/*
+ * Whether the thread traps again after one instruction. Call it last before the thread continues.
+ */
+void set_stepping(long *registers, struct fpu *fpu, bool is_on);
+/* Call it first in a trap. Returns whether that is the end of a step. */
+bool finish_step(siginfo_t *info, long *registers);
+bool may_be_breakpoint(const siginfo_t *info);
+
+/* frames.c */
+/*
+ * Builds Linux's signal frame below `top`, and passes it to the handler. False if it does not fit.
+ */
+bool push_signal_frame(const struct action *action, const struct signal_info *info, u64 mask, long bottom, long top);
+bool pop_signal_frame(u64 *mask);
+
 /* entry.S */
 void *memcpy(void *to, const void *from, size_t size);
 void *memset(void *to, int byte, size_t size);
 bool try_copy(void *to, const void *from, size_t size);
-_Noreturn void resume(const greg_t *registers, const struct fpu *fpu);
 extern char try_copy_access[], try_copy_failure[], return_from_signal[], vdso_start[], vdso_end[];
 
 /* Access to the program's memory; false for a bad pointer. */
@@ -129,13 +153,11 @@ long forward(long number, const long *args);
 
 /* threads.c */
 extern struct thread threads[], *threads_end, *current;
-extern bool has_fsgsbase;
 #define EACH_THREAD(t) for (struct thread *t = threads; t < threads_end; t++)
 struct thread *thread_of(int tid);
 void create_first_thread(int pid, long entry, long stack);
-void clone_thread(int pid, int tid, long stack, long fs_base);
+void clone_thread(int pid, int tid, long stack, long thread_pointer);
 void end_thread(struct thread *t);
-void load_fs_base(long base);
 void switch_to(struct thread *t);
 
 /* scheduler.c */
@@ -180,7 +202,6 @@ long signal_call(long number, const long *args);
 
 /* calls.c */
 extern u64 data_random;
-#define CALL_ARGUMENTS(r) {r[REG_RDI], r[REG_RSI], r[REG_RDX], r[REG_R10], r[REG_R8], r[REG_R9]}
 long local_call(long number, const long *args);
 long system_call(long number);
 
@@ -200,12 +221,13 @@ void configure_stops(long tid, bool output);
 long patch_code(const long *addresses, char *bytes, long count);
 void describe_thread(const struct thread *t);
 _Noreturn void return_to_program(void);
-bool is_debug_trap(const siginfo_t *info);
-void handle_debug_trap(const siginfo_t *info);
+bool is_debug_trap(const siginfo_t *info, bool is_step);
+void handle_debug_trap(bool is_step);
 void stop_if_output(long number);
 long call_at_stop(long number, const long *args);
 
 /* traps.c */
+u64 read_counter(void);
 void install_trap_handler(void);
 _Noreturn void continue_program(void);
 

@@ -6,7 +6,6 @@
 
 #define FIRST_REALTIME_SIGNAL 32
 #define IGNORED_BY_DEFAULT (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH) | SIGNAL_BIT(SIGCONT))
-#define SYSCALL_BYTES 2
 
 /* In order of arrival. A tid of 0 stands for any thread of the process. */
 static struct queued {
@@ -83,10 +82,10 @@ void forget_signals(int pid, int tid) {
 }
 
 static void settle_interrupted_call(bool restarts) {
-  greg_t *registers = current->registers;
-  if (current->call >= 0 && registers[REG_RAX] == RESULT_RESTART) {
-    registers[REG_RAX] = restarts ? current->call : -EINTR;
-    if (restarts) registers[REG_RIP] -= SYSCALL_BYTES;
+  long *registers = current->registers;
+  if (current->call >= 0 && registers[REG_RESULT] == RESULT_RESTART) {
+    registers[REG_RESULT] = restarts ? current->restart_with : -EINTR;
+    if (restarts) registers[REG_PC] -= SYSCALL_BYTES;
   }
   current->call = -1;
 }
@@ -94,7 +93,7 @@ static void settle_interrupted_call(bool restarts) {
 static void run_handler(const struct signal_info *info) {
   struct action *action = current->process->actions + info->number;
   settle_interrupted_call(action->flags & SA_RESTART);
-  if (!enter_handler(action, info)) report(EVENT_FATAL_SIGNAL, SIGSEGV, current->registers[REG_RSP]);
+  if (!enter_handler(action, info)) report(EVENT_FATAL_SIGNAL, SIGSEGV, current->registers[REG_SP]);
   else if (action->flags & SA_RESETHAND) action->handler = (u64)SIG_DFL;
 }
 
@@ -108,9 +107,9 @@ void deliver_fault(const siginfo_t *fault) {
 
 static void finish_sigtimedwait(void) {
   siginfo_t info = {0};
-  long info_at = current->registers[REG_RSI];
+  long info_at = current->registers[REG_ARG1];
   if (take_signal(current, current->awaited, (struct signal_info *)&info)) {
-    current->registers[REG_RAX] = !info_at || STORE(info_at, info) ? info.si_signo : -EFAULT;
+    current->registers[REG_RESULT] = !info_at || STORE(info_at, info) ? info.si_signo : -EFAULT;
   }
   current->awaited = 0;
 }
@@ -124,7 +123,7 @@ static void restore_mask(void) {
 void deliver_signals(void) {
   if (current->awaited) finish_sigtimedwait();
   /* A temporary mask admits signals only if they have interrupted the call. */
-  if (current->registers[REG_RAX] != -EINTR) restore_mask();
+  if (current->registers[REG_RESULT] != -EINTR) restore_mask();
   struct signal_info info = {0};
   while (current->state == READY && take_signal(current, ~current->mask, &info)) {
     if (is_ignored(current->process, info.number)) continue;
@@ -132,7 +131,7 @@ void deliver_signals(void) {
     else run_handler(&info);
   }
   /* No handler has run, so the program must not see the interruption. */
-  if (current->has_saved_mask) current->registers[REG_RAX] = RESULT_RESTART;
+  if (current->has_saved_mask) current->registers[REG_RESULT] = RESULT_RESTART;
   restore_mask();
   settle_interrupted_call(true);
 }

@@ -7,7 +7,6 @@
  * has left no trace. Suspending it at a canonical point of the cycle, the state with the lowest
  * hash, is therefore deterministic. Any other loop runs on until the CPU limit.
  */
-#include <fcntl.h>
 #include <sys/time.h>
 #include "shim.h"
 
@@ -46,27 +45,19 @@ bool has_exceeded_cpu_limit(ucontext_t *context) {
   if (whole_ticks > 0 && (whole_ticks & (whole_ticks - 1)) == 0 && search.steps_max == 0) {
     memset(&search, 0, sizeof search);
     search.steps_max = STEPS_PER_TICK * whole_ticks + proof_steps;
-    context->uc_mcontext.gregs[REG_EFL] |= TRAP_FLAG;
+    set_stepping(REGISTERS(context), FPU(context), true);
   }
   return whole_ticks > ticks_max;
-}
-
-static u64 hash_bytes(u64 hash, const void *bytes, long size) {
-  for (long i = 0; i < size / 8; i++) hash = hash_word(hash, ((const u64 *)bytes)[i]);
-  return hash;
 }
 
 /*
  * The registers, and in the lower bits the top of the stack, where unoptimized code keeps its
  * variables.
  */
-static u64 hash_state(const mcontext_t *machine) {
+static u64 hash_state(ucontext_t *context) {
   u64 stack[48] = {0};
-  LOAD(stack, machine->gregs[REG_RSP] - RED_ZONE);
-  u64 hash = hash_bytes(0, machine->gregs, 8 * REG_EFL);
-  hash = hash_word(hash, machine->gregs[REG_EFL] & ~RESUME_FLAG);
-  hash = hash_bytes(hash, machine->fpregs->_xmm, sizeof machine->fpregs->_xmm);
-  return hash << 24 | hash_bytes(0, stack, sizeof stack) >> 40;
+  LOAD(stack, REGISTERS(context)[REG_SP] - RED_ZONE);
+  return hash_registers(context) << 24 | hash_bytes(0, stack, sizeof stack) >> 40;
 }
 
 /* A page that the loop writes to is resident. */
@@ -84,10 +75,10 @@ static u64 hash_resident_pages(u64 hash, long start, long end) {
 }
 
 /* Each line of the map begins with "START-END rwxp ". */
-static u64 hash_memory(const mcontext_t *machine) {
+static u64 hash_memory(ucontext_t *context) {
   static char text[PAGE];
-  u64 hash = hash_bytes(SHARED->now + SHARED->quiet_reads, machine->fpregs, sizeof(struct fpu)), range[2] = {0, 0};
-  long fd = REAL(open, "/proc/self/maps", O_RDONLY), field = 0, size;
+  u64 hash = hash_bytes(SHARED->now + SHARED->quiet_reads, FPU(context), sizeof(struct fpu)), range[2] = {0, 0};
+  long fd = REAL(openat, AT_FDCWD, "/proc/self/maps", O_RDONLY), field = 0, size;
   while ((size = REAL(read, fd, text, sizeof text)) > 0) {
     for (const char *c = text; c < text + size; c++) {
       if (*c == '\n') field = range[0] = range[1] = 0;
@@ -110,25 +101,30 @@ static void find_cycle(u64 state) {
   else search.lowest = MIN(search.lowest, state);
 }
 
-/* Called after each step. */
-bool has_proved_spin(ucontext_t *context) {
-  mcontext_t *machine = &context->uc_mcontext;
+/* Returns whether the proof is complete. */
+static bool advance_search(ucontext_t *context) {
   if (++search.steps > search.steps_max) {
     search.steps_max = 0;
-    machine->gregs[REG_EFL] &= ~TRAP_FLAG;
     return false;
   }
-  u64 state = hash_state(machine);
+  u64 state = hash_state(context);
   if (search.phase == FINDING_CYCLE) find_cycle(state);
   else if (state < search.lowest || (state == search.lowest && search.phase == REACHING_LOWEST)) {
     /* A lower state shows that the true cycle is longer than the one that was found. */
     search.lowest = state;
     search.phase = COMPARING_MEMORY;
-    search.memory = hash_memory(machine);
+    search.memory = hash_memory(context);
   } else if (state == search.lowest) {
     search.steps_max = 0;
-    return hash_memory(machine) == search.memory;
+    return hash_memory(context) == search.memory;
   }
+  return false;
+}
+
+/* Called after each step. */
+bool has_proved_spin(ucontext_t *context) {
+  if (advance_search(context)) return true;
+  set_stepping(REGISTERS(context), FPU(context), search.steps_max > 0);
   return false;
 }
 

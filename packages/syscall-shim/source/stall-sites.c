@@ -18,7 +18,7 @@ void set_program_text(long start, long end) {
 }
 
 static u64 hash_callers(u64 hash) {
-  struct { long next, return_address; } frame = {current->registers[REG_RBP], 0};
+  struct { long next, return_address; } frame = {current->registers[REG_FP], 0};
   for (int i = 0; i < FRAMES && frame.next >= PAGE && LOAD(frame, frame.next); i++) {
     if (frame.return_address >= text_start && frame.return_address < text_end) hash = hash_word(hash, frame.return_address);
   }
@@ -27,7 +27,7 @@ static u64 hash_callers(u64 hash) {
 
 /* Without frame pointers, the depth of the stack tells most paths to one instruction apart. */
 unsigned stall_site(void) {
-  u64 hash = hash_word(current->call, current->call == SYS_reschedule ? CLOCK_READ_AT : current->registers[REG_RIP]);
-  u64 depth = current->stack_top - current->registers[REG_RSP];
+  u64 hash = hash_word(current->call, current->call == SYS_reschedule ? CLOCK_READ_AT : current->registers[REG_PC]);
+  u64 depth = current->stack_top - current->registers[REG_SP];
   return (text_end ? hash_callers(hash) : hash_word(hash, depth < STACK_BYTES ? depth : 0)) >> 32;
 }

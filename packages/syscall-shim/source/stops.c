@@ -32,6 +32,7 @@ long patch_code(const long *addresses, char *bytes, long count) {
       if (REAL(mprotect, open_page, PAGE, PROT_READ | PROT_WRITE) < 0) break;
       *at = bytes[done];
     }
+    flush_code(at);
     bytes[done] = old;
   }
   protect_code(open_page);
@@ -40,17 +41,17 @@ long patch_code(const long *addresses, char *bytes, long count) {
 
 void describe_thread(const struct thread *t) {
   struct {
-    gregset_t registers;
-    long fs_base;
-    struct _libc_fpstate fpu;
-  } state = {.fs_base = t->fs_base, .fpu = t->fpu->legacy};
+    registers_t registers;
+    long thread_pointer;
+    struct fpu fpu;
+  } state = {.thread_pointer = t->thread_pointer, .fpu = *t->fpu};
   memcpy(state.registers, t->registers, sizeof state.registers);
   reply(t->tid, &state, sizeof state);
 }
 
 /* Serves commands until COMMAND_RESUME, and returns its argument. */
 static long stop(long reason) {
-  long place[] = {current->tid, current->registers[REG_RIP]};
+  long place[] = {current->tid, current->registers[REG_PC]};
   reply(reason, place, sizeof place);
   return run_commands();
 }
@@ -59,7 +60,7 @@ static bool is_stepped(void) { return stepped_tid == current->tid || stepped_tid
 
 static _Noreturn void resume_thread(void) {
   note_progress();
-  if (is_stepped()) current->registers[REG_EFL] |= TRAP_FLAG;
+  if (is_stepped()) set_stepping(current->registers, current->fpu, true);
   resume(current->registers, current->fpu);
 }
 
@@ -69,21 +70,21 @@ _Noreturn void return_to_program(void) {
   resume_thread();
 }
 
-bool is_debug_trap(const siginfo_t *info) {
-  return info->si_code == SI_KERNEL ? has_breakpoints : info->si_code == TRAP_TRACE && is_stepped();
+bool is_debug_trap(const siginfo_t *info, bool is_step) {
+  return is_step ? is_stepped() : has_breakpoints && may_be_breakpoint(info);
 }
 
-/* Returns only for an int3 of the program's own. */
-void handle_debug_trap(const siginfo_t *info) {
-  if (info->si_code == TRAP_TRACE) return_to_program();
-  current->registers[REG_RIP]--;
+/* Returns only for a trap of the program's own. */
+void handle_debug_trap(bool is_step) {
+  if (is_step) return_to_program();
+  current->registers[REG_PC] -= BREAKPOINT_ADVANCE;
   if (!stop(REASON_BREAKPOINT)) resume_thread();
-  current->registers[REG_RIP]++;
+  current->registers[REG_PC] += BREAKPOINT_ADVANCE;
 }
 
 /* By the time that the simulator sees a queued write, its thread has moved on. */
 void stop_if_output(long number) {
-  int fd = current->registers[REG_RDI];
+  int fd = current->registers[REG_ARG0];
   if (watches_output && number == SYS_write && (fd == STDOUT || fd == STDERR)) stop(REASON_OUTPUT);
 }
 
@@ -95,5 +96,5 @@ long call_at_stop(long number, const long *args) {
   memcpy(request + REQUEST_ARGS, args, 6 * sizeof *args);
   reply(REASON_CALL, request, sizeof request);
   run_commands();
-  return current->registers[REG_RAX];
+  return current->registers[REG_RESULT];
 }

@@ -2,14 +2,10 @@
  * The program's threads are saved registers, which take turns on the one real thread. The simulator
  * creates and ends them.
  */
-#include <asm/prctl.h>
 #include "shim.h"
-
-#define DEFAULT_MXCSR 0x1f80
 
 /* One spare, for the child of a fork. */
 struct thread threads[LIMIT_THREADS + 1], *threads_end = threads, *current;
-bool has_fsgsbase;
 
 static struct process processes[COUNT(threads)];
 /* Apart from the threads, so that a scan of those touches few pages. */
@@ -41,20 +37,20 @@ static struct process *allocate_process(int pid) {
 
 void create_first_thread(int pid, long entry, long stack) {
   current = allocate_thread(allocate_process(pid), pid);
-  current->registers[REG_RIP] = entry;
-  current->registers[REG_RSP] = current->stack_top = stack;
-  current->fpu->legacy.mxcsr = DEFAULT_MXCSR;
+  current->registers[REG_PC] = entry;
+  current->registers[REG_SP] = current->stack_top = stack;
+  prepare_first_thread();
 }
 
-/* Copies the running thread. A stack of 0 and an FS base of -1 are inherited. */
-void clone_thread(int pid, int tid, long stack, long fs_base) {
+/* Copies the running thread. A stack of 0 and a thread pointer of -1 are inherited. */
+void clone_thread(int pid, int tid, long stack, long thread_pointer) {
   struct thread *t = allocate_thread(pid == tid ? allocate_process(pid) : current->process, tid);
   memcpy(t->registers, current->registers, sizeof t->registers);
   *t->fpu = *current->fpu;
-  t->registers[REG_RAX] = 0;
-  if (stack) t->registers[REG_RSP] = stack;
+  t->registers[REG_RESULT] = 0;
+  if (stack) t->registers[REG_SP] = stack;
   t->stack_top = stack ? stack : current->stack_top;
-  t->fs_base = fs_base == -1 ? current->fs_base : fs_base;
+  t->thread_pointer = thread_pointer == -1 ? current->thread_pointer : thread_pointer;
   t->mask = current->mask;
   if (pid == tid) t->altstack = current->altstack;
   favor_switch();
@@ -70,11 +66,6 @@ void end_thread(struct thread *t) {
   t->process->pid = 0;
 }
 
-void load_fs_base(long base) {
-  if (has_fsgsbase) __asm__ volatile("wrfsbase %0" : : "r"(base));
-  else REAL(arch_prctl, ARCH_SET_FS, base);
-}
-
 void switch_to(struct thread *t) {
   if (t == current) return;
   struct fpu *saved = saved_fpus + (current - threads);
@@ -83,6 +74,6 @@ void switch_to(struct thread *t) {
   SHARED->polls = t->polls;
   current->quiet_reads = SHARED->quiet_reads;
   SHARED->quiet_reads = t->quiet_reads;
-  load_fs_base(t->fs_base);
+  load_thread_pointer(t->thread_pointer);
   current = t;
 }

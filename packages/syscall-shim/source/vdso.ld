@@ -1,5 +1,5 @@
-/* One segment without relocations, with the symbol version that C libraries and Go look for. */
-VERSION { LINUX_2.6 { global: __vdso_*; local: *; }; }
+/* One segment without relocations. */
+INCLUDE vdso-version.ld
 ENTRY(lock_mutex)
 PHDRS {
   image PT_LOAD FILEHDR PHDRS FLAGS(5);

@@ -8,6 +8,7 @@ import { driverVersion, findServer, requireServer } from '../../adapter/server.t
 import type { Options, Server, System } from '../../adapter/system.ts';
 import { probeNamespaces } from '../../cluster/network/namespaces/namespaces.ts';
 import { missingPrerequisite } from '../../cluster/network/namespaces/spaces.ts';
+import { abi } from '../../sim/runtime/native/arch/abi.ts';
 import { nativeProblem } from '../../sim/runtime/native/launcher.ts';
 import { adapterOf, type SystemKind } from '../../systems/index.ts';
 import { lackHere, possibleKinds } from '../spec/possible-faults.ts';
@@ -149,8 +150,9 @@ export async function diagnoseTest(spec: TestSpec): Promise<Part> {
 async function nativePart(): Promise<Part> {
   const problem = nativeProblem();
   const details = problem === undefined ? await selfTestProblems() : [problem];
+  const status = abi.isExperimental ? `; experimental on ${abi.title}` : '';
   return details.length === 0
-    ? found('tested threads, clocks, randomness and an exact replay')
+    ? found(`tested threads, clocks, randomness and an exact replay${status}`)
     : { works: false, details, fixes: routeToLinux(process) };
 }
 

@@ -1,21 +1,21 @@
 /** The shortest way from a machine to one that simulates native programs. */
 
-const inside = 'in it, unpack the linux-x64 archive, build your program, and run dissent doctor';
+/** Debian 13 has the kernel and the page size that ARM64 needs. */
+const startLima =
+  'brew install lima && limactl start --name=dissent template:debian-13 && limactl shell dissent';
 const real = 'use --world real';
 
 export function routeToLinux({
   platform,
   arch,
 }: Pick<NodeJS.Process, 'platform' | 'arch'>): readonly string[] {
-  if (platform !== 'darwin') return [`${real}, or an x86-64 Linux virtual machine`];
-  if (arch === 'x64')
-    return [
-      `${real}, or start a virtual machine: brew install lima && limactl start && lima`,
-      inside,
-    ];
+  if (platform !== 'darwin')
+    return [`${real}, or a virtual machine with Debian 13 on x86-64 or ARM64`];
   return [
-    `${real}, or hunt on an x86-64 Linux host or CI runner; an amd64 container on this Mac is not enough`,
-    'or emulate one, which is very slow: brew install qemu lima lima-additional-guestagents && limactl start --vm-type=qemu --arch=x86_64 && lima',
-    inside,
+    `${real}, or start a virtual machine: ${startLima}`,
+    `in it, unpack the linux-${arch} archive, build your program, and run dissent doctor`,
+    ...(arch === 'arm64'
+      ? ['ARM64 is experimental, and an amd64 container on this Mac does not work']
+      : []),
   ];
 }

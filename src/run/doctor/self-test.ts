@@ -8,8 +8,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { execa } from 'execa';
 import { messageOf } from '#packages/core/errors';
 import { isExecutable } from '#packages/core/executable';
-import { shim } from '#packages/syscall-shim/built';
 import { epochMs } from '../../sim/runtime/kernel/start-date.ts';
+import { abi } from '../../sim/runtime/native/arch/abi.ts';
 
 export interface SelfTestCase {
   readonly words: readonly [file: string, ...args: string[]];
@@ -45,7 +45,7 @@ export async function runSelfTest(parent = tmpdir()): Promise<SelfTestRuns> {
   const folder = mkdtempSync(join(parent, 'dissent-doctor-'));
   try {
     const words = [join(folder, 'self-test')] as const;
-    writeFileSync(words[0], shim.selfTest, { mode: 0o755 });
+    writeFileSync(words[0], abi.shim.selfTest, { encoding: 'base64', mode: 0o755 });
     // The temporary folder may be mounted `noexec`.
     if (!isExecutable(words[0]) && parent !== homedir()) return await runSelfTest(homedir());
     const dates = existsSync('/bin/date')
@@ -70,10 +70,10 @@ export function problemsIn({ first, replay, otherSeed, date }: SelfTestRuns): st
     'a thread switch corrupts registers': one.get('corruptSteps') !== 0n,
     'the order of threads ignores the seed': one.get('order') === other.get('order'),
     'the monotonic clock is not virtual': one.get('sleptSeconds') !== sleptSeconds,
-    'rdtsc is not virtual': one.get('counterSeconds') !== sleptSeconds,
+    "the CPU's counter is not virtual": one.get('counterSeconds') !== sleptSeconds,
     'the wall clock is not virtual': date !== undefined && Number(date.output) !== epochMs / 1000,
     'getrandom ignores the seed': one.get('random') === other.get('random'),
-    'programs can see rdrand': one.get('rdrand') !== 0n,
+    'programs can see hardware randomness': one.get('hardwareRandom') !== 0n,
     'a replay differs from its run': !isDeepStrictEqual(first, replay),
   };
   return Object.entries(problems).flatMap(([problem, isFound]) => (isFound ? problem : []));

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import type { Simulation } from '../../sim/runtime/kernel/simulation.ts';
-import { cpuIdentity } from '../../sim/runtime/native/cpu.ts';
+import { cpu } from '../../sim/runtime/native/arch/cpu.ts';
 import type { HostInputs } from '../../system-kind/simulated-system.ts';
 
 const known = new Map<string, { readonly stamp: string; readonly hash: string }>();
@@ -43,7 +43,7 @@ function hashOf(path: string): string {
 /** Call it after the run. Undefined if no native program ran. */
 export function hostInputsOf({ nativeMachines, hostFiles }: Simulation): HostInputs | undefined {
   if (nativeMachines.size === 0) return undefined;
-  const { model, features } = cpuIdentity();
+  const { model, features } = cpu.identity();
   const files = Object.fromEntries([...hostFiles].sort().map((path) => [path, hashOf(path)]));
   return { files, cpu: { model, features } };
 }

@@ -11,7 +11,7 @@ export function unpacked(
   test: Mocha.Context,
   tools: readonly string[],
 ): { folder: string; home: string } {
-  if (process.platform !== 'linux' || process.arch !== 'x64') skip(test, 'needs x86-64 Linux');
+  if (process.platform !== 'linux') skip(test, 'needs Linux');
   for (const tool of tools) {
     if (spawnSync(tool, ['--version']).error) skip(test, `no ${tool}`);
   }

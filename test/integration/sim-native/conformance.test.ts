@@ -6,7 +6,9 @@
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { abis } from '#src/sim/runtime/native/arch/abi';
 import { implementedCalls } from '#src/sim/runtime/native/dispatch';
+import { machine } from './machine.ts';
 import { compile, needCompiler, runOnLinux, sharedDirectory, simulate } from './support.ts';
 
 const sources = globSync('programs/*.c', { cwd: import.meta.dirname }).sort();
@@ -49,10 +51,16 @@ describe('system calls of a native program', function () {
     const traced = matches(readFileSync(join(directory.path, 'trace'), 'utf8'), / (\w+)\(/g);
     // System calls that the shim handles locally are not traced, so look for them in the test
     // programs' sources.
-    const inShim = matches(textOf('../../../packages/syscall-shim/source/*.c'), /case SYS_(\w+)/g);
+    const inShim = matches(
+      textOf('../../../packages/syscall-shim/source/**/*.c'),
+      /(?:case|if \(number !=) SYS_(\w+)/g,
+    );
     const named = matches(textOf('programs/*.c'), /((?<=RAW\()\w+|\w+(?=\())/g);
     const missing = [...inShim.union(new Set(Object.keys(implementedCalls)))].filter(
-      (name) => !traced.has(name) && !(inShim.has(name) && named.has(wrappers[name] ?? name)),
+      (name) =>
+        abis[machine.arch].callNames.includes(name) &&
+        !traced.has(name) &&
+        !(inShim.has(name) && named.has(wrappers[name] ?? name)),
     );
     // On Linux it would flush every disk of the machine; `disk-and-host.test.ts` covers it.
     assert.deepEqual(missing, ['sync']);

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { cpuidSites } from '#src/sim/runtime/native/elf/cpuid-patches';
+import { cpuidSites } from '#src/sim/runtime/native/arch/x64/cpuid-patches';
+import { instructionOffsets } from '#src/sim/runtime/native/arch/x64/instructions';
 import { ElfFile } from '#src/sim/runtime/native/elf/file';
-import { instructionOffsets } from '#src/sim/runtime/native/elf/instructions';
 import { compile, needCompiler, sharedDirectory, simulate } from './support.ts';
 
 describe('the CPU of a simulated native program', function () {

@@ -5,11 +5,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { execa } from 'execa';
-import { build, compilerHere } from '#packages/syscall-shim/build';
-import { shim } from '#packages/syscall-shim/built';
 import { stallSitesIn } from '#src/batch/hunt/repro/stall-sites';
 import { logsInMemory } from '#src/run/folder/node-logs';
 import { skip } from '#test/support/skip';
+import { machine } from './machine.ts';
 import { compile, needCompiler, sharedDirectory, simulate } from './support.ts';
 
 /** Empty once the process is gone. */
@@ -27,7 +26,7 @@ const isAlive = (pid) => /\) [^ZX]/.test(procFile(pid, 'stat'));
 const ticksOf = (pid) => Number(procFile(pid, 'stat').split(' ')[13] ?? 0);
 
 describe('a simulated native program', function () {
-  this.timeout(300_000);
+  this.timeout(Math.max(300_000, this.timeout()));
   const scenarios = [];
   let directory: ReturnType<typeof sharedDirectory>;
   let file: string;
@@ -79,11 +78,15 @@ describe('a simulated native program', function () {
     );
   });
 
-  scenario('gets repeatable jitter from rdtsc', Array(2).fill('time_stamps'), (one, again) => {
-    const steps = one.stdout.trim().split(' ').map(Number);
-    assert.ok(new Set(steps).size > 50 && Math.min(...steps) > 0, one.stdout);
-    assert.equal(again.stdout, one.stdout);
-  });
+  scenario(
+    "gets repeatable jitter from the CPU's counter",
+    Array(2).fill('time_stamps'),
+    (one, again) => {
+      const steps = one.stdout.trim().split(' ').map(Number);
+      assert.ok(new Set(steps).size > 50 && Math.min(...steps) > 0, one.stdout);
+      assert.equal(again.stdout, one.stdout);
+    },
+  );
 
   const stalling = Array.from({ length: 256 }, (_, i) => ({
     name: 'race',
@@ -142,21 +145,38 @@ describe('a simulated native program', function () {
     assert.match(stderr, /SIGSEGV in thread "applier" at dereference .*\n +fault address 0x10\n/);
   });
 
+  scenario(
+    'has a backtrace through code without unwind tables',
+    ['crash_in_vdso'],
+    ({ stderr }) => {
+      assert.match(stderr, /\n +at crash_in_vdso .*\n +at main /);
+    },
+  );
+
   scenario('has a deadlock reported with its threads and functions', ['deadlock'], ({ stderr }) => {
     assert.match(stderr, /deadlock: .*"scheduling" at deadlock .*"backwards" at lock_backwards/);
   });
 
-  const unknown = ['unknown_call', 'unknown_flag', 'legacy_call', 'probe'];
-  scenario(
-    'gets an error from an unknown call, unless that is a 32-bit one',
-    unknown,
-    (call, flag, legacy, probe) => {
-      assert.deepEqual([call.stdout, flag.stdout], ['ENOSYS', 'EINVAL']);
+  for (const [name, code] of Object.entries({
+    unknown_call: 'ENOSYS',
+    unknown_flag: 'EINVAL',
+    binary_path: 'EINVAL',
+    foreign_program: 'ENOEXEC',
+  })) {
+    scenario(`gets an error and a note: ${name}`, [name], ({ stdout, notices, refusal }) => {
+      assert.equal(stdout, code, refusal);
+      assert.match(notices.join(), new RegExp(`is not simulated, and fails with ${code}`));
+    });
+  }
+
+  scenario('can probe for io_uring', ['probe'], ({ stdout }) => assert.equal(stdout, '1'));
+
+  if (machine.arch === 'x64') {
+    scenario('gets an error from a 32-bit call', ['legacy_call'], ({ stdout, stderr, notices }) => {
       // A kernel without 32-bit calls raises a fault instead.
-      assert.match(legacy.refusal ?? legacy.stderr, /32-bit system call 20|SIGSEGV/);
-      assert.equal(probe.stdout, '1');
-    },
-  );
+      assert.match(`${stdout} ${notices} ${stderr}`, /^ENOSYS .*20 of the 32-bit ABI|SIGSEGV/);
+    });
+  }
 
   const faults = [
     ['an absolute deadline follows a jump ahead', 'sleep_until', { jumpMs: 6000 }, [4, 4]],
@@ -180,7 +200,8 @@ describe('a simulated native program', function () {
     },
   );
 
-  it('leaves no process behind when its worker is killed, even while it computes', async () => {
+  it('leaves no process behind when its worker is killed, even while it computes', async function () {
+    if (machine.arch !== process.arch) skip(this, 'cannot see the processes of a guest');
     const cases = JSON.stringify([{ words: [file, 'fork_and_compute'] }]);
     const worker = execa(process.execPath, [join(import.meta.dirname, 'run-main.ts'), cases], {
       reject: false,
@@ -198,15 +219,5 @@ describe('a simulated native program', function () {
     const ticks = () => Math.max(...pids.map(ticksOf));
     for (const limit = ticks() + 500; pids.some(isAlive); await delay(50))
       assert.ok(ticks() < limit, 'a process is still computing');
-  });
-
-  it('runs under a shim that matches a fresh build of its source', function () {
-    const { code, selfTest } = build();
-    if (compilerHere() !== shim.compiler)
-      skip(this, `made by ${shim.compiler}, and here is ${compilerHere()}`);
-    assert.ok(
-      code.equals(shim.code) && selfTest.equals(shim.selfTest),
-      'run node packages/syscall-shim/build.ts',
-    );
   });
 });

@@ -19,8 +19,8 @@ describe('the self-test of the native simulator', function () {
     const problems = {
       corruptSteps: /registers$/,
       sleptSeconds: /^the monotonic/,
-      counterSeconds: /^rdtsc/,
-      rdrand: /rdrand$/,
+      counterSeconds: /counter is not virtual$/,
+      hardwareRandom: /hardware randomness$/,
     };
     for (const [name, problem] of Object.entries(problems)) {
       const first = { ...runs.first, output: runs.first.output.replace(`${name} 0`, `${name} 1`) };
@@ -35,9 +35,9 @@ describe('the self-test of the native simulator', function () {
     assert.match(problemsIn({ ...runs, replay: runs.otherSeed }).join(), /^a replay differs/);
   });
 
-  it('is replaced on a Mac by the route to Linux, with emulation only for Apple silicon', () => {
+  it('is replaced on a Mac by the route to a Linux of the same architecture', () => {
     const route = (arch) => routeToLinux({ platform: 'darwin', arch }).join();
-    assert.match(route('x64'), /limactl start &&/);
-    assert.match(route('arm64'), /limactl start .*--arch=x86_64/);
+    assert.match(route('x64'), /limactl start .*linux-x64/);
+    assert.match(route('arm64'), /limactl start .*debian-13.*linux-arm64.*experimental/);
   });
 });

@@ -1,47 +1,37 @@
 /** Compiles C programs, and runs commands on Linux and in simulation. */
 
-import { chmodSync, mkdtempDisposableSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import assert from 'node:assert/strict';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { executableIn } from '#packages/core/executable';
+import { compilerFor } from '#packages/syscall-shim/build';
 import { skip } from '#test/support/skip';
+import { machine } from './machine.ts';
 
-export function needCompiler(context: Mocha.Context): void {
-  if (process.platform !== 'linux' || process.arch !== 'x64') skip(context, 'needs x86-64 Linux');
-  if (!executableIn(process.env['PATH'] ?? '', 'gcc')) skip(context, 'gcc is not installed');
-}
+export { sharedDirectory } from './machine.ts';
 
-/** Open to the unprivileged user of `runOnLinux`. */
-export function sharedDirectory() {
-  const directory = mkdtempDisposableSync(join(tmpdir(), 'dissent-native-'));
-  chmodSync(directory.path, 0o777);
-  return directory;
+export function needCompiler(context: Mocha.Context, arch = machine.arch): void {
+  const gcc = compilerFor(arch);
+  if (process.platform !== 'linux') skip(context, 'needs Linux');
+  if (!executableIn(process.env['PATH'] ?? '', gcc)) skip(context, `${gcc} is not installed`);
 }
 
 /** `source` is relative to this directory. Returns the executable. */
 export async function compile(source: string, directory: string, ...flags: string[]) {
   const file = join(directory, basename(source, '.c'));
-  await execa('gcc', ['-w', '-pthread', '-o', file, join(import.meta.dirname, source), ...flags]);
+  await execa(compilerFor(machine.arch), [
+    '-w',
+    '-pthread',
+    '-o',
+    file,
+    join(import.meta.dirname, source),
+    ...flags,
+  ]);
   return file;
 }
 
 /** In an empty directory, and unprivileged, as a simulated node is. */
-export async function runOnLinux([file, ...args]: readonly string[]) {
-  using directory = sharedDirectory();
-  const { stdout, stderr, exitCode } = await execa(file, args, {
-    ...(process.getuid() === 0 && { uid: 65_534, gid: 65_534 }),
-    cwd: directory.path,
-    env: { PATH: '/usr/bin:/bin' },
-    extendEnv: false,
-    input: '',
-    // Only ends a program that hangs, before Mocha abandons it.
-    timeout: 540_000,
-    reject: false,
-    stripFinalNewline: false,
-  });
-  return { stdout, stderr, code: exitCode };
-}
+export const runOnLinux = (words: readonly string[]) => machine.runUnprivileged(words);
 
 /**
  * A case has `words`, and optionally `seed`, `cwd`, `env`, `coversLines`, disk `troubles`, a
@@ -51,7 +41,8 @@ export async function runOnLinux([file, ...args]: readonly string[]) {
  * simulator.
  */
 export async function simulate(cases: readonly object[], env = {}, wrapper?: string) {
-  const args = ['--no-warnings', join(import.meta.dirname, 'run-main.ts'), JSON.stringify(cases)];
-  const [file, ...rest] = [...(wrapper ? [wrapper] : []), process.execPath, ...args];
-  return JSON.parse((await execa(file, rest, { env })).stdout);
+  const words = [...(wrapper ? [wrapper] : []), ...machine.simulator, JSON.stringify(cases)];
+  const { stdout, stderr, code } = await machine.run(words, env);
+  assert.equal(code, 0, stderr);
+  return JSON.parse(stdout);
 }

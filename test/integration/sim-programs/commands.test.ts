@@ -169,7 +169,7 @@ describe('commands on simulated programs', function () {
     const { stderr, exitCode } = await dissent(
       `test ${join(store, 'other.yaml')} --world sim ${small}`,
       {
-        NODE_OPTIONS: `--import=data:text/javascript,Object.defineProperty(process,'arch',{value:'arm64'})`,
+        NODE_OPTIONS: `--import=data:text/javascript,Object.defineProperty(process,'arch',{value:'riscv64'})`,
         // esbuild would otherwise look for its build for that architecture.
         ESBUILD_BINARY_PATH: `${process.cwd()}/node_modules/@esbuild/${process.platform}-${process.arch}/bin/esbuild`,
       },
@@ -177,7 +177,7 @@ describe('commands on simulated programs', function () {
     assert.equal(exitCode, 2, stderr);
     assert.match(
       stderr,
-      /`sh kv.sh .*` cannot be simulated: .* only on x86-64 Linux, not on arm64.*\nnext: run it with --world real/,
+      /`sh kv.sh .*` cannot be simulated: .* only on x86-64 and ARM64 Linux, not on riscv64.*\nnext: run it with --world real/,
     );
   });
 

@@ -35,7 +35,8 @@ const isPortable = (file: string): boolean =>
 
 function native(file: string, { words: [name = '', ...args], cwd, env }: Invocation): Executable {
   const problem = nativeProblem();
-  if (problem !== undefined) throw new Unsupported(problem, 'in an x86-64 Linux virtual machine');
+  if (problem !== undefined)
+    throw new Unsupported(problem, 'in a Linux virtual machine (see dissent doctor)');
   if (!isExecutable(file)) {
     throw new BadInput(
       `cannot start ${name}: ${file} is not executable.\nnext: chmod +x ${shellWord(file)}`,

@@ -7,6 +7,7 @@ const errorTexts = {
   EAFNOSUPPORT: 'address family not supported',
   EINVAL: 'invalid argument',
   ENODEV: 'no such device',
+  ENOEXEC: 'exec format error',
   ENOPROTOOPT: 'protocol not available',
   ENOSYS: 'function not implemented',
   ENOTTY: 'inappropriate ioctl',

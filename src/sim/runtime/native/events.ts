@@ -1,10 +1,10 @@
 /** The requests of a shim that are not system calls. */
 
-import { command, event } from '#packages/syscall-shim/protocol';
+import { event } from '#packages/syscall-shim/protocol';
 import { perProcess } from '../kernel/running.ts';
 import { busySeconds } from '../kernel/turns.ts';
-import { cpuid } from './cpu.ts';
-import { cannotSimulateThread, logCrash, logStallSite } from './diagnostics/reports.ts';
+import { cpu } from './arch/cpu.ts';
+import { cannotSimulateThread, logCrash, logStallSite, refuseCall } from './diagnostics/reports.ts';
 import { exit } from './processes/lifecycle.ts';
 import { crashSignals, signalName, stopSignals } from './processes/signals.ts';
 import type { Thread } from './thread.ts';
@@ -47,7 +47,7 @@ function takeDefaultAction(thread: Thread, signal: number, address: number): voi
 export function handleEvent(thread: Thread, kind: number, a: number, b: number): void {
   switch (kind) {
     case event.cpuid:
-      return thread.guest.channel.queue(command.setCpuid, ...cpuid(a, b).map((one) => one >>> 0));
+      return cpu.emulateCpuid?.(thread.guest.channel, a, b);
     case event.fatalSignal:
       return takeDefaultAction(thread, a, b);
     case event.stall:
@@ -60,9 +60,6 @@ export function handleEvent(thread: Thread, kind: number, a: number, b: number):
         `is in a busy loop: a thread has made no system call for ${busySeconds} s of CPU time`,
       );
     default:
-      throw cannotSimulateThread(
-        thread,
-        `uses the 32-bit system call ${a}, which cannot be simulated`,
-      );
+      return thread.finish(refuseCall(thread, `${a} of the 32-bit ABI`, 'ENOSYS'));
   }
 }

@@ -9,13 +9,12 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import host from 'node:process';
 import { HarnessFailure } from '#packages/core/errors';
-import { shim } from '#packages/syscall-shim/built';
-import { command, firstChannel } from '#packages/syscall-shim/protocol';
+import { firstChannel } from '#packages/syscall-shim/protocol';
 import { outside } from '../kernel/running.ts';
+import { abi, architecture } from './arch/abi.ts';
 import { Channel } from './shim/channel.ts';
 
-const [WNOHANG, SEEK_DATA, SEEK_HOLE] = [1, 3, 4];
-const OSXSAVE = 1 << 27;
+const [WNOHANG, SEEK_DATA, SEEK_HOLE, AT_FDCWD] = [1, 3, 4, -100];
 
 let started: Channel | undefined;
 
@@ -25,7 +24,7 @@ function spawnFrom(parent: string): number | undefined {
   try {
     folder = mkdtempSync(join(parent, 'dissent-shim-'));
     const file = join(folder, 'dissent-shim');
-    writeFileSync(file, shim.code, { mode: 0o700 });
+    writeFileSync(file, abi.shim.code, { encoding: 'base64', mode: 0o700 });
     // Detached, so that Ctrl-C does not end programs before their worker. It dies with the worker.
     const child = spawn(file, [String(host.pid)], { env: {}, stdio: 'ignore', detached: true });
     child.on('error', () => undefined).unref();
@@ -52,7 +51,8 @@ function start(): Channel {
     }
     return new Channel(pid, firstChannel.down, firstChannel.up);
   } catch (error) {
-    const needs = 'it needs /proc, seccomp filters and PR_SET_TSC, which emulators lack';
+    const needs =
+      'it needs /proc, seccomp filters and PR_SET_TSC, which Rosetta and other user-mode emulators lack';
     throw new HarnessFailure(`the system call shim does not start: ${needs} (${String(error)})`);
   }
 }
@@ -64,12 +64,13 @@ export function launcher(): Channel {
 
 /** Why this machine cannot simulate native programs. */
 export function nativeProblem(): string | undefined {
-  if (host.platform !== 'linux' || host.arch !== 'x64') {
-    return `native programs are simulated only on x86-64 Linux, not on ${host.arch} ${host.platform}`;
+  if (host.platform !== 'linux' || host.arch !== architecture) {
+    return `native programs are simulated only on x86-64 and ARM64 Linux, not on ${host.arch} ${host.platform}`;
   }
   try {
-    launcher().ask(command.cpuid, 1);
-    return launcher().data.readInt32LE(8) & OSXSAVE ? undefined : 'the CPU has no XSAVE';
+    const problem = abi.hostProblem(launcher);
+    if (problem === undefined) launcher();
+    return problem;
   } catch (error) {
     return (error as Error).message;
   }
@@ -83,7 +84,7 @@ export function reap(isLast: boolean): void {
 /** The parts of a sparse file that are not holes. */
 export function dataRanges(hostPath: string): [start: number, end: number][] {
   const channel = launcher();
-  const fd = channel.realCall('open', [Buffer.from(`${hostPath}\0`)]);
+  const fd = channel.realCall('openat', [AT_FDCWD, Buffer.from(`${hostPath}\0`)]);
   if (fd < 0) throw new HarnessFailure(`cannot open ${hostPath}: errno ${-fd}`);
   const ranges: [number, number][] = [];
   for (let at = channel.realCall('lseek', [fd, 0, SEEK_DATA]); at >= 0; ) {

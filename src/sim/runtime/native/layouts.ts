@@ -15,11 +15,6 @@ export const flock = struct({ l_type: u16, l_whence: u16, l_start: i64, l_len: i
 export const dirent64 = struct({
   d_ino: i64, d_off: i64, d_reclen: u16, d_type: u8, d_name: chars(256),
 });
-export const stat = struct({
-  st_dev: i64, st_ino: i64, st_nlink: i64, st_mode: u32, st_uid: u32, st_gid: u32, st_rdev: i64,
-  st_size: i64, st_blksize: i64, st_blocks: i64, st_atim: time, st_mtim: time, st_ctim: time,
-  _: chars(24),
-});
 export const statx = struct({
   stx_mask: u32, stx_blksize: u32, stx_attributes: i64, stx_nlink: u32, stx_uid: u32, stx_gid: u32,
   stx_mode: u16, stx_ino: i64, stx_size: i64, stx_blocks: i64, stx_attributes_mask: i64,

@@ -14,3 +14,5 @@ export const mainStack = { start: 0x6fff_0000_0000 - 8 * 2 ** 20, end: 0x6fff_00
 export const pageBytes = 4096;
 export const pageFloor = (at: number): number => at - (at % pageBytes);
 export const pageCeil = (at: number): number => pageFloor(at + pageBytes - 1);
+
+export const PROT = { READ: 1, WRITE: 2, EXEC: 4 } as const;

@@ -1,12 +1,12 @@
 /**
- * Starts an unmodified x86-64 Linux program as a simulated process.
+ * Starts an unmodified Linux program as a simulated process.
  * `packages/syscall-shim/README.md` explains how it runs.
  */
 
 import { getSystemErrorMessage } from 'node:util';
 import { cannotSimulate } from '../kernel/escapes.ts';
 import type { VirtualProcess } from '../kernel/process.ts';
-import { trapsCpuid } from './cpu.ts';
+import { cpu } from './arch/cpu.ts';
 import { TaskIo } from './descriptors/io.ts';
 import { serve } from './dispatch.ts';
 import { findExecutable, type Invocation } from './elf/executable.ts';
@@ -34,14 +34,8 @@ export interface NativeInput {
   end(): void;
 }
 
-/**
- * Hides RDRAND and RDSEED from an OpenSSL whose assembly lacks unwind tables, and so is not
- * patched.
- */
-const withoutHardwareRandom = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' };
-
 function invocationOf({ file, args, env }: NativeCommand): Invocation {
-  const variables = Object.entries(trapsCpuid() ? env : { ...withoutHardwareRandom, ...env });
+  const variables = Object.entries({ ...cpu.variables?.(), ...env });
   return {
     path: file,
     args: args.map((word) => Buffer.from(word)),

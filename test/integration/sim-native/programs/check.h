@@ -14,6 +14,7 @@
 #include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "arch.h"
 
 static inline long show(int line, const char *text, long result) {
   if (result == -1) printf("%d: %s fails with %s\n", line, text, strerrorname_np(errno));

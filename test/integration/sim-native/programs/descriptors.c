@@ -52,7 +52,7 @@ static void pipes(void) {
 static void blocking(void) {
   int ends[2];
   long total = 0;
-  RAW(pipe, ends);
+  LEGACY(pipe, ends);
   IN_CHILD(SHOW(write(ends[1], calloc(1, 1 << 20), 1 << 20)));
   close(ends[1]);
   for (long count; (count = read(ends[0], buffer, 50000)) > 0;) total += count;
@@ -81,7 +81,7 @@ static void interrupted(void) {
 
 static void fifos(void) {
   SHOW(mknodat(AT_FDCWD, "fifo", S_IFIFO | 0600, 0));
-  SHOW(RAW(mknod, "fifo", S_IFIFO | 0600, 0));
+  SHOW(LEGACY(mknod, "fifo", S_IFIFO | 0600, 0));
   SHOW(open("fifo", O_WRONLY | O_NONBLOCK));
   int fd = open("fifo", O_RDONLY | O_NONBLOCK);
   SHOW(events_of(fd));

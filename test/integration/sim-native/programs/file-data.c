@@ -3,7 +3,7 @@
 #include <sys/sendfile.h>
 
 static void positions(void) {
-  int fd = SHOW(RAW(open, "a", O_RDWR | O_CREAT, 0644));
+  int fd = SHOW(LEGACY(open, "a", O_RDWR | O_CREAT, 0644));
   SHOW(write(fd, "hello", 5));
   SHOW(read(fd, buffer, 9));
   SHOW(lseek(fd, 3, SEEK_END));
@@ -61,7 +61,7 @@ static void sizes(void) {
   SHOW(fallocate(fd, 0, 0, 0));
   SHOW(fallocate(reading, 0, 0, 1));
   SHOW_READ(read(reading, buffer, 99));
-  SHOW(status_of(RAW(creat, "s", 0600)).st_size);
+  SHOW(status_of(LEGACY(creat, "s", 0600)).st_size);
 }
 
 static void syncs(void) {

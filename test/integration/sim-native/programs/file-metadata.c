@@ -8,9 +8,9 @@ static void statuses(int fd) {
   struct statx extended;
   struct statfs system;
   symlink("f", "link");
-  SHOW(RAW(stat, "link", &status) ?: status.st_mode);
+  SHOW(LEGACY(stat, "link", &status) ?: status.st_mode);
   SHOW(status.st_ino == status_of(fd).st_ino && status.st_uid == getuid());
-  SHOW(RAW(lstat, "link", &status) ?: status.st_mode);
+  SHOW(LEGACY(lstat, "link", &status) ?: status.st_mode);
   SHOW(status.st_size);
   SHOW(RAW(newfstatat, fd, "", &status, AT_EMPTY_PATH) ?: status.st_size);
   SHOW(RAW(newfstatat, fd, "", &status, 0));
@@ -64,10 +64,10 @@ static void times(int fd) {
   SHOW(futimens(fd, (struct timespec[]){{1, 0}, {0, -5}}));
   SHOW(status_of(fd).st_mtim.tv_nsec);
   SHOW(status_of(fd).st_atime);
-  SHOW(RAW(utimes, "f", (long[]){1, 0, 3, 0}) ?: status_of(fd).st_mtime);
-  SHOW(RAW(utime, "f", (long[]){1, 4}) ?: status_of(fd).st_mtime);
+  SHOW(LEGACY(utimes, "f", (long[]){1, 0, 3, 0}) ?: status_of(fd).st_mtime);
+  SHOW(LEGACY(utime, "f", (long[]){1, 4}) ?: status_of(fd).st_mtime);
   SHOW(write(fd, "x", 1) && status_of(fd).st_mtime > 4);
-  RAW(utime, "d", (long[]){1, 4});
+  LEGACY(utime, "d", (long[]){1, 4});
   SHOW(mkdir("d/e", 0700) ?: status_of(open("d", O_RDONLY)).st_mtime > 4);
 }
 

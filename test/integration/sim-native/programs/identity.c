@@ -60,7 +60,7 @@ int main(void) {
   struct sysinfo machine;
   users();
   limits();
-  SHOW(uname(&names) ?: strcmp(names.sysname, "Linux") ?: strcmp(names.machine, "x86_64"));
+  SHOW(uname(&names) ?: strcmp(names.sysname, "Linux") ?: strcmp(names.machine, MACHINE));
   SHOW(sysinfo(&machine) ?: machine.mem_unit == 1 && machine.freeram < machine.totalram);
   SHOW_READ(prctl(PR_GET_NAME, buffer) ?: 16);
   SHOW_READ(prctl(PR_SET_NAME, "longer than fifteen bytes") ?: prctl(PR_GET_NAME, buffer) ?: 16);

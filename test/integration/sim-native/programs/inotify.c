@@ -12,7 +12,7 @@ static void show_events(int fd) {
 }
 
 int main(void) {
-  int directory = inotify_init1(IN_NONBLOCK), file = RAW(inotify_init);
+  int directory = inotify_init1(IN_NONBLOCK), file = LEGACY(inotify_init);
   SHOW(inotify_add_watch(directory, "no", IN_MODIFY));
   SHOW(inotify_add_watch(directory, ".", IN_ALL_EVENTS));
   SHOW(inotify_add_watch(directory, ".", IN_MODIFY | IN_MASK_ADD));

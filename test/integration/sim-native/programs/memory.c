@@ -14,7 +14,7 @@ static void mappings(void) {
   SHOW(map(start + 1, PAGE, MAP_PRIVATE | MAP_FIXED));
   SHOW(map(start, PAGE, MAP_PRIVATE | MAP_FIXED_NOREPLACE));
   SHOW(map(start, PAGE, MAP_PRIVATE) != start);
-  SHOW((unsigned long)map(0, PAGE, MAP_PRIVATE | MAP_32BIT) < 1UL << 31);
+  ON_X86(SHOW((unsigned long)map(0, PAGE, MAP_PRIVATE | MAP_32BIT) < 1UL << 31));
   SHOW(munmap(start + 1, PAGE));
   SHOW(munmap(start + PAGE, PAGE));
   SHOW(mprotect(start + PAGE, PAGE, PROT_READ));

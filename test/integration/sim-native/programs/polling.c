@@ -37,8 +37,8 @@ static void triggers(unsigned mode) {
 }
 
 static void interests(void) {
-  int epoll = RAW(epoll_create, 1), outer = epoll_create1(0), a = eventfd(1, 0), b = eventfd(1, 0);
-  SHOW(RAW(epoll_create, 0));
+  int epoll = LEGACY(epoll_create, 1), outer = epoll_create1(0), a = eventfd(1, 0), b = eventfd(1, 0);
+  SHOW(LEGACY(epoll_create, 0));
   SHOW(control(outer, EPOLL_CTL_ADD, epoll, EPOLLIN) ?: ready(outer));
   SHOW(control(epoll, EPOLL_CTL_ADD, outer, EPOLLIN));
   SHOW(control(epoll, EPOLL_CTL_ADD, epoll, EPOLLIN));
@@ -49,7 +49,7 @@ static void interests(void) {
   SHOW(control(epoll, EPOLL_CTL_ADD, a, EPOLLIN));
   SHOW(control(epoll, EPOLL_CTL_ADD, b, EPOLLIN));
   for (int i = 0; i < 3; i++) SHOW(epoll_wait(epoll, found, 1, -1) * found[0].data.u64);
-  SHOW(RAW(epoll_wait, epoll, found, 0, 0));
+  SHOW(LEGACY(epoll_wait, epoll, found, 0, 0));
   SHOW(epoll_ctl(epoll, EPOLL_CTL_DEL, a, 0));
   take(b);
   SHOW(epoll_pwait2(epoll, found, 8, &(struct timespec){0, 1000}, 0));
@@ -59,7 +59,7 @@ static void interests(void) {
 }
 
 static void sets(void) {
-  int fd = RAW(eventfd, 0);
+  int fd = LEGACY(eventfd, 0, 0);
   struct pollfd list[] = {{fd, POLLIN, 0}, {-1, POLLIN, 7}, {60, 0, 0}, {fd, POLLOUT, 0}};
   SHOW(poll(list, 2, 1));
   SHOW(poll(list, 4, -1));
@@ -68,9 +68,9 @@ static void sets(void) {
   long in = 1L << fd, out = in, timeout[] = {0, 1000};
   SHOW(RAW(pselect6, fd + 1, &in, &out, 0L, 0L, 0L));
   SHOW(in + (out >> fd));
-  SHOW(RAW(select, fd + 1, &out, 0L, 0L, timeout));
+  SHOW(LEGACY(select, fd + 1, &out, 0L, 0L, timeout));
   SHOW(out + timeout[1]);
-  SHOW(RAW(select, 61, &(long){1L << 60}, 0L, 0L, 0L));
+  SHOW(LEGACY(select, 61, &(long){1L << 60}, 0L, 0L, 0L));
 }
 
 static void counters(void) {

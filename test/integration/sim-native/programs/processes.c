@@ -56,7 +56,7 @@ static void executing(char *self) {
 static void waiting(void) {
   siginfo_t info;
   SHOW(RAW(wait4, -1, 0, 0, 0));
-  int pid = RAW(fork);
+  int pid = LEGACY(fork);
   if (pid == 0) pause();
   SHOW(waitpid(pid, 0, WNOHANG));
   SHOW(waitpid(pid, 0, 0x100));

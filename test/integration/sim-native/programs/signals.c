@@ -18,7 +18,7 @@ static void record(int signal, siginfo_t *info, void *context) {
   last = *info;
   handled++;
   if (signal == SIGSEGV || signal == SIGFPE) siglongjmp(escape, 1);
-  if (signal == SIGILL) ((ucontext_t *)context)->uc_mcontext.gregs[REG_RIP] += 2;
+  if (signal == SIGILL) SKIP_UNDEFINED((ucontext_t *)context);
 }
 
 static int handle(int signal, int flags) {
@@ -112,7 +112,7 @@ static void faults(void) {
   SHOW(stack_flags);
   if (!sigsetjmp(escape, 1)) zero = 7 / zero;
   SHOW(last.si_code);
-  __asm__ volatile("ud2");
+  __asm__ volatile(UNDEFINED_INSTRUCTION);
   SHOW(handled);
   IN_CHILD(handle(SIGSEGV, 0); recurse(0));
   SHOW(WTERMSIG(reap()));

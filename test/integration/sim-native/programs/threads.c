@@ -1,11 +1,9 @@
 /* Threads and futexes, also between processes. */
 #include "check.h"
-#include <asm/prctl.h>
 #include <linux/futex.h>
 #include <linux/membarrier.h>
 #include <pthread.h>
 #include <semaphore.h>
-#include <xmmintrin.h>
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static __thread long own;
@@ -23,7 +21,7 @@ static long join(pthread_t thread) {
 }
 
 static long count_up(long rounding) {
-  _MM_SET_ROUNDING_MODE(rounding);
+  SET_ROUNDING(rounding);
   for (int i = 0; i < 20; i++) {
     pthread_mutex_lock(&lock);
     int seen = total;
@@ -32,7 +30,7 @@ static long count_up(long rounding) {
     own++;
     pthread_mutex_unlock(&lock);
   }
-  return own + _MM_GET_ROUNDING_MODE();
+  return own + GET_ROUNDING();
 }
 
 static long wait_for_word(long bits) { return RAW(futex, &word, FUTEX_WAIT_BITSET_PRIVATE, 0, 0, 0, bits); }
@@ -56,6 +54,24 @@ static void futexes(void) {
   SHOW(join(waiter));
 }
 
+static long wait_shared(void) { return RAW(futex, &word, FUTEX_WAIT, 0, 0); }
+
+static void other_wake_ups(void) {
+  for (int op = 0; op < 16; op++) {
+    SHOW(RAW(futex, &word, FUTEX_WAKE_OP_PRIVATE, 1, 1, &other, FUTEX_OP(op, (op == FUTEX_OP_ADD ? -9 : op + 3), 0, 0)) ?: other);
+  }
+  pthread_t waiter = start(wait_for_word, 1);
+  usleep(1000);
+  SHOW(RAW(futex, &other, FUTEX_WAKE_OP_PRIVATE, 1, 1, &word, FUTEX_OP(FUTEX_OP_SET, 0, FUTEX_OP_CMP_LT, -1)));
+  while (RAW(futex, &other, FUTEX_WAKE_OP_PRIVATE, 1, 1, &word, FUTEX_OP(FUTEX_OP_SET, 0, FUTEX_OP_CMP_GT, -1)) == 0) usleep(1000);
+  SHOW(join(waiter));
+  waiter = start(wait_shared, 0);
+  SHOW(RAW(futex, &word, FUTEX_CMP_REQUEUE, 0, 1, &other, 5));
+  while (RAW(futex, &word, FUTEX_CMP_REQUEUE, 0, 1, &other, 0) == 0) usleep(1000);
+  RAW(futex, &other, FUTEX_WAKE, 1);
+  SHOW(join(waiter));
+}
+
 static void between_processes(void) {
   struct { sem_t ready; pthread_mutex_t lock; } *shared = mmap(0, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   pthread_mutexattr_t robust;
@@ -73,16 +89,17 @@ static void between_processes(void) {
 }
 
 int main(void) {
-  pthread_t first = start(count_up, _MM_ROUND_UP), second = start(count_up, _MM_ROUND_DOWN), sleeper = start(pause, 0);
+  pthread_t first = start(count_up, 1), second = start(count_up, 2), sleeper = start(pause, 0);
   SHOW(join(first));
   SHOW(join(second));
   SHOW(total);
   SHOW(join(start(gettid, 0)) != getpid());
   futexes();
+  other_wake_ups();
   between_processes();
   SHOW(pthread_cancel(sleeper) ?: join(sleeper) == (long)PTHREAD_CANCELED);
   SHOW(RAW(clone, CLONE_THREAD, 0));
-  SHOW(RAW(arch_prctl, ARCH_GET_FS, &first) ?: first == pthread_self());
+  ON_X86(SHOW(RAW(arch_prctl, ARCH_GET_FS, &first) ?: first == pthread_self()));
   SHOW(RAW(membarrier, MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED, 0) ?: RAW(membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0));
   SHOW(RAW(membarrier, 3, 0));
   start(outlive, pthread_self());

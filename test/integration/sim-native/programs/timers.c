@@ -3,7 +3,6 @@
 #include <sys/random.h>
 #include <sys/time.h>
 #include <time.h>
-#include <x86intrin.h>
 
 static long now(int clock) {
   struct timespec time;
@@ -15,12 +14,14 @@ static struct timespec at(long ns) { return (struct timespec){ns / 1000000000, n
 static void clocks(void) {
   struct timespec time = at(2000000);
   struct timeval coarse;
-  long before = now(CLOCK_MONOTONIC), counter = __rdtsc();
+  long before = now(CLOCK_MONOTONIC), counter = READ_COUNTER();
   SHOW(RAW(nanosleep, &time, 0) ?: now(CLOCK_MONOTONIC) - before >= 2000000);
-  SHOW(__rdtscp((unsigned *)buffer) > counter);
+  SHOW(READ_COUNTER() > counter);
+  ON_X86(SHOW(__builtin_ia32_rdtscp((unsigned *)buffer) > counter));
   time = at(before = now(CLOCK_REALTIME) + 2000000);
   SHOW(clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &time, 0) ?: now(CLOCK_REALTIME) >= before);
-  SHOW(RAW(gettimeofday, &coarse, 0) ?: labs(coarse.tv_sec - RAW(time, 0)) < 60);
+  SHOW(RAW(gettimeofday, &coarse, 0) ?: labs(coarse.tv_sec - now(CLOCK_REALTIME) / 1000000000) < 60);
+  ON_X86(SHOW(labs(coarse.tv_sec - RAW(time, 0)) < 60));
   SHOW(now(CLOCK_THREAD_CPUTIME_ID) > 0);
   SHOW(now(99));
   SHOW(RAW(clock_gettime, CLOCK_MONOTONIC, 8L));

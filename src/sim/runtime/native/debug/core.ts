@@ -2,14 +2,15 @@
 
 import { closeSync, existsSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import { basename } from 'node:path';
-import { ELFCLASS64, ELFMAG, Elf64_Ehdr, Elf64_Phdr, EM_X86_64 } from '#packages/struct-layout/elf';
+import { ELFCLASS64, ELFMAG, Elf64_Ehdr, Elf64_Phdr } from '#packages/struct-layout/elf';
 import { chars, i32, i64, struct, u8, u16, u32 } from '#packages/struct-layout/struct';
 import { heartbeat } from '../../kernel/turns.ts';
+import { abi } from '../arch/abi.ts';
 import type { Guest } from '../guest.ts';
 import { pageBytes, pageCeil } from '../platform.ts';
 import { words } from '../words.ts';
 import { mappingsOf, type RealMapping, readBytesMax, readMemory } from './memory.ts';
-import { currentTid, registersOf, user_fpregs_struct, user_regs_struct } from './registers.ts';
+import { currentTid, registersOf } from './registers.ts';
 
 const [ET_CORE, ELFDATA2LSB, EV_CURRENT, PT_LOAD, PT_NOTE] = [4, 1, 1, 1, 4];
 const PF = { X: 1, W: 2, R: 4 } as const;
@@ -18,10 +19,10 @@ const NT = { PRSTATUS: 1, FPREGSET: 2, PRPSINFO: 3, AUXV: 6, FILE: 0x4649_4c45 }
 const noteHeader = struct({ n_namesz: u32, n_descsz: u32, n_type: u32, name: chars(8) });
 
 // biome-ignore format: a table
-const elf_prstatus = struct({
+const elf_prstatus = (registerBytes: number) => struct({
   si_signo: i32, si_code: i32, si_errno: i32, pr_cursig: u16, pr_sigpend: i64, pr_sighold: i64,
   pr_pid: i32, pr_ppid: i32, pr_pgrp: i32, pr_sid: i32, pr_times: chars(64),
-  pr_reg: chars(user_regs_struct.sizeof), pr_fpvalid: i32,
+  pr_reg: chars(registerBytes), pr_fpvalid: i32,
 });
 
 // biome-ignore format: a table
@@ -43,13 +44,9 @@ function note(n_type: number, data: Buffer): Buffer {
 }
 
 function threadNotes(guest: Guest, tid: number, signal: number): Buffer[] {
-  const registers = registersOf(guest, tid);
-  const pr_reg = user_regs_struct.encode(registers);
+  const { general: pr_reg, vector } = registersOf(guest, tid).forCore();
   const status = { si_signo: signal, pr_cursig: signal, pr_pid: tid, pr_reg, pr_fpvalid: 1 };
-  return [
-    note(NT.PRSTATUS, elf_prstatus.encode(status)),
-    note(NT.FPREGSET, user_fpregs_struct.encode(registers.fpu)),
-  ];
+  return [note(NT.PRSTATUS, elf_prstatus(pr_reg.length).encode(status)), note(NT.FPREGSET, vector)];
 }
 
 /** The copies of simulated files have no names. */
@@ -121,7 +118,7 @@ function segmentOf(mapping: RealMapping, p_offset: number) {
 // biome-ignore format: a table
 const fileHeader = (e_phnum: number): Buffer => Elf64_Ehdr.encode({
   ei_magic: ELFMAG, ei_class: ELFCLASS64, ei_data: ELFDATA2LSB, ei_version: EV_CURRENT,
-  e_type: ET_CORE, e_machine: EM_X86_64, e_version: EV_CURRENT, e_ehsize: Elf64_Ehdr.sizeof,
+  e_type: ET_CORE, e_machine: abi.elfMachine, e_version: EV_CURRENT, e_ehsize: Elf64_Ehdr.sizeof,
   e_phoff: Elf64_Ehdr.sizeof, e_phentsize: Elf64_Phdr.sizeof, e_phnum,
 });
 

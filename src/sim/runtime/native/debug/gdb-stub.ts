@@ -8,7 +8,7 @@ import { signalName } from '../processes/signals.ts';
 import { words } from '../words.ts';
 import { fromHex, type GdbConnection, packetBytes, toHex } from './gdb-connection.ts';
 import { readMemory } from './memory.ts';
-import { currentTid, encodeForGdb, registersOf } from './registers.ts';
+import { currentTid, registersOf } from './registers.ts';
 
 export interface StopReport {
   /** Linux's number, or 0. */
@@ -18,7 +18,7 @@ export interface StopReport {
   readonly reason?: 'swbreak:' | 'replaylog:begin' | 'replaylog:end';
   /**
    * gdb steps off a breakpoint before it resumes, and needs to see the thread move. Where that step
-   * is impossible, the thread appears this many bytes from its place.
+   * is impossible, the thread appears this many of the shortest instructions from its place.
    */
   readonly displacement?: number;
 }
@@ -157,7 +157,6 @@ export class GdbStub {
   #registers({ guest, tid, displacement = 0 }: Stopped): string {
     if (!guest.threads.has(this.#selectedTid)) return error;
     const registers = registersOf(guest, this.#selectedTid);
-    if (this.#selectedTid === tid) registers.rip += BigInt(displacement);
-    return encodeForGdb(registers).toString('hex');
+    return registers.forGdb(this.#selectedTid === tid ? displacement : 0).toString('hex');
   }
 }

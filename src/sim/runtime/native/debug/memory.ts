@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { address, command } from '#packages/syscall-shim/protocol';
+import { abi } from '../arch/abi.ts';
 import type { Guest } from '../guest.ts';
 import { pageBytes, pageFloor } from '../platform.ts';
 
@@ -44,7 +45,8 @@ export const readBytesMax = 65_536;
 export function readMemory(guest: Guest, at: number, size: number): Buffer {
   if (!Number.isSafeInteger(at) || !(size > 0)) return Buffer.alloc(0);
   const bytes = readPrefix(guest, at, Math.min(size, readBytesMax));
-  for (const [place, original] of guest.stops.breakpoints) {
+  for (const [instruction, original] of guest.stops.breakpoints) {
+    const place = instruction + abi.breakpoint.offset;
     if (place >= at && place < at + bytes.length) bytes[place - at] = original;
   }
   return bytes;

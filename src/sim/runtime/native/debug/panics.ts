@@ -33,7 +33,7 @@ export function panicEntriesOf({ program }: Guest): readonly number[] {
 /** For a guest that is stopped before a `write`. */
 export function isPrintingPanic(guest: Guest): boolean {
   if (panicEntriesOf(guest).length > 0) return false;
-  const { rsi, rdx } = registersOf(guest, 0);
-  const text = readMemory(guest, Number(rsi), Math.min(Number(rdx), messageStartBytes));
+  const [, at, size] = registersOf(guest, 0).args;
+  const text = readMemory(guest, at, Math.min(size, messageStartBytes));
   return messageStart.test(text.toString('latin1'));
 }

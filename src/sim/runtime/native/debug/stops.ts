@@ -7,6 +7,7 @@ import { HarnessFailure } from '#packages/core/errors';
 import { command, reason, request, step, stop } from '#packages/syscall-shim/protocol';
 import type { Simulation } from '../../kernel/simulation.ts';
 import { heartbeat } from '../../kernel/turns.ts';
+import { abi } from '../arch/abi.ts';
 import { hex } from '../errors.ts';
 import type { Guest } from '../guest.ts';
 import { requests } from '../shim/channel.ts';
@@ -36,7 +37,7 @@ export interface GuestObserver {
 /** Set it before the nodes start. It sees no client programs and no one-off commands. */
 export const guestObservers = new WeakMap<Simulation, GuestObserver>();
 
-const int3 = 0xcc;
+const { breakpoint } = abi;
 const patchesPerCommand = 32_768;
 
 export class Stops {
@@ -62,7 +63,7 @@ export class Stops {
   /** Each address begins an instruction in mapped code. Ascending order is fastest. */
   insert(addresses: Iterable<number>): void {
     const added = [...new Set(addresses)].filter((at) => !this.#originals.has(at));
-    const originals = this.#patch(added, Buffer.alloc(added.length, int3));
+    const originals = this.#patch(added, Buffer.alloc(added.length, breakpoint.byte));
     for (const [i, at] of added.entries()) this.#originals.set(at, originals[i] as number);
   }
 
@@ -103,7 +104,7 @@ export class Stops {
   }
 
   #arrive(stop: Stop): void {
-    if (this.#lifted !== undefined) this.#patch([this.#lifted], Buffer.of(int3));
+    if (this.#lifted !== undefined) this.#patch([this.#lifted], Buffer.of(breakpoint.byte));
     this.#lifted = undefined;
     if (stop.tid === this.#steppedTid || this.#originals.has(stop.pc)) {
       this.#guest.observer?.onStop?.(this.#guest, stop);
@@ -123,17 +124,17 @@ export class Stops {
   #restore(at: number): void {
     const { channel } = this.#guest;
     const original = this.#originals.get(at);
-    if (original === undefined || channel.ask(command.read, at, 1) < 0) return;
-    if (channel.data[0] === int3) this.#patch([at], Buffer.of(original));
+    if (original === undefined || channel.ask(command.read, at + breakpoint.offset, 1) < 0) return;
+    if (channel.data[0] === breakpoint.byte) this.#patch([at], Buffer.of(original));
   }
 
-  /** Swaps `bytes` with those at the addresses, and returns it. */
+  /** Swaps `bytes` with those of the instructions at the addresses, and returns it. */
   #patch(addresses: readonly number[], bytes: Buffer): Buffer {
     const { channel } = this.#guest;
     for (let from = 0; from < addresses.length; from += patchesPerCommand) {
       const part = addresses.slice(from, from + patchesPerCommand);
       const table = Buffer.allocUnsafe(8 * part.length);
-      for (const [i, at] of part.entries()) setWord(table, 8 * i, at);
+      for (const [i, at] of part.entries()) setWord(table, 8 * i, at + breakpoint.offset);
       const data = Buffer.concat([table, bytes.subarray(from, from + part.length)]);
       const failed = part[channel.ask(command.patch, part.length, 0, 0, data)];
       if (failed !== undefined) throw new HarnessFailure(`cannot patch the code at ${hex(failed)}`);

@@ -3,6 +3,7 @@
  * they are collected.
  */
 
+import { abi } from '../arch/abi.ts';
 import { type Call, type CallTable, hint, type TaskView } from '../call.ts';
 import { errno, fail, requireKnownFlags } from '../errors.ts';
 import { anonymousInode, Description, type Watcher } from './description.ts';
@@ -12,7 +13,6 @@ import { install } from './table.ts';
 
 const EPOLL = { ONESHOT: 1 << 30, ET: 1 << 31 };
 const CTL = { ADD: 1, DEL: 2, MOD: 3 };
-const eventBytes = 12;
 
 class Interest implements Watcher {
   readonly epoll: Epoll;
@@ -135,13 +135,13 @@ function control(call: Call, epollFd: number, operation: number, fd: number, at:
     case CTL.ADD: {
       if (interest !== undefined) return errno.EEXIST;
       if (target instanceof Epoll && target.contains(epoll)) return errno.ELOOP;
-      const event = call.memory.read(at, eventBytes);
+      const event = call.memory.read(at, abi.epollEventBytes);
       new Interest(epoll, target, fd | 0).set(event);
       call.io.stdin.noteInterest(target);
       return 0;
     }
     case CTL.MOD:
-      interest?.set(call.memory.read(at, eventBytes));
+      interest?.set(call.memory.read(at, abi.epollEventBytes));
       break;
     case CTL.DEL:
       interest?.onClose();

@@ -1,4 +1,6 @@
-/** Constants of x86-64 Linux that several kinds of descriptor share. */
+/** Constants of Linux that several kinds of descriptor share. */
+
+import { abi } from '../arch/abi.ts';
 
 export const O = {
   RDONLY: 0,
@@ -13,10 +15,7 @@ export const O = {
   NONBLOCK: 0x800,
   DSYNC: 0x1000,
   ASYNC: 0x2000,
-  DIRECT: 0x4000,
-  LARGEFILE: 0x8000,
-  DIRECTORY: 0x1_0000,
-  NOFOLLOW: 0x2_0000,
+  ...abi.openFlags,
   NOATIME: 0x4_0000,
   CLOEXEC: 0x8_0000,
   /** Without the bit of DSYNC, which libc adds. */

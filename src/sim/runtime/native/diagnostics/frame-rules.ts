@@ -1,35 +1,25 @@
 /**
  * Unwinds code without frame pointers by the call frame information in `.eh_frame`. Each function
  * has a frame description entry (FDE), whose instructions define the canonical frame address (CFA):
- * the caller's stack pointer. Only the CFA and rbp are tracked.
+ * the caller's stack pointer. Only the CFA, the frame pointer and the return address are tracked.
  *
- * An FDE's common information entry (CIE) is not read, because x86-64 compilers agree on it: the
- * CFA begins as rsp + 8, the data alignment factor is -8, and addresses take 4 bytes.
+ * An FDE's common information entry (CIE) is read only in part, because compilers agree on the
+ * initial rule and on addresses of 4 bytes.
  */
 
 import { i32, struct, u32 } from '#packages/struct-layout/struct';
+import { abi } from '../arch/abi.ts';
+import type { FrameRule } from '../arch/types.ts';
 import { Reader } from '../dwarf/reader.ts';
 import type { ElfFile } from '../elf/file.ts';
-
-/** DWARF's numbers. */
-export const [rbp, rsp] = [6, 7];
-
-export interface FrameRule {
-  /** The CFA is this register plus `offset`. Any but rbp and rsp ends the trace. */
-  register: number;
-  offset: number;
-  /** Where the caller's rbp is saved, relative to the CFA. */
-  savedRbp: number | undefined;
-}
 
 // biome-ignore format: a table
 const DW_CFA = {
   nop: 0x00, advance_loc1: 0x02, advance_loc2: 0x03, advance_loc4: 0x04, remember_state: 0x0a,
   restore_state: 0x0b, def_cfa: 0x0c, def_cfa_register: 0x0d, def_cfa_offset: 0x0e,
-  GNU_args_size: 0x2e, advance_loc: 0x40, offset: 0x80, restore: 0xc0,
+  AARCH64_negate_ra_state: 0x2d, GNU_args_size: 0x2e, offset_extended: 0x05,
+  restore_extended: 0x06, advance_loc: 0x40, offset: 0x80, restore: 0xc0,
 } as const;
-
-const dataAlignmentFactor = -8;
 
 /** The version and pointer encodings that linkers use for `.eh_frame_hdr`. */
 const usualFormat = 0x3b03_1b01;
@@ -51,30 +41,54 @@ export function forEachFrame(elf: ElfFile, visit: (address: number, size: number
   }
 }
 
+interface Cie {
+  readonly codeAlignment: number;
+  readonly dataAlignment: number;
+  readonly returnRegister: number;
+}
+
+function readCie(entries: Buffer, at: number): Cie {
+  // After its length, id and version.
+  const reader = new Reader(entries, at + 9);
+  reader.string();
+  return {
+    codeAlignment: reader.uleb128(),
+    dataAlignment: reader.sleb128(),
+    returnRegister: reader.byte(),
+  };
+}
+
 /** Runs an FDE's instructions up to the location `target`. */
-function ruleAt(instructions: Buffer, target: number): FrameRule {
+function ruleAt(cie: Cie, instructions: Buffer, target: number): FrameRule {
   const reader = new Reader(instructions);
   const augmentationBytes = reader.uleb128();
   reader.at += augmentationBytes;
   const remembered: FrameRule[] = [];
-  let rule: FrameRule = { register: rsp, offset: 8, savedRbp: undefined };
+  let rule: FrameRule = { ...abi.frames.atEntry };
+  const save = (register: number, isSaved: boolean): void => {
+    const place = isSaved ? cie.dataAlignment * reader.uleb128() : undefined;
+    if (register === abi.frames.fp) rule.savedFp = place;
+    if (register === cie.returnRegister) rule.savedReturn = place ?? abi.frames.atEntry.savedReturn;
+  };
   for (let location = 0; location <= target && reader.at < instructions.length; ) {
     const byte = reader.fixed(1);
     const [code, operand] = [byte & 0xc0 || byte, byte & 0x3f];
-    if (code === DW_CFA.advance_loc) location += operand;
+    if (code === DW_CFA.advance_loc) location += cie.codeAlignment * operand;
     else if (code >= DW_CFA.advance_loc1 && code <= DW_CFA.advance_loc4)
-      location += reader.fixed(2 ** (code - DW_CFA.advance_loc1));
-    else if (code === DW_CFA.offset || code === DW_CFA.restore) {
-      const place = code === DW_CFA.offset ? dataAlignmentFactor * reader.uleb128() : undefined;
-      if (operand === rbp) rule.savedRbp = place;
-    } else if (code === DW_CFA.remember_state) remembered.push({ ...rule });
+      location += cie.codeAlignment * reader.fixed(2 ** (code - DW_CFA.advance_loc1));
+    else if (code === DW_CFA.offset || code === DW_CFA.restore)
+      save(operand, code === DW_CFA.offset);
+    else if (code === DW_CFA.offset_extended || code === DW_CFA.restore_extended)
+      save(reader.uleb128(), code === DW_CFA.offset_extended);
+    else if (code === DW_CFA.remember_state) remembered.push({ ...rule });
     else if (code === DW_CFA.restore_state) rule = remembered.pop() ?? rule;
     else if (code === DW_CFA.def_cfa)
       rule = { ...rule, register: reader.uleb128(), offset: reader.uleb128() };
     else if (code === DW_CFA.def_cfa_register) rule.register = reader.uleb128();
     else if (code === DW_CFA.def_cfa_offset) rule.offset = reader.uleb128();
     else if (code === DW_CFA.GNU_args_size) reader.uleb128();
-    else if (code !== DW_CFA.nop) return { ...rule, register: -1 };
+    else if (code !== DW_CFA.nop && code !== DW_CFA.AARCH64_negate_ra_state)
+      return { ...rule, register: -1 };
   }
   return rule;
 }
@@ -93,9 +107,10 @@ export function frameRulesOf(elf: ElfFile): (address: number) => FrameRule | und
       if (location < 0) continue;
       const fdeAddress = header.address + tableEntry.fde_address.get(index, at);
       const fde = entries.subarray(fdeAddress - frames.address);
-      const { length, pc_range } = fdeHeader.decode(fde);
+      const { length, cie_pointer, pc_range } = fdeHeader.decode(fde);
       if (location >= pc_range) return undefined;
       return ruleAt(
+        readCie(entries, fdeAddress - frames.address + fdeHeader.cie_pointer.offset - cie_pointer),
         fde.subarray(fdeHeader.sizeof, fdeHeader.cie_pointer.offset + length),
         location,
       );

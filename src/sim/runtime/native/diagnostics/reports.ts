@@ -5,6 +5,7 @@ import { Undecided } from '#packages/core/errors';
 import { command } from '#packages/syscall-shim/protocol';
 import { useRealWorld } from '../../kernel/escapes.ts';
 import { perProcess } from '../../kernel/running.ts';
+import type { UnsupportedCode } from '../../kernel/unsupported-call.ts';
 import { errno, hex, type NotSimulated } from '../errors.ts';
 import { callNames, callNumber } from '../numbers.ts';
 import { signalName } from '../processes/signals.ts';
@@ -57,6 +58,11 @@ export function reportUnsupported(thread: Thread, { message: detail, code }: Not
   const call = `${callNames[thread.callNumber] ?? thread.callNumber}${detail && ` with ${detail}`}`;
   if (code === undefined)
     throw cannotSimulateThread(thread, `uses the system call ${call}, which cannot be simulated`);
+  return refuseCall(thread, call, code);
+}
+
+/** Records that a call is not simulated, and returns its errno. */
+export function refuseCall(thread: Thread, call: string, code: UnsupportedCode): number {
   const { machine, simulation } = thread.process;
   const failed = { node: machine.name, call, code };
   machine.unsupportedCalls.set(call, failed);
@@ -89,7 +95,7 @@ export function reportDeadlock({ process, guests, waiting }: ProcessTree): void 
     .flatMap((guest) => [...guest.threads.values()])
     .filter((one) => !waiting.includes(one));
   const isOnFutex = ({ guest, tid }: Thread): boolean =>
-    guest.channel.ask(command.registers, tid) !== 0;
+    guest.channel.ask(command.isOnFutex, tid) !== 0;
   if (blocked.length === 0 || !blocked.every(isOnFutex)) return;
   const places = [...new Set(blocked.map(summarize))].slice(0, threadsShown);
   const message = `deadlock: all threads are blocked: ${places.join(', ')}`;

@@ -1,13 +1,14 @@
 /** The call stack of a suspended thread. Reading it has no effect on the run. */
 
 import { basename } from 'node:path';
-import { command } from '#packages/syscall-shim/protocol';
 import type { Simulation } from '../../kernel/simulation.ts';
+import { abi } from '../arch/abi.ts';
+import type { FrameRule, Registers } from '../arch/types.ts';
+import { registersOf } from '../debug/registers.ts';
 import { ElfFile } from '../elf/file.ts';
 import { hex } from '../errors.ts';
 import type { Thread } from '../thread.ts';
-import { getWord } from '../words.ts';
-import { type FrameRule, frameRulesOf, rbp, rsp } from './frame-rules.ts';
+import { frameRulesOf } from './frame-rules.ts';
 import { type NameOf, namesOf } from './symbols.ts';
 
 export interface NativeFrame {
@@ -24,12 +25,9 @@ interface Tables {
 }
 
 const framesMax = 40;
-/** Offsets in a `gregset_t`. */
-const saved = { rbp: 80, rsp: 120, rip: 128 } as const;
+const { fp, sp, atEntry, hasRecordAtTop } = abi.frames;
 /** For Go, generated code and the vDSO. */
-const byFramePointer: FrameRule = { register: rbp, offset: 16, savedRbp: -16 };
-/** After a call of a bad function pointer. */
-const atEntry: FrameRule = { register: rsp, offset: 8, savedRbp: undefined };
+const byFramePointer: FrameRule = { register: fp, offset: 16, savedFp: -16, savedReturn: -8 };
 
 const tablesByRun = new WeakMap<Simulation, Map<string, Tables>>();
 
@@ -45,6 +43,7 @@ function tablesOf(simulation: Simulation, path: string): Tables {
 
 function lookUp({ guest, process }: Thread, pc: number): { frame?: NativeFrame; rule: FrameRule } {
   const region = guest.space.regionAt(pc);
+  // A pc of 0 follows the call of a null pointer.
   if (region?.file === undefined) return { rule: pc <= 0 ? atEntry : byFramePointer };
   const { elf, nameOf, ruleOf } = tablesOf(process.simulation, region.file.path);
   const position = region.offset + pc - region.start;
@@ -54,22 +53,36 @@ function lookUp({ guest, process }: Thread, pc: number): { frame?: NativeFrame; 
   return { frame, rule: ruleOf(address) ?? byFramePointer };
 }
 
+/**
+ * Whether the innermost function has no frame record, like a leaf in Go. Otherwise the link
+ * register is saved in that record, or points into the function itself.
+ */
+function isFrameless(thread: Thread, { pc, fp: base, link }: Registers): boolean {
+  if (link === undefined || link === thread.memory.int64(base + 8)) return false;
+  return lookUp(thread, pc).frame?.name !== lookUp(thread, link - 1).frame?.name;
+}
+
 /** Innermost first. Code that belongs to no file is omitted. */
 export function stackTrace(thread: Thread): readonly NativeFrame[] {
   const { memory, guest } = thread;
-  guest.channel.ask(command.registers, thread.tid);
-  const register = (offset: number): number => getWord(guest.channel.data, offset);
-  let [pc, stack, base] = [register(saved.rip), register(saved.rsp), register(saved.rbp)];
+  const registers = registersOf(guest, thread.tid);
+  let { pc, sp: stack, fp: base, link = 0 } = registers;
+  let isStackExact = true;
   const frames: NativeFrame[] = [];
   try {
     for (let depth = 0; depth < framesMax && (depth === 0 || pc > 0); depth += 1) {
-      const { frame, rule } = lookUp(thread, pc);
+      let { frame, rule } = lookUp(thread, pc);
       if (frame !== undefined) frames.push(frame);
-      if (rule.register !== rbp && rule.register !== rsp) break;
-      stack = (rule.register === rbp ? base : stack) + rule.offset;
-      if (rule.savedRbp !== undefined) base = memory.int64(stack + rule.savedRbp);
+      if (depth === 0 && rule === byFramePointer && isFrameless(thread, registers)) rule = atEntry;
+      if (rule.register !== fp && rule.register !== sp) break;
+      if (isStackExact || rule.savedFp === undefined)
+        stack = (rule.register === fp ? base : stack) + rule.offset;
+      else stack = base - rule.savedFp;
+      isStackExact = hasRecordAtTop || rule !== byFramePointer;
+      if (rule.savedFp !== undefined) base = memory.int64(stack + rule.savedFp);
       // The return address may already belong to the next function.
-      pc = memory.int64(stack - 8) - 1;
+      pc = (rule.savedReturn === undefined ? link : memory.int64(stack + rule.savedReturn)) - 1;
+      link = 0;
     }
   } catch {
     // The trace ends at a corrupt stack, or at a file that cannot be read.

@@ -61,24 +61,25 @@ export function lineTableOf(unit: Unit, offset: number) {
   const reader = new Reader(unit.sections('line'), offset);
   const end = reader.initialLength();
   const version = reader.fixed(2);
-  // The sizes of addresses and of instructions, which are fixed on x86-64, are skipped.
+  // The sizes of addresses and segments, and the operations per instruction, are fixed.
   if (version >= 5) reader.skip(2);
   const start = reader.offset() + reader.at;
-  reader.skip(version >= 4 ? 2 : 1);
+  const stride = reader.byte();
+  if (version >= 4) reader.skip(1);
   const defaultIsStmt = reader.byte() !== 0;
   const lineBase = reader.bytes.readInt8(reader.skip(1));
   const [lineRange, opcodeBase] = [reader.byte(), reader.byte()];
   const operandCounts = Array.from({ length: opcodeBase }, (_, i) => i && reader.byte());
   const files = readFiles(reader, unit, version);
   const program = reader.bytes.subarray(start, end);
-  return { files, program, defaultIsStmt, lineBase, lineRange, opcodeBase, operandCounts };
+  return { files, program, stride, defaultIsStmt, lineBase, lineRange, opcodeBase, operandCounts };
 }
 
 export type LineTable = ReturnType<typeof lineTableOf>;
 
 /** The rows that begin a statement. `isCode` tells the start of a sequence from a tombstone. */
 export function statementsOf(table: LineTable, isCode: (address: number) => boolean): Row[] {
-  const { program, defaultIsStmt, lineBase, lineRange, opcodeBase, operandCounts } = table;
+  const { program, stride, defaultIsStmt, lineBase, lineRange, opcodeBase, operandCounts } = table;
   const reader = new Reader(program);
   const rows: Row[] = [];
   let [address, file, line, isStmt, isLinked] = [0, 1, 1, defaultIsStmt, false];
@@ -101,16 +102,17 @@ export function statementsOf(table: LineTable, isCode: (address: number) => bool
   while (reader.at < program.length) {
     const opcode = reader.byte();
     if (opcode >= opcodeBase) {
-      address += Math.floor((opcode - opcodeBase) / lineRange);
+      address += stride * Math.floor((opcode - opcodeBase) / lineRange);
       line += lineBase + ((opcode - opcodeBase) % lineRange);
       appendRow();
     } else if (opcode === LNS.extended) runExtended();
     else if (opcode === LNS.copy) appendRow();
-    else if (opcode === LNS.advance_pc) address += reader.uleb128();
+    else if (opcode === LNS.advance_pc) address += stride * reader.uleb128();
     else if (opcode === LNS.advance_line) line += reader.sleb128();
     else if (opcode === LNS.set_file) file = reader.uleb128();
     else if (opcode === LNS.negate_stmt) isStmt = !isStmt;
-    else if (opcode === LNS.const_add_pc) address += Math.floor((255 - opcodeBase) / lineRange);
+    else if (opcode === LNS.const_add_pc)
+      address += stride * Math.floor((255 - opcodeBase) / lineRange);
     else if (opcode === LNS.fixed_advance_pc) address += reader.fixed(2);
     else for (let left = operandCounts[opcode] ?? 0; left > 0; left -= 1) reader.uleb128();
   }

@@ -1,4 +1,4 @@
-/** Reads the headers and sections of an x86-64 ELF file. */
+/** Reads the headers and sections of an ELF file for this machine. */
 
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import {
@@ -7,9 +7,9 @@ import {
   Elf64_Ehdr,
   Elf64_Phdr,
   Elf64_Shdr,
-  EM_X86_64,
 } from '#packages/struct-layout/elf';
-import { abortRun, fail } from '../errors.ts';
+import { abi } from '../arch/abi.ts';
+import { fail, unsupported } from '../errors.ts';
 
 export const PT = { LOAD: 1, INTERP: 3, GNU_STACK: 0x6474_e551 } as const;
 const [ET_EXEC, ET_DYN] = [2, 3];
@@ -56,8 +56,8 @@ export class ElfFile {
     if (bytes.length < Elf64_Ehdr.sizeof || Elf64_Ehdr.ei_magic.get(bytes) !== ELFMAG)
       fail('ENOEXEC');
     const header = Elf64_Ehdr.decode(bytes);
-    if (header.ei_class !== ELFCLASS64 || header.e_machine !== EM_X86_64) {
-      abortRun('a program that is not built for x86-64');
+    if (header.ei_class !== ELFCLASS64 || header.e_machine !== abi.elfMachine) {
+      unsupported(`a program that is not built for ${abi.title}`, 'ENOEXEC');
     }
     const type = header.e_type;
     this.isRelocatable = type === ET_DYN;

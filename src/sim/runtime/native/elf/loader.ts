@@ -5,15 +5,16 @@
 
 import { Elf64_Phdr } from '#packages/struct-layout/elf';
 import { address } from '#packages/syscall-shim/protocol';
-import { cpuid } from '../cpu.ts';
+import { abi } from '../arch/abi.ts';
+import { cpu } from '../arch/cpu.ts';
 import type { Guest } from '../guest.ts';
-import { MAP, PROT } from '../memory/address-space.ts';
-import { mainStack, pageBytes, pageCeil, pageFloor, platform } from '../platform.ts';
+import { MAP } from '../memory/address-space.ts';
+import { mainStack, PROT, pageBytes, pageCeil, pageFloor, platform } from '../platform.ts';
 import { hasQuietCalls } from '../schedule.ts';
 import { setWord } from '../words.ts';
+import { AT } from './auxiliary.ts';
 import type { Executable, Image } from './executable.ts';
 import { PT, type Segment } from './file.ts';
-import { patchGoRuntime } from './go-patches.ts';
 
 const programBase = 0x5555_0000_0000;
 const heapStart = 0x5600_0000_0000;
@@ -22,12 +23,6 @@ const linkerBase = mainStack.end - 2 ** 29;
 const stringBlockBytes = 16_384;
 /** Nor does a larger environment: some hash tables take their seeds from stack addresses. */
 const reservedBytes = 2 ** 18;
-
-// biome-ignore format: a table
-const AT = {
-  NULL: 0, PHDR: 3, PHENT: 4, PHNUM: 5, PAGESZ: 6, BASE: 7, ENTRY: 9, UID: 11, EUID: 12, GID: 13, EGID: 14,
-  PLATFORM: 15, HWCAP: 16, CLKTCK: 17, SECURE: 23, RANDOM: 25, EXECFN: 31, SYSINFO_EHDR: 33, MINSIGSTKSZ: 51,
-} as const;
 
 export interface LoadedProgram extends Image {
   /** What was added to the file's addresses. */
@@ -68,8 +63,8 @@ function auxiliaryVector({ elf }: Image, base: number, linkerAt: number): number
   const first = elf.loads[0] as Segment;
   return [
     [AT.SYSINFO_EHDR, address.vdso],
-    [AT.MINSIGSTKSZ, 3632],
-    [AT.HWCAP, cpuid(1)[3]],
+    [AT.MINSIGSTKSZ, abi.minSignalStackBytes],
+    [AT.HWCAP, cpu.capabilities()],
     [AT.PAGESZ, pageBytes],
     [AT.CLKTCK, 100],
     [AT.PHDR, base + first.address - first.offset + elf.segmentsOffset],
@@ -87,7 +82,7 @@ function writeStack(guest: Guest, { path, args, env }: Executable, auxiliary: nu
   const seed = Uint32Array.from({ length: 4 }, () => guest.tree.process.bits('exec'));
   const [random, machine, name] = [
     Buffer.from(seed.buffer),
-    Buffer.from('x86_64'),
+    Buffer.from(abi.machine),
     Buffer.from(path),
   ];
   const size = [random, machine, name, ...args, ...env].reduce(
@@ -118,7 +113,7 @@ export function load(guest: Guest, executable: Executable): Loaded {
   const { program, linker } = executable;
   const base = mapImage(guest, program, programBase);
   if (program.elf.goTable && hasQuietCalls(guest.tree.process))
-    patchGoRuntime(guest, program.elf, base);
+    cpu.patchGoRuntime(guest, program.elf, base);
   const linkerAt = linker === undefined ? 0 : mapImage(guest, linker, linkerBase);
   const stackSegment = program.elf.segments.find(({ type }) => type === PT.GNU_STACK);
   const protection = PROT.READ | PROT.WRITE | (stackSegment ? protectionOf(stackSegment) : 0);

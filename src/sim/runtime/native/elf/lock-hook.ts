@@ -8,8 +8,8 @@ import { basename } from 'node:path';
 import { Elf64_Sym } from '#packages/struct-layout/elf';
 import { command } from '#packages/syscall-shim/protocol';
 import type { Guest } from '../guest.ts';
-import { type MapRequest, PROT } from '../memory/address-space.ts';
-import { pageBytes, pageFloor } from '../platform.ts';
+import type { MapRequest } from '../memory/address-space.ts';
+import { PROT, pageBytes, pageFloor } from '../platform.ts';
 import { ElfFile } from './file.ts';
 
 /** Only the dynamic linker still sets it. */

@@ -18,8 +18,8 @@ import {
 import { openFlagsOf } from '../descriptors/transfer-calls.ts';
 import { errno, errnoOf, fail, requireKnownFlags, unsupported } from '../errors.ts';
 import * as layouts from '../layouts.ts';
-import { MAP, PROT } from '../memory/address-space.ts';
-import { pageBytes } from '../platform.ts';
+import { MAP } from '../memory/address-space.ts';
+import { PROT, pageBytes } from '../platform.ts';
 import type { Thread } from '../thread.ts';
 import { words } from '../words.ts';
 import { OpenFile } from './open-file.ts';

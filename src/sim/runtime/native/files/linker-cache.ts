@@ -6,6 +6,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { i32, i64, struct, u32 } from '#packages/struct-layout/struct';
+import { abi } from '../arch/abi.ts';
 import type { Call } from '../call.ts';
 import { ints, noBytes } from '../descriptors/structs.ts';
 
@@ -13,9 +14,7 @@ const path = '/etc/ld.so.cache';
 const magic = 'glibc-ld.so.cache1.1';
 const headerBytes = 48;
 const file_entry = struct({ flags: i32, key: u32, value: u32, osversion: u32, hwcap: i64 });
-/** The flags of an x86-64 library. */
-const nativeLibrary = 0x303;
-const inDefaultDirectory = /^(\/usr)?\/lib(64|\/x86_64-linux-gnu)?\/[^/]+$/;
+const inDefaultDirectory = new RegExp(`^(/usr)?/lib(64|/${abi.machine}-linux-gnu)?/[^/]+$`);
 
 function reduce(cache: Buffer): Buffer {
   if (cache.toString('latin1', 0, magic.length) !== magic) return cache;
@@ -23,7 +22,7 @@ function reduce(cache: Buffer): Buffer {
   const libraries = Array.from({ length: cache.readUInt32LE(magic.length) }, (_, i) =>
     file_entry.decode(cache, headerBytes + i * file_entry.sizeof),
   )
-    .filter((entry) => entry.flags === nativeLibrary && entry.hwcap === 0)
+    .filter((entry) => entry.flags === abi.libraryFlags && entry.hwcap === 0)
     .map((entry) => ({ name: textAt(entry.key), file: textAt(entry.value) }))
     // The first of equal names wins.
     .filter(
@@ -33,7 +32,7 @@ function reduce(cache: Buffer): Buffer {
   const entries = libraries.map(({ name, file }) => {
     const at = headerBytes + libraries.length * file_entry.sizeof + strings.length;
     strings += name + file;
-    return file_entry.encode({ flags: nativeLibrary, key: at, value: at + name.length });
+    return file_entry.encode({ flags: abi.libraryFlags, key: at, value: at + name.length });
   });
   const header = Buffer.concat(
     [Buffer.from(magic), ints(entries.length, strings.length)],

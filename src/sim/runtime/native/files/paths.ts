@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import type { Directory, File, Inode } from '../../fs/inodes.ts';
 import type { Call } from '../call.ts';
 import { S } from '../descriptors/flags.ts';
-import { abortRun, fail, requireKnownFlags } from '../errors.ts';
+import { fail, requireKnownFlags, unsupported } from '../errors.ts';
 import { CallerDirectory, DescriptorLink, type Viewer } from './special-inodes.ts';
 
 export const AT = {
@@ -104,7 +104,7 @@ export function walk(
 
 export function pathAt(call: Call, at: number): string {
   const path = call.memory.string(at);
-  return path.includes('\ufffd') ? abortRun('a path that is not UTF-8') : path;
+  return path.includes('\ufffd') ? unsupported('a path that is not UTF-8') : path;
 }
 
 /** The inode of a descriptor, or for AT_FDCWD the working directory. */

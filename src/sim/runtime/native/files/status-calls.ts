@@ -4,6 +4,7 @@
  */
 
 import { File, type Inode } from '../../fs/inodes.ts';
+import { abi } from '../arch/abi.ts';
 import type { Call, CallTable } from '../call.ts';
 import { S } from '../descriptors/flags.ts';
 import { output } from '../descriptors/structs.ts';
@@ -55,7 +56,7 @@ function statusOf(call: Call, inode: Inode) {
 function stat(call: Call, inode: Inode, out: number): number {
   const { device, number, links, mode, special, size, blocks } = statusOf(call, inode);
   const { accessed, modified: time } = timesOf(inode);
-  const status = layouts.stat.encode({
+  const status = abi.stat.encode({
     st_dev: device,
     st_ino: number,
     st_nlink: links,

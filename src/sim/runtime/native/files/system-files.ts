@@ -7,6 +7,7 @@ import { hash } from 'node:crypto';
 import { Directory } from '../../fs/inodes.ts';
 import type { Machine } from '../../kernel/machine.ts';
 import { epochMs } from '../../kernel/start-date.ts';
+import { abi } from '../arch/abi.ts';
 import type { Call } from '../call.ts';
 import { S } from '../descriptors/flags.ts';
 import { platform } from '../platform.ts';
@@ -61,7 +62,7 @@ const cpuinfo = cpus.map((cpu) =>
     'physical id\t: 0',
     `core id\t\t: ${cpu}`,
     `cpu cores\t: ${cpus.length}`,
-    'flags\t\t: fpu tsc sse sse2',
+    abi.cpuinfoFeatures,
     '',
   ),
 );

@@ -5,20 +5,19 @@
 
 import { constants } from 'node:fs';
 import { address, command } from '#packages/syscall-shim/protocol';
+import { abi } from '../arch/abi.ts';
+import { cpu } from '../arch/cpu.ts';
 import type { MappedFile, Region } from '../call.ts';
-import { trapsCpuid } from '../cpu.ts';
-import { patchCpuid } from '../elf/cpuid-patches.ts';
 import { check, fail } from '../errors.ts';
-import { mainStack, pageBytes, pageCeil, pageFloor } from '../platform.ts';
+import { mainStack, PROT, pageBytes, pageCeil, pageFloor } from '../platform.ts';
 import { type Channel, sixWords } from '../shim/channel.ts';
 
-export const PROT = { READ: 1, WRITE: 2, EXEC: 4 } as const;
 export const MAP = {
   SHARED: 1,
   PRIVATE: 2,
   FIXED: 0x10,
   ANONYMOUS: 0x20,
-  LOW_2GB: 0x40,
+  LOW_2GB: abi.lowMapFlag,
   NORESERVE: 0x4000,
   FIXED_NOREPLACE: 0x10_0000,
 } as const;
@@ -122,8 +121,8 @@ export class AddressSpace {
       const data = Buffer.concat([args, Buffer.from(`${file.hostPath}\0`)]);
       const access = file.isWritable ? constants.O_RDWR : constants.O_RDONLY;
       check(this.#channel.ask(command.mapFile, access, 0, 0, data));
-      if (protection & PROT.EXEC && !isShared && !trapsCpuid())
-        patchCpuid(this.#channel, file, { start, offset, size });
+      if (protection & PROT.EXEC && !isShared)
+        cpu.patchCode?.(this.#channel, file, { start, offset, size });
     }
     const object = isShared ? (file?.identity ?? file?.path ?? {}) : undefined;
     this.#add({ start, end: start + pageCeil(size), isShared, file, offset, object });

@@ -6,10 +6,10 @@
 import { perProcess } from '../../kernel/running.ts';
 import type { CallTable } from '../call.ts';
 import { errno, fail, requireKnownFlags, unsupported } from '../errors.ts';
-import { platform } from '../platform.ts';
+import { PROT, platform } from '../platform.ts';
 import type { Thread } from '../thread.ts';
 import { setWord } from '../words.ts';
-import { MAP, PROT } from './address-space.ts';
+import { MAP } from './address-space.ts';
 
 const IPC = { PRIVATE: 0, CREAT: 0o1000, EXCL: 0o2000, RMID: 0, STAT: 2 } as const;
 

@@ -1,6 +1,7 @@
 /** Creates threads and child processes. */
 
 import { command, limit } from '#packages/syscall-shim/protocol';
+import { abi } from '../arch/abi.ts';
 import type { CallTable } from '../call.ts';
 import { abortRun, errno, hex, requireKnownFlags, unsupported } from '../errors.ts';
 import { Guest } from '../guest.ts';
@@ -66,7 +67,10 @@ function clone(
 }
 
 export const cloneCalls: CallTable<Thread> = {
-  clone,
+  clone: abi.clonesTlsFirst
+    ? (thread, flags, stack, parentTidAt, tls, childTidAt) =>
+        clone(thread, flags, stack, parentTidAt, childTidAt, tls)
+    : clone,
   fork: (thread) => clone(thread, signals.SIGCHLD),
   vfork: (thread) => clone(thread, CLONE.VM | CLONE.VFORK | signals.SIGCHLD),
 };

@@ -4,13 +4,16 @@
  */
 
 import type { CallTable } from '../call.ts';
-import { abortRun, errno, errnoOf, unsupported } from '../errors.ts';
+import { check, errno, errnoOf, fail, unsupported } from '../errors.ts';
 import type { Guest } from '../guest.ts';
 import { robust_list_head } from '../layouts.ts';
 import type { Thread } from '../thread.ts';
 
 const FUTEX = {
   WAKE: 1,
+  REQUEUE: 3,
+  CMP_REQUEUE: 4,
+  WAKE_OP: 5,
   WAKE_BITSET: 10,
   WAITERS: 1 << 31,
   OWNER_DIED: 1 << 30,
@@ -63,16 +66,55 @@ export function releaseFutexes(thread: Thread): void {
   }
 }
 
-/** REQUEUE, CMP_REQUEUE and WAKE_OP. libc ignores their errors, so a wake-up would be lost. */
-const otherWakeUps = [3, 4, 5];
+/** Changes the word as FUTEX_WAKE_OP encodes it, and returns the result of its comparison. */
+function applyOperation({ memory }: Thread, at: number, encoded: number): boolean {
+  const [given, bound] = [(encoded << 8) >> 20, (encoded << 20) >> 20];
+  const isShift = encoded >> 31 !== 0;
+  const operand = isShift ? 1 << given : given;
+  const old = memory.int32(at);
+  const values = [operand, old + operand, old | operand, old & ~operand, old ^ operand];
+  memory.setInt32(at, values[(encoded >> 28) & 7] ?? fail('ENOSYS'));
+  const results = [
+    old === bound,
+    old !== bound,
+    old < bound,
+    old <= bound,
+    old > bound,
+    old >= bound,
+  ];
+  return results[(encoded >> 24) & 15] ?? fail('ENOSYS');
+}
 
 export const futexCalls: CallTable<Thread> = {
-  futex({ guest }, at, flags, count, _timeout, _other, bits) {
+  futex(thread, at, flags, count, otherCount, other, value) {
     const operation = flags & 127;
-    if (otherWakeUps.includes(operation)) abortRun(`the operation ${operation}`);
-    if (operation !== FUTEX.WAKE && operation !== FUTEX.WAKE_BITSET)
-      unsupported(`the operation ${operation}`, 'ENOSYS');
-    return wake(guest, at, Math.max(1, count | 0), operation === FUTEX.WAKE ? anyBits : bits | 0);
+    const wakeAt = (address: number, most: number, bits = anyBits): number =>
+      check(wake(thread.guest, address, Math.max(1, most | 0), bits));
+    switch (operation) {
+      case FUTEX.WAKE:
+        return wakeAt(at, count);
+      case FUTEX.WAKE_BITSET:
+        return wakeAt(at, count, value | 0);
+      case FUTEX.WAKE_OP: {
+        if (other % 4 !== 0) return errno.EINVAL;
+        const wakesOther = applyOperation(thread, other, value);
+        return wakeAt(at, count) + (wakesOther ? wakeAt(other, otherCount) : 0);
+      }
+      case FUTEX.REQUEUE:
+      case FUTEX.CMP_REQUEUE:
+        if ((count | otherCount) < 0 || other % 4 !== 0) return errno.EINVAL;
+        if (operation === FUTEX.CMP_REQUEUE && thread.memory.int32(at) !== (value | 0))
+          return errno.EAGAIN;
+        // Waiters must expect spurious wake-ups, so they are woken instead of moved.
+        return wake(
+          thread.guest,
+          at,
+          Math.min((count | 0) + (otherCount | 0), 2 ** 31 - 1),
+          anyBits,
+        );
+      default:
+        return unsupported(`the operation ${operation}`, 'ENOSYS');
+    }
   },
 
   set_tid_address(thread, at) {

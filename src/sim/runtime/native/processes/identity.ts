@@ -1,5 +1,6 @@
 /** Who runs a program and where: one unprivileged user, on the machine of `platform.ts`. */
 
+import { abi } from '../arch/abi.ts';
 import type { CallTable, Handler } from '../call.ts';
 import { errno } from '../errors.ts';
 import { platform } from '../platform.ts';
@@ -56,7 +57,7 @@ export const identityCalls: CallTable = {
       process.machine.hostname,
       platform.release,
       '#1 SMP',
-      'x86_64',
+      abi.machine,
       '(none)',
     ];
     const bytes = Buffer.alloc(names.length * nameBytes);

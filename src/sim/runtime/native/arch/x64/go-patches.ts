@@ -6,14 +6,13 @@
 
 import { basename } from 'node:path';
 import { address, hint, limit } from '#packages/syscall-shim/protocol';
-import type { VirtualProcess } from '../../kernel/process.ts';
-import { ints } from '../descriptors/structs.ts';
-import { goFunctions } from '../diagnostics/symbols.ts';
-import type { Guest } from '../guest.ts';
-import { PROT } from '../memory/address-space.ts';
-import { pageBytes, pageFloor } from '../platform.ts';
-import { words } from '../words.ts';
-import { type ElfFile, perFile, type Segment } from './file.ts';
+import type { VirtualProcess } from '../../../kernel/process.ts';
+import { ints } from '../../descriptors/structs.ts';
+import { goFunctions } from '../../diagnostics/symbols.ts';
+import { type ElfFile, perFile, type Segment } from '../../elf/file.ts';
+import type { Guest } from '../../guest.ts';
+import { PROT, pageBytes, pageFloor } from '../../platform.ts';
+import { words } from '../../words.ts';
 
 /** Bytes at an address of the file. */
 interface Code {

@@ -4,12 +4,13 @@
  */
 
 import { command } from '#packages/syscall-shim/protocol';
-import type { MappedFile } from '../call.ts';
-import { forEachFrame } from '../diagnostics/frame-rules.ts';
-import { goFunctions } from '../diagnostics/symbols.ts';
-import type { Channel } from '../shim/channel.ts';
-import { words } from '../words.ts';
-import { ElfFile, perFile, type Segment } from './file.ts';
+import type { MappedFile } from '../../call.ts';
+import { forEachFrame } from '../../diagnostics/frame-rules.ts';
+import { goFunctions } from '../../diagnostics/symbols.ts';
+import { ElfFile, perFile, type Segment } from '../../elf/file.ts';
+import type { Channel } from '../../shim/channel.ts';
+import { words } from '../../words.ts';
+import type { CodeRange } from '../types.ts';
 import { instructionOffsets } from './instructions.ts';
 
 /** The second bytes. The first is the same, so a breakpoint can replace and restore it. */
@@ -61,7 +62,7 @@ export const cpuidSites = perFile(({ hostPath }: Pick<MappedFile, 'hostPath'>): 
 export function patchCpuid(
   channel: Channel,
   file: MappedFile,
-  { start, offset, size }: Readonly<Record<'start' | 'offset' | 'size', number>>,
+  { start, offset, size }: CodeRange,
 ): void {
   const addresses = cpuidSites(file)
     .map((site) => start + site + 1 - offset)

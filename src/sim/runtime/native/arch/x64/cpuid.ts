@@ -4,8 +4,9 @@
  */
 
 import { command } from '#packages/syscall-shim/protocol';
-import { launcher } from './launcher.ts';
-import { platform } from './platform.ts';
+import { launcher } from '../../launcher.ts';
+import { platform } from '../../platform.ts';
+import type { CpuIdentity } from '../types.ts';
 
 type Registers = readonly [eax: number, ebx: number, ecx: number, edx: number];
 
@@ -85,16 +86,10 @@ export function cpuid(leaf: number, subleaf = 0): Registers {
 
 let canTrap: boolean | undefined;
 
-/** Otherwise `elf/cpuid-patches.ts` makes the instruction fault. */
+/** Otherwise `cpuid-patches.ts` makes the instruction fault. */
 export function trapsCpuid(): boolean {
   canTrap ??= launcher().realCall('arch_prctl', [ARCH_SET_CPUID, 1]) === 0;
   return canTrap;
-}
-
-export interface CpuIdentity {
-  readonly model: string;
-  /** Names, separated by spaces. */
-  readonly features: string;
 }
 
 export function cpuIdentity(): CpuIdentity {
