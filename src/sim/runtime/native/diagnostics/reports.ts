@@ -20,7 +20,7 @@ const deadlockCode = 2;
 
 const isRuntime = ({ name = '', place }: NativeFrame): boolean =>
   /^(libc|libpthread|libstdc\+\+|libgcc_s|ld)[.-]/.test(place) ||
-  /^(<?(std|core|alloc|panic_abort|parking_lot\w*)::|(runtime|syscall|internal|sync|time)[./]|__|rust_)/.test(
+  /^(<?(std|core|alloc|panic_abort|parking_lot\w*)::|(runtime|syscall|internal|sync|time)[./]|__|rust_(?!\w*::))/.test(
     name,
   );
 
