@@ -167,7 +167,8 @@ describe('the archive', function () {
   });
 
   it('is not installed if its checksum differs', async () => {
-    for (const file of globSync('v*/*.tar.gz', { cwd: top })) writeFileSync(at(file), 'damaged');
+    for (const file of globSync('owner/**/*.tar.gz', { cwd: top }))
+      writeFileSync(at(file), 'damaged');
     await assert.rejects(install(), /does not match its checksum/);
   });
 });
