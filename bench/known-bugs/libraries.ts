@@ -113,6 +113,17 @@ export const libraryBugs: readonly {
     fixed: '0.9.26',
     matches: (witness) => isStuckAt(witness, 'snapshot segment id mismatch'),
   },
+  {
+    // A node waits for the installation of a snapshot that it has skipped, and responds to nothing.
+    name: 'sim-openraft-5c83e167',
+    source: 'https://github.com/databendlabs/openraft/commit/5c83e167',
+    system: 'openraft',
+    buggy: '0.9.7',
+    fixed: '0.9.26',
+    matches: ({ failure, logs }) =>
+      failure.by === 'liveness' &&
+      logs.some((log) => log.lastIndexOf('No need to install') > log.lastIndexOf('\napplied ')),
+  },
 ];
 
 /** Bugs without a row of their own. docs/findings.md describes those of current releases. */
@@ -125,7 +136,8 @@ function otherName(witness: Witness): string {
   const isLooping =
     by === 'liveness' &&
     witness.logs.some((log) => log.split('installing snapshot on').length > 20);
-  return isLooping ? 'hashicorp-compacted-follower' : 'unrecognized';
+  const hasLostEntries = /log not found.*processLogs/.test(explanation);
+  return isLooping || hasLostEntries ? 'hashicorp-compacted-follower' : 'unrecognized';
 }
 
 /** Without `given` logs, it runs the test again. */
