@@ -10,7 +10,13 @@ import { heldOut } from './protocol-bugs/bugs/held-out.ts';
 import { operationsHeldOut } from './protocol-bugs/bugs/operations-held-out.ts';
 import { operationsTuning } from './protocol-bugs/bugs/operations-tuning.ts';
 import { tuning } from './protocol-bugs/bugs/tuning.ts';
-import { adapterAgainst, adapterName, build } from './protocol-bugs/build.ts';
+import {
+  adapterAgainst,
+  adapterName,
+  modes as allModes,
+  build,
+  type Mode,
+} from './protocol-bugs/build.ts';
 import { generatorParts } from './protocol-bugs/generator-parts.ts';
 import { harmOf } from './protocol-bugs/harm.ts';
 import { type Hunted, hunt } from './protocol-bugs/hunt.ts';
@@ -69,7 +75,10 @@ function chosenSubjects(): readonly Subject[] {
 }
 
 const subjects = chosenSubjects();
-const modes = selected(values.mode ?? (values.against ? 'none' : 'events'), ['events', 'none']);
+const modes = selected(
+  values.mode ?? (values.against ? 'none' : 'events'),
+  Object.keys(allModes) as Mode[],
+);
 const seeds = values.seeds.split(',').map(count);
 const built = build(resolve(values.cache), [
   ...tuning,
@@ -80,7 +89,7 @@ const built = build(resolve(values.cache), [
 const folderOf = ({ name }: Subject): string => join(built, name ? 'planted' : 'control');
 
 const columns = {
-  mode: 6,
+  mode: 8,
   result: 11,
   'CPU s': 5,
   tests: 5,
@@ -113,7 +122,7 @@ function failureCells({ repro, shrunk }: Hunted): (string | number)[] {
   ];
 }
 
-async function measure(subject: Subject, mode: string, seed: number): Promise<Hunted['outcome']> {
+async function measure(subject: Subject, mode: Mode, seed: number): Promise<Hunted['outcome']> {
   const { server, name } = subject;
   const label = [server, name ?? 'control', mode, seed, ...(values.against ? ['against'] : [])];
   const out = resolve(values.out, label.join('-'));
@@ -122,7 +131,7 @@ async function measure(subject: Subject, mode: string, seed: number): Promise<Hu
     adapter:
       values.against && server === 'operations'
         ? adapterAgainst(folderOf(subject), resolve(values.against))
-        : join(folderOf(subject), adapterName(server, mode === 'events')),
+        : join(folderOf(subject), adapterName(server, mode)),
     bug: name,
     seed,
     cpuSeconds: count(values.cpu),
@@ -155,7 +164,7 @@ if (values.list) {
     const [folder, runs] = [folderOf(subject), count(values.harm)];
     const { isExpected, text } =
       name && schedule
-        ? await harmOfSchedule(join(folder, adapterName(server, true)), name, schedule, runs)
+        ? await harmOfSchedule(join(folder, adapterName(server, 'events')), name, schedule, runs)
         : harmOf(join(folder, 'server'), server === 'paxos' ? server : 'raft', name, runs);
     print(subject, [text]);
     if (!isExpected) process.exitCode = 1;

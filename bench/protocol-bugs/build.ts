@@ -61,8 +61,17 @@ function plantedSources(cache: string, server: Files, bugs: readonly Bug[]): Fil
   return files;
 }
 
-export const adapterName = (server: Server, hasEvents: boolean): string =>
-  `${server}${hasEvents ? '-events' : ''}.yaml`;
+/** The source of the protocol events, and the server's further flags. */
+export const modes = {
+  none: { events: undefined, flags: '' },
+  events: { events: 'events', flags: '' },
+  json: { events: 'events', flags: ' --json=true' },
+  messages: { events: 'messages', flags: ' --json=true --quiet=true' },
+} as const;
+export type Mode = keyof typeof modes;
+
+export const adapterName = (server: Server, mode: Mode): string =>
+  `${server}${mode === 'none' ? '' : `-${mode}`}.yaml`;
 
 const portableAdapter = 'operations.ts';
 
@@ -79,13 +88,13 @@ export function adapterAgainst(folder: string, checkout: string): string {
 function adapters(): Files {
   const read = (name: string) => readFileSync(join(import.meta.dirname, 'adapters', name));
   const files: Files = new Map(
-    servers.flatMap((server) => {
-      const [plain, events] = [adapterName(server, false), adapterName(server, true)];
-      return [
-        [plain, read(plain)],
-        [events, Buffer.concat([read(plain), read(events.replace('operations', 'raft'))])],
-      ];
-    }),
+    servers.flatMap((server) =>
+      Object.entries(modes).map(([mode, { events, flags }]) => {
+        const plain = String(read(`${server}.yaml`)).replace('--id={number}', `$&${flags}`);
+        const added = events ? read(`${server.replace('operations', 'raft')}-${events}.yaml`) : '';
+        return [adapterName(server, mode as Mode), Buffer.from(plain + String(added))] as const;
+      }),
+    ),
   );
   return files.set(portableAdapter, read(portableAdapter));
 }

@@ -2,6 +2,7 @@
 //!
 //!     server raft|paxos --id=1 --dir=DIR --http=ADDRESS --listen=ADDRESS --peer=2=ADDRESS ...
 //!                       --snapshot-entries=N --batch=N [--pre-vote=true]
+//!                       [--json=true] [--quiet=true]
 //!                       [--addresses=1=ADDRESS,2=ADDRESS,... [--join=true]]
 //!     server raft|paxos --schedules=N
 
@@ -17,7 +18,11 @@ mod serve;
 mod wal;
 
 use replica::{Replica, Settings};
-use std::str::FromStr;
+use std::{str::FromStr, sync::LazyLock};
+
+/// Whether the messages between nodes are lines of JSON.
+static IS_JSON: LazyLock<bool> = LazyLock::new(|| flags("json").any(|value| value == "true"));
+static IS_QUIET: LazyLock<bool> = LazyLock::new(|| flags("quiet").any(|value| value == "true"));
 
 fn flags(name: &str) -> impl Iterator<Item = String> {
     let prefix = format!("--{name}=");
@@ -60,7 +65,7 @@ fn run<R: Replica>() -> std::io::Result<()> {
         batch: flag("batch"),
         pre_vote: flags("pre-vote").any(|value| value == "true"),
         is_reconfigurable: addresses.is_some(),
-        is_quiet: false,
+        is_quiet: *IS_QUIET,
     };
     serve::serve::<R>(settings, flag("dir"), peers, http::Clients::listen(flag("http"))?)
 }

@@ -43,11 +43,19 @@ pub struct Peers {
     ticks: u64,
 }
 
-/// A frame is the sender's ID, the message's length and the message.
-fn first_frame(bytes: &[u8]) -> Option<(u64, &[u8])> {
+/// A frame is the sender's ID, the message's length and the message, or else a line of JSON.
+/// Returns the ID, the message and the frame's size.
+fn first_frame(bytes: &[u8]) -> Option<(u64, &[u8], usize)> {
+    if *crate::IS_JSON {
+        let line = &bytes[..bytes.iter().position(|&byte| byte == b'\n')?];
+        let mut parts = line[..line.len() - 1].splitn(4, |byte| b":,".contains(byte));
+        let from = std::str::from_utf8(parts.nth(1)?).ok()?.parse().ok()?;
+        return Some((from, parts.nth(1)?, line.len() + 1));
+    }
     let (from, rest) = bytes.split_first_chunk()?;
     let (length, rest) = rest.split_first_chunk()?;
-    Some((u64::from_le_bytes(*from), rest.get(..u32::from_le_bytes(*length) as usize)?))
+    let message = rest.get(..u32::from_le_bytes(*length) as usize)?;
+    Some((u64::from_le_bytes(*from), message, HEADER_BYTES + message.len()))
 }
 
 impl Peers {
@@ -84,6 +92,10 @@ impl Peers {
         if queue.len() > QUEUE_BYTES {
             peer.outbound = None;
             return;
+        }
+        if *crate::IS_JSON {
+            let start = format!(r#"{{"from":{},"message":"#, self.id);
+            return queue.extend([start.as_bytes(), message, b"}\n"].concat());
         }
         queue.extend(self.id.to_le_bytes());
         queue.extend((message.len() as u32).to_le_bytes());
@@ -138,9 +150,9 @@ impl Peers {
                 one.last_heard = self.ticks;
             }
             let mut end = 0;
-            while let Some((from, message)) = first_frame(&one.connection.input[end..]) {
+            while let Some((from, message, size)) = first_frame(&one.connection.input[end..]) {
                 deliver(from, one.session, message);
-                end += HEADER_BYTES + message.len();
+                end += size;
             }
             one.connection.input.drain(..end);
             one.connection.is_open

@@ -48,7 +48,9 @@ impl Host for Server {
     }
 
     fn log(&mut self, line: Arguments) {
-        println!("INFO {line}");
+        if !*crate::IS_QUIET {
+            println!("INFO {line}");
+        }
     }
 }
 

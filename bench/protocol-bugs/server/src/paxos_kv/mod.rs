@@ -4,9 +4,11 @@ mod store;
 
 use crate::kv::{Command, Machine};
 use crate::replica::{decode, encode, Host, Replica, Settings};
+use crate::IS_JSON;
 use omnipaxos::messages::{sequence_paxos::PaxosMsg, Message};
 use omnipaxos::storage::SnapshotType;
 use omnipaxos::{util::LogEntry, ClusterConfig, OmniPaxos, ServerConfig};
+use serde_json::{from_slice, to_vec};
 use std::collections::BTreeMap;
 use store::{number_of, Store};
 
@@ -113,7 +115,7 @@ impl Replica for PaxosKv {
             *latest = session;
             self.node.reconnected(from);
         }
-        let message = decode(message);
+        let message = if *IS_JSON { from_slice(message).unwrap() } else { decode(message) };
         if session == *latest && !self.is_stale_delta(&message) && !self.orphans_snapshot(&message)
         {
             self.node.handle_incoming(message);
@@ -136,7 +138,8 @@ impl Replica for PaxosKv {
         let mut messages = Vec::new();
         self.node.take_outgoing_messages(&mut messages);
         for message in messages {
-            host.send(message.get_receiver(), encode(&message));
+            let bytes = if *IS_JSON { to_vec(&message).unwrap() } else { encode(&message) };
+            host.send(message.get_receiver(), bytes);
         }
         self.apply(host);
         let compacted = self.node.get_compacted_idx() as u64;

@@ -3,10 +3,10 @@
 mod admin;
 mod logger;
 mod store;
+mod wire;
 
 use crate::kv::{Command, Machine, Operation, Response};
 use crate::replica::{decode, encode, Host, Replica, Settings};
-use protobuf::Message as _;
 use raft::{prelude::*, INVALID_ID};
 use std::collections::BTreeMap;
 use store::Store;
@@ -86,7 +86,7 @@ impl RaftKv {
         self.apply(rest.take_committed_entries(), host);
         self.node.advance_apply();
         for message in messages {
-            host.send(message.to, message.write_to_bytes().unwrap());
+            host.send(message.to, wire::encode(&message));
             // If the snapshot is lost, the follower rejects the next append and gets another.
             if message.has_snapshot() {
                 self.node.report_snapshot(message.to, SnapshotStatus::Finish);
@@ -137,7 +137,7 @@ impl Replica for RaftKv {
     }
 
     fn receive(&mut self, _from: u64, _session: u64, message: &[u8]) {
-        let message = Message::parse_from_bytes(message).expect("invalid message");
+        let message = wire::decode(message);
         match self.node.step(message) {
             // A response from a node that was removed.
             Err(raft::Error::StepPeerNotFound) => {}

@@ -1,0 +1,9 @@
+# Sequence Paxos sends no slots with its entries, so values cannot be compared.
+events:
+  messages:
+    prepare: { type: Prepare, ballot: &ballot [message.msg.n.n, message.msg.n.pid] }
+    promise: { type: Promise, ballot: *ballot }
+    accept:
+      - { type: AcceptSync, ballot: *ballot }
+      - { type: AcceptDecide, ballot: *ballot }
+    accepted: { type: Accepted, ballot: *ballot }
