@@ -144,8 +144,8 @@ export class LiveDecoder {
       this.#stuck.delete(progress);
       return frames;
     }
-    // Single bytes are keep-alives.
-    if (chunk.length > 1) progress.stuckWrites += 1;
+    // Single bytes are keep-alives, and one write may hold a few of them.
+    if (chunk.length > 8 || chunk.some((byte) => byte !== chunk[0])) progress.stuckWrites += 1;
     if (before === 0 && progress.stuckWrites < 3)
       progress.isJson ||= chunk.subarray(0, 16).includes('{"');
     const isUnknown = before === 0 && !progress.isJson;

@@ -110,6 +110,7 @@ describe('decoding during a run', () => {
     ]);
     assertReads(turns, ['gRPC that `proto` does not describe']);
     assert.deepEqual(read([Buffer.alloc(60, 0xc1)]), ['in an unknown format']);
+    assert.deepEqual(read([Buffer.alloc(60)], 2), []);
     const [socket, tap] = duplexPair();
     const client = connect({ socket });
     assert.deepEqual(read(await once(tap, 'data')), ['encrypted with TLS']);
