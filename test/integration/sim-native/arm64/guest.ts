@@ -59,14 +59,16 @@ function boot(shared: string) {
 let guest: ReturnType<typeof boot> | undefined;
 let shared: ReturnType<typeof sharedDirectory>;
 let scripts = 0;
+/** A test that has timed out leaves its script running. */
+let latestExit = Promise.resolve(0);
 
-/** One at a time. */
 export async function runInGuest(script: string): Promise<Output> {
   scripts += 1;
   const file = join(shared.path, `script-${scripts}`);
   writeFileSync(file, `exec >"$0.out" 2>"$0.err" </dev/null\n${script}\n`);
   guest.qemu.stdin.write(`${file}\n`);
-  const code = await guest.exitCode();
+  latestExit = latestExit.then(guest.exitCode);
+  const code = await latestExit;
   return {
     code,
     stdout: readFileSync(`${file}.out`, 'utf8'),
