@@ -39,6 +39,11 @@ describe('resource usage over a span', () => {
 describe('bypassing the proxies', () => {
   const bypasses = (request) => bypassesProxies(buildSpec({ system: 'raft', ...request }, 1));
 
+  it('is ruled out by a final check that cuts links', () => {
+    const withCheck = (name) => bypasses({ closedLoop: true, schedule: [], finalChecks: [name] });
+    assert.deepEqual(['failover', 'isolation'].map(withCheck), [true, false]);
+  });
+
   it('is for closed loops without network faults', () => {
     assert.equal(bypasses({}), false);
     assert.equal(bypasses({ closedLoop: true, nemesis: ['kill'] }), true);

@@ -1,8 +1,8 @@
 /** Takes nodes of a healed cluster down, probes the others, and lets the nodes return. */
 
-import { damage } from '#nemesis/index';
+import { damage, type Observe } from '#nemesis/index';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
-import type { Miss } from '#packages/core/observation';
+import type { Miss, Observation } from '#packages/core/observation';
 import { shuffle } from '#packages/core/random/random';
 import { canMakeProgress } from '#packages/core/roles';
 import { type OutageFault, outageRemarks } from '../../system-kind/tolerance.ts';
@@ -104,7 +104,7 @@ async function servesThrough(
   return false;
 }
 
-async function probeOutage(recovery: Recovery, outage: Outage): Promise<boolean> {
+async function probeOutage(recovery: Recovery, outage: Outage): Promise<boolean | Miss> {
   const { core, run } = recovery;
   const { processes, links } = run.stage.system.world;
   const { down, primary, fault, length, isUnderLoad } = outage;
@@ -116,8 +116,10 @@ async function probeOutage(recovery: Recovery, outage: Outage): Promise<boolean>
   const [begun, ended] = outageRemarks[fault];
   remark(begun);
   let goal: number;
+  let observe: Observe | undefined;
+  let seen: Observation | undefined;
   try {
-    if (fault === 'partition') await isolate(recovery, owner, down, primary);
+    if (fault === 'partition') observe = await isolate(recovery, owner, down, primary);
     else for (const node of down) await processes[fault](owner, node);
     recovery.record({ kind: 'outage', down, primary, fault });
     if (!(await servesThrough(recovery, up, length))) return false;
@@ -129,9 +131,14 @@ async function probeOutage(recovery: Recovery, outage: Outage): Promise<boolean>
     if (fault === 'partition') await wait(recovery, 1);
   } finally {
     if (!core.signal.aborted) {
+      seen = await observe?.();
       remark(ended);
       await (fault === 'partition' ? links.heal(owner) : processes.release(owner));
     }
+  }
+  if (seen?.kind === 'missed') {
+    const { cause, remedy, isOptional } = seen;
+    return { cause, remedy, ...(isOptional && { isOptional }) };
   }
   // Peers that reconnect with exponential backoff may wait about as long as the outage lasted.
   const recoveryTimeoutMs =
@@ -180,7 +187,7 @@ export async function probeOutages(recovery: Recovery, name: OutageCheck): Promi
       isUnderLoad: name === 'failover' && count === outageUnderLoad,
       hasTransfer: count === 0 && spec.finalChecks?.includes('transfers') === true,
     });
-    if (!isServed || name === 'long-outage' || name === 'isolation') return isServed;
+    if (isServed !== true || name === 'long-outage' || name === 'isolation') return isServed;
     for (const node of down) open.delete(node);
   }
   if (open.size < order.length) return true;

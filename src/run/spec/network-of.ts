@@ -95,7 +95,8 @@ export function warnOfMildPowerLoss(spec: TestSpec, kind: SystemKind): void {
 }
 
 /** Whether the test may need its links, or the proxies of its clients. */
-export const mayTouchLinks = ({ schedule, regions }: TestSpec): boolean =>
+export const mayTouchLinks = ({ schedule, regions, finalChecks = [] }: TestSpec): boolean =>
+  finalChecks.includes('isolation') ||
   regions !== undefined ||
   schedule.some(({ fault: { kind } }) => {
     const group = faults.get(kind)?.group;

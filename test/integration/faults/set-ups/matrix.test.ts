@@ -110,6 +110,15 @@ describe('the matrix of set-ups', () => {
     assert.deepEqual(new Set(broken.map(({ fault }) => fault.kind)), new Set(shippedKinds));
   });
 
+  it('the final check isolation is inconclusive if writes bypass its partition', async () => {
+    const system = await loadSystemFile(fixture('mirror.yaml'));
+    const request = { system, clients: 3, rate: 15, time: 2, schedule: [] };
+    const spec = buildSpec({ ...request, finalChecks: ['isolation'] }, 1);
+    const { results } = await runUnbypassed(spec, { store: root, network: 'proxies' });
+    assert.equal(results.exitCode, 2);
+    assert.match(results.reasons.join(), /isolation.*bypassed the proxies/);
+  });
+
   for (const [i, setUp] of setUps.entries()) {
     const { title, world, fault, exitCode, says, isNightly } = setUp;
     it(`${fault.kind}, ${world}: ${title} exits with ${exitCode}${isNightly ? ' @nightly' : ''}`, async function () {
