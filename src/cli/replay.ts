@@ -236,7 +236,7 @@ async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): 
     onDifferences: (lines) =>
       shell.line(['Inputs differ from the recorded run:', ...lines].join('\n  ')),
     onVariation(count, of) {
-      if (count % 50 === 1)
+      if (shell.stream.isTTY || count % 50 === 1)
         status.phase(`the execution has changed: trying variation ${count} of ${of}`);
     },
   };

@@ -42,7 +42,7 @@ const sizeText = ({ spec, operations }: Repro): string =>
 function strengthLine({ again, calibration }: Repro): string {
   if (again !== undefined) return reproductionText(again);
   if (calibration === undefined)
-    return 'not calibrated: too few variations failed in the time given';
+    return 'the test fails, but is not calibrated: too few variations failed in the time given';
   const needed = variationsNeeded(calibration);
   const how = needed > defaultVariations ? `needs --variations ${needed}` : `runs ${needed}`;
   return `calibrated: ${rateText(calibration)}, so the replay of a fix ${how}`;

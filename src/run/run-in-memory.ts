@@ -4,7 +4,13 @@ import { assertionsReached } from '#checkers/assertions';
 import type { Claim } from '#packages/core/claim';
 import type { NodeEnd } from '../sim/process.ts';
 import { systems } from '../systems/index.ts';
-import { type CheckOptions, checkRun, detectors, type FinishedRun } from './analyze/check.ts';
+import {
+  type Checked,
+  type CheckOptions,
+  checkRun,
+  detectors,
+  type FinishedRun,
+} from './analyze/check.ts';
 import { crashSignature } from './analyze/crash.ts';
 import { failedWith } from './analyze/signature.ts';
 import {
@@ -31,6 +37,7 @@ export interface InMemoryRun {
   readonly run: Simulated;
   readonly verdict: Verdict;
   readonly claims: readonly Claim[];
+  readonly checkers: Checked['checkers'];
   /** How often each coverage point was reached. */
   readonly coverage: Readonly<Record<string, number>>;
 }
@@ -83,6 +90,7 @@ export async function runInMemory(
   const {
     verdict: checked,
     claims,
+    checkers,
     findings,
   } = await checkRun(finished, {
     by,
@@ -97,7 +105,13 @@ export async function runInMemory(
     violation ??= symptoms.find(({ by }) => by === 'invariant');
   const first = violation ?? (crash && crashSymptom(crash, symptoms, crashContext));
   const verdict = first === undefined ? checked : failedWith(first, symptoms);
-  return { run, verdict, claims, coverage: { ...monitor?.coverage(), ...coverageOf(run) } };
+  return {
+    run,
+    verdict,
+    claims,
+    checkers,
+    coverage: { ...monitor?.coverage(), ...coverageOf(run) },
+  };
 }
 
 export const finishedRun = (

@@ -12,6 +12,8 @@ import type { KnownFailure } from './known/match.ts';
 import type { ElectionTimeout } from './protocol-depth.ts';
 import type { FailurePage } from './repro/explain.ts';
 import type { Repro } from './repro/repro.ts';
+import type { SimulatedOutcome } from './run-simulated.ts';
+import type { ShrinkJob } from './shrink/pooled.ts';
 import type { HuntSubject } from './subject.ts';
 import type { TestFacts } from './tested.ts';
 
@@ -34,10 +36,11 @@ export type HuntJob =
       /** Of the run that failed. */
       readonly traceHash?: string | undefined;
     } & Origin)
+  | ShrinkJob
   | { readonly kind: 'explain'; readonly repro: Repro; readonly command: string };
 
 /** The response to each kind of job. */
-export interface HuntResponses {
+export interface HuntResponses extends Readonly<Record<ShrinkJob['kind'], SimulatedOutcome>> {
   readonly verify: undefined;
   readonly attempt: readonly Attempt[];
   readonly guided: readonly Attempt[];
@@ -72,6 +75,8 @@ export interface Attempt {
   readonly traceHash?: string | undefined;
   /** Of a new simulated failure: its repro before shrinking and verification. */
   readonly unshrunk?: Repro | undefined;
+  /** Of a new failure of a simulated program, so that shrinking need not repeat its run. */
+  readonly outcome?: SimulatedOutcome;
   /** Its simulated test, if a server sent a response that made no sense. */
   readonly unexplained?: TestSpec;
   /** With `findsPoints`: the test, and the crash points that it reached. */

@@ -1,16 +1,14 @@
 /** Runs a test on real processes, and reads its verdict from the run folder. */
 
 import { rmSync } from 'node:fs';
-import { z } from 'zod';
 import { redact } from '#packages/core/credentials';
 import { HarnessFailure, Interrupted } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
-import type { History, Operation } from '#packages/core/history/operation';
 import type { Results } from '#reports/run/results';
 import { catchingUncaught } from '../../adapter/driver-errors.ts';
 import { findings } from '../../run/analyze/findings.ts';
 import { withSymptoms } from '../../run/analyze/signature.ts';
-import { failedChecker, verdictOf } from '../../run/analyze/verdict.ts';
+import { verdictOf } from '../../run/analyze/verdict.ts';
 import { readRecorded } from '../../run/folder/recorded.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import { runUnbypassed } from '../../run/run-unbypassed.ts';
@@ -19,6 +17,7 @@ import type { Sighting } from '../../run/triggers/observer.ts';
 import { type KnownFailure, withKnown } from './known/match.ts';
 import type { Evidence, Outcome, RunTest } from './runner.ts';
 import type { Candidates } from './shrink/shrink-failure.ts';
+import { evidenceIn } from './witness.ts';
 
 export interface RealOutcome extends Outcome {
   readonly results: Results;
@@ -111,35 +110,6 @@ export async function outcomeIn(
 function crashIn({ failure, evidence }: Results): Evidence | undefined {
   const last = evidence?.steps.findLast(({ kind }) => kind === 'log' || kind === 'process');
   return failure?.by === 'crash' && last !== undefined ? { untilMs: last.timeMs } : undefined;
-}
-
-/** Violations of invariants: only their times are read. */
-const violationsSchema = z
-  .array(z.looseObject({ events: z.array(z.looseObject({ timeNs: z.number() })).min(1) }))
-  .min(1);
-
-/** Traces use the host's clock, on which `originNs` is time 0 of the history. */
-export function evidenceIn(
-  results: Pick<Results, 'checkers'>,
-  history: History,
-  originNs: number,
-): Evidence | undefined {
-  const found = failedChecker(results.checkers)?.[1];
-  const violations = violationsSchema.safeParse(found?.['violations']);
-  if (violations.success) {
-    const times = violations.data[0]?.events.map(({ timeNs }) => timeNs) ?? [];
-    return { untilMs: (Math.max(...times) - originNs) / 1e6 };
-  }
-  const operations = found?.anomalies?.[0]?.operations ?? [];
-  const [first] = operations;
-  if (first === undefined) return undefined;
-  const ends = operations.map(({ process, time }) => {
-    const completes = (op: Operation): boolean =>
-      op.process === process && op.time >= time && op.type !== 'invoke';
-    return history.find(completes)?.time ?? time;
-  });
-  const untilMs = Math.max(...ends) / 1e6;
-  return first.key === undefined ? { untilMs } : { untilMs, key: first.key };
 }
 
 /** Deletes the folder of a run. */

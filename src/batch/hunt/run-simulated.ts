@@ -16,6 +16,7 @@ import type { SimCluster, SimEvent, Traced } from './builtin/simulator.ts';
 import { type KnownFailure, withKnown } from './known/match.ts';
 import { logCoverage } from './log-coverage.ts';
 import type { Outcome } from './runner.ts';
+import { evidenceIn } from './witness.ts';
 
 export interface SimulatedOutcome extends Outcome {
   readonly faults: readonly FaultRecord[];
@@ -103,7 +104,7 @@ async function outcomeOf(
   ran?: Simulated,
 ): Promise<SimulatedOutcome> {
   const collector = options.features === true ? featureCollector(spec) : undefined;
-  const { run, verdict, claims, coverage } = await runInMemory(spec, {
+  const { run, verdict, claims, checkers, coverage } = await runInMemory(spec, {
     finished: ran,
     by: options.by,
     ...(options.signal && { signal: options.signal }),
@@ -138,6 +139,7 @@ async function outcomeOf(
   });
   const { history, faults, endNs, traceHash, build, host } = run;
   const features = run.features ?? collector?.features;
+  const evidence = evidenceIn({ checkers }, history, 0);
   const finished = { ...finishedRun(spec, run), version: build?.version ?? run.version };
   return {
     verdict: await withKnown(verdict, finished, options.knownFailures),
@@ -146,6 +148,7 @@ async function outcomeOf(
     faults,
     endNs,
     coverage: { ...coverage, ...(await logCoverage(finished)) },
+    ...(evidence && { evidence }),
     ...(traceHash && { traceHash }),
     ...(build && { build }),
     ...(run.sightings && { sightings: run.sightings }),

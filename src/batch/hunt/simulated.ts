@@ -21,13 +21,11 @@ import type { Attempt, HuntJob, WorkerData } from './jobs.ts';
 import { knownFailuresOf } from './known/file.ts';
 import { newSymptoms } from './known/match.ts';
 import { type DeferredTimeout, type Measurement, measuredMs } from './protocol-depth.ts';
-import type { FailurePage } from './repro/explain.ts';
-import type { Repro } from './repro/repro.ts';
-import { type SavedFailure, type SaveRequest, saveFailure } from './repro/save-failure.ts';
 import type { HuntLimits, HuntWorld } from './run-hunt.ts';
 import { runSimulated } from './run-simulated.ts';
 import type { Run } from './runner.ts';
-import { type Request, SimulatedTests, unlessAborted } from './simulated-tests.ts';
+import { saveSimulated } from './save-simulated.ts';
+import { type Request, SimulatedTests } from './simulated-tests.ts';
 import { requireNative } from './source-coverage.ts';
 import { drawTest, strategyOf } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
@@ -117,7 +115,7 @@ export async function openSimulated(
       return (await withFailed(await Promise.all(attempts.map(keep)), failed, runner)).map(
         (one) => ({
           ...one,
-          save: (wanted) => save(one, wanted, request, options),
+          save: (wanted) => saveSimulated(one, wanted, request, options),
         }),
       );
     },
@@ -202,40 +200,4 @@ function guideOf(
   const folder = corpus === undefined ? undefined : new CorpusFolder(corpus, subject, onTrouble);
   const stored = folder?.load(subject.systemFile) ?? [];
   return new Guide({ subject, workers, folder, stored, run });
-}
-
-/** The failure is verified in a fresh simulation process. */
-function save(
-  { seed, verdict, unshrunk }: Attempt,
-  { signature }: SaveRequest,
-  request: Request,
-  { out, shrinkBudgetMs, signal }: HuntLimits,
-): SavedFailure {
-  const failure = newSymptoms(verdict).find((one) => one.signature === signature);
-  if (!unshrunk || !failure) throw new TypeError('only a new failure can be saved');
-  const { spec, traceHash } = unshrunk;
-  const { by, name, explanation } = failure;
-  const original = { ...unshrunk, failure: { by, name, explanation, signature } };
-  let verifiedMs = 0;
-  const shrink = (budgetMs: number) =>
-    unlessAborted(request({ kind: 'shrink', seed, spec, signature, budgetMs, traceHash }), signal);
-  const explain = (repro: Repro, command: string) =>
-    unlessAborted(request({ kind: 'explain', repro, command }), signal);
-  let explained: { readonly command: string; readonly page: FailurePage | undefined } | undefined;
-  // Verifying starts a process, which must not use up a small budget.
-  const leftMs = (): number => Math.max(shrinkBudgetMs / 2, shrinkBudgetMs - verifiedMs);
-  return saveFailure(join(out, `${spec.system}-${seed}`), {
-    original,
-    async verify(command) {
-      // Without shrinking, the run for the report verifies the failure too.
-      if (shrinkBudgetMs === 0) explained = { command, page: await explain(original, command) };
-      if (explained?.page?.headline !== undefined) return;
-      const startedMs = performance.now();
-      await shrink(0);
-      verifiedMs = performance.now() - startedMs;
-    },
-    shrink: async () => (shrinkBudgetMs === 0 ? original : shrink(leftMs())),
-    explain: async (repro, command) =>
-      command === explained?.command ? explained.page : explain(repro, command),
-  });
 }

@@ -12,8 +12,9 @@ import { failurePage } from './repro/explain.ts';
 import { originOf, type Repro, reproOf } from './repro/repro.ts';
 import { inconclusive, runSimulated } from './run-simulated.ts';
 import type { Run } from './runner.ts';
+import { runShrinkJob } from './shrink/pooled.ts';
 import { shrinkTest } from './shrink/shrink-simulated.ts';
-import { drawTest } from './strategies.ts';
+import { drawTest, strategyOf } from './strategies.ts';
 import { factsOf } from './tested.ts';
 import { isUnexplained } from './unexplained.ts';
 
@@ -61,6 +62,7 @@ async function attempt(origin: Origin, isGuided: boolean): Promise<Attempt> {
     source: outcome.source,
     traceHash: outcome.traceHash,
     unshrunk,
+    ...(unshrunk && strategyOf(spec.system, 'sim').isCostly && { outcome }),
   };
 }
 
@@ -76,6 +78,7 @@ async function respond(job: HuntJob): Promise<Response> {
     await runSimulated(testOf(job), { by: [], isVerified: true });
     return undefined;
   }
+  if (!('tests' in job)) return runShrinkJob(job, knownFailures);
   const attempts: Attempt[] = [];
   for (const origin of job.tests) {
     const tried = attempt(origin, job.kind === 'guided').catch((error: unknown) => {

@@ -1,11 +1,12 @@
 /** The file that `dissent shrink` improves. It is a complete repro at every moment. */
 
-import { accessSync, constants, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { BadInput, HarnessFailure, messageOf } from '#packages/core/errors';
+import { BadInput, messageOf } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import { documentText } from '#packages/core/format';
 import { readDocument } from '../../run/folder/document.ts';
+import { overwrite } from '../hunt/repro/keep-repro.ts';
 import { type Repro, reproSchema } from '../hunt/repro/repro.ts';
 
 export class ReproFile {
@@ -39,17 +40,10 @@ export class ReproFile {
       'workloadFile',
       'faultFiles',
     ]);
-    const fresh = `${this.#path}.${process.pid}.new`;
-    try {
-      writeFileSync(
-        fresh,
-        documentText({ ...next, spec: { ...next.spec, ...named }, projectPaths }),
-      );
-      renameSync(fresh, this.#path);
-    } catch (error) {
-      rmSync(fresh, { force: true });
-      throw new HarnessFailure(`cannot write ${this.#path}: ${messageOf(error)}`, { cause: error });
-    }
+    overwrite(
+      this.#path,
+      documentText({ ...next, spec: { ...next.spec, ...named }, projectPaths }),
+    );
     this.repro = next;
   }
 }

@@ -4,7 +4,6 @@
 
 import { Interrupted } from '#packages/core/errors';
 import { detectors } from '../../run/analyze/check.ts';
-import type { FoundBy } from '../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { showing } from '../hunt/known/match.ts';
 import {
@@ -19,25 +18,33 @@ import type { SimulatedOutcome } from '../hunt/run-simulated.ts';
 import type { Run } from '../hunt/runner.ts';
 import { contendersOf, measured, strongest } from '../hunt/shrink/calibrate.ts';
 import { Lookahead, withUpcoming } from '../hunt/shrink/lookahead.ts';
+import { pooledCandidates, type ShrinkJob } from '../hunt/shrink/pooled.ts';
 import { shrinkFailure } from '../hunt/shrink/shrink-failure.ts';
-import { candidatesOf } from '../hunt/shrink/shrink-simulated.ts';
+import { shownMsOf } from '../hunt/shrink/shrink-simulated.ts';
 import { variationOf } from '../hunt/shrink/variations.ts';
 import { unlessAborted } from '../hunt/simulated-tests.ts';
 import { Pool } from '../pool.ts';
 import type { ReproFile } from './repro-file.ts';
 import { noLongerFails, type ShrinkTask, showingRecorded } from './task.ts';
-import type { ShrinkJob } from './worker.ts';
 
 /** Of the remaining time: for shrinking, and then for choosing the test to measure. */
 const shares = { shrinking: 0.4, amplifying: 0.5 };
 
+/** See `ShrinkLimits`. */
+const patience = 100;
+
 export async function shrinkSimulated(file: ReproFile, task: ShrinkTask): Promise<void> {
   const program = new URL(import.meta.resolve('#src/batch/shrink/worker'));
-  await using pool = new Pool<ShrinkJob, SimulatedOutcome>(program, task.workers, undefined);
+  await using pool = new Pool<ShrinkJob, SimulatedOutcome>(
+    program,
+    task.workers,
+    task.knownFailures,
+  );
   const steps = new ShrinkSteps(file, task, pool);
   try {
     const failed = await steps.reproduce();
-    const { unshrunk = unshrunkParts(failed.spec, failed.outcome.endNs) } = file.repro;
+    const shownNs = 1e6 * shownMsOf(failed.outcome, file.repro.failure.by);
+    const { unshrunk = unshrunkParts(failed.spec, shownNs) } = file.repro;
     await steps.calibrate(await steps.shrink(failed, unshrunk), unshrunk);
   } catch (error) {
     if (!task.signal.aborted) throw error;
@@ -89,19 +96,18 @@ class ShrinkSteps {
       return this.#saveTest(run, unshrunk);
     };
     await onSmaller(failed);
-    const candidates = candidatesOf(
-      failed.spec.system,
-      failed.outcome,
-      this.#file.repro.failure.by,
-      (by) => {
-        const run = this.#runner('shrinking', by);
-        return (spec, _signal, upcoming) => run(spec, upcoming);
-      },
-    );
-    const record = (spec: TestSpec, traceHash?: string) =>
-      this.#request({ kind: 'record', spec, traceHash });
-    const budgetMs = shares.shrinking * this.#task.leftMs();
-    const repro = await shrinkFailure(failed, { ...candidates, record }, { budgetMs, onSmaller });
+    const { failure, origin } = this.#file.repro;
+    // If the stored test has its recorded hash, two processes have run it already.
+    const request = async (job: ShrinkJob): Promise<SimulatedOutcome> =>
+      job.spec === failed.spec && this.#isSameCode ? failed.outcome : this.#request(job);
+    const candidates = pooledCandidates(failed, failure.by, request, this.#task.workers);
+    const repro = await shrinkFailure(failed, candidates, {
+      budgetMs: shares.shrinking * this.#task.leftMs(),
+      patience,
+      tried: origin.tried,
+      onRun: () => this.#count('shrinking'),
+      onSmaller,
+    });
     this.#file.save({ ...repro, unshrunk, calibration: this.#file.repro.calibration }, this.#runs);
     return smallest;
   }
@@ -130,7 +136,9 @@ class ShrinkSteps {
       contenders,
       this.#fails('amplifying'),
       () => this.#task.leftMs() < lateMs,
+      this.#file.repro.origin.tried,
     );
+    this.#file.save(this.#file.repro, this.#runs);
     if (winner === earlier && this.#isSameCode) return earlier;
     return winner && { runs: 0, failed: 0, amplified: winner.amplified };
   }
@@ -157,21 +165,25 @@ class ShrinkSteps {
     };
   }
 
-  #runner(phase: string, by: readonly FoundBy[] = detectors) {
+  #runner(phase: string) {
     const lookahead = new Lookahead(
-      (spec) => this.#request({ kind: 'candidate', spec, by }),
+      (spec) => this.#request({ kind: 'candidate', spec, by: detectors }),
       this.#task.workers,
     );
     return (spec: TestSpec, upcoming?: readonly TestSpec[]): Promise<SimulatedOutcome> => {
-      this.#task.onProgress(phase, this.#runs);
-      this.#runs += 1;
+      this.#count(phase);
       return lookahead.run(spec, upcoming);
     };
   }
 
+  #count(phase: string): void {
+    this.#runs += 1;
+    this.#task.onProgress(phase, this.#runs);
+  }
+
   async #request(job: ShrinkJob): Promise<SimulatedOutcome> {
-    const { knownFailures, signal } = this.#task;
-    const outcome = await unlessAborted(this.#pool.run({ ...job, knownFailures }), signal);
+    const { signal } = this.#task;
+    const outcome = await unlessAborted(this.#pool.run(job), signal);
     if (outcome === undefined) throw new Interrupted('shrinking was stopped');
     return outcome;
   }

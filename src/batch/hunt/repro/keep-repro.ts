@@ -6,7 +6,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { messageOf } from '#packages/core/errors';
+import { HarnessFailure, messageOf } from '#packages/core/errors';
 import { type Repro, serializeRepro } from './repro.ts';
 
 export interface Kept {
@@ -60,6 +60,18 @@ function writeNew(folder: string, stem: string, text: string): string {
   }
 }
 
+/** The file is a complete repro at every moment. */
+export function overwrite(path: string, text: string): void {
+  const fresh = `${path}.${process.pid}.new`;
+  try {
+    writeFileSync(fresh, text);
+    renameSync(fresh, path);
+  } catch (error) {
+    removeIfPossible(fresh);
+    throw new HarnessFailure(`cannot write ${path}: ${messageOf(error)}`, { cause: error });
+  }
+}
+
 /**
  * Replaces the file with a smaller test, or deletes it if an earlier hunt has saved an identical
  * one. Never throws: on an error, the original stays.
@@ -67,10 +79,8 @@ function writeNew(folder: string, stem: string, text: string): string {
 export function replaceRepro(kept: Kept, stem: string, repro: Repro): Kept {
   const text = serializeRepro(repro);
   const folder = dirname(kept.path);
-  const fresh = `${kept.path}.new`;
   try {
-    writeFileSync(fresh, text);
-    renameSync(fresh, kept.path);
+    overwrite(kept.path, text);
     for (let number = 1; nameOf(stem, number) !== basename(kept.path); number += 1) {
       const earlier = join(folder, nameOf(stem, number));
       if (readIfThere(earlier) !== text) continue;
@@ -79,7 +89,6 @@ export function replaceRepro(kept: Kept, stem: string, repro: Repro): Kept {
     }
     return kept;
   } catch (error) {
-    removeIfPossible(fresh);
     const trouble = `the smaller test could not be written (${messageOf(error)}): this one is as it was found`;
     return { trouble, ...kept };
   }

@@ -12,7 +12,7 @@ import { readDocument } from '../../../run/folder/document.ts';
 import { notDeterministic } from '../../../run/programs/run-program.ts';
 import { withDefaults } from '../../../run/spec/build-spec.ts';
 import { describeIssues, outlineOf, specSchema } from '../../../run/spec/spec.ts';
-import { systems } from '../../../systems/index.ts';
+import { algorithmOf, systems } from '../../../systems/index.ts';
 import type { Run } from '../runner.ts';
 import type { ScriptedTest } from '../shrink/shrink.ts';
 import { amplifiedSchema, calibrationSchema } from './calibration.ts';
@@ -122,7 +122,8 @@ export function reproOf(run: Run, origin: Repro['origin']): Repro {
   const { spec, outcome } = run;
   const { verdict, traceHash, build, host } = outcome;
   if (verdict.kind !== 'failed') {
-    if (host !== undefined) throw notDeterministic(spec, 'One failed, and the other did not.');
+    if (algorithmOf(spec.system) === undefined)
+      throw notDeterministic(spec, 'One failed, and the other did not.');
     throw new Error(`a failing test passes when it is run again: ${JSON.stringify(spec)}`);
   }
   const { by, name, explanation, signature } = verdict;

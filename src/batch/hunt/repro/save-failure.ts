@@ -8,8 +8,8 @@ import { basename, dirname } from 'node:path';
 import { HarnessFailure, Undecided } from '#packages/core/errors';
 import type { HuntFailure } from '../../formats/hunt-result.ts';
 import type { FailurePage } from './explain.ts';
-import { type Kept, keepRepro, replaceRepro } from './keep-repro.ts';
-import { notRepeated, type Repro, replayCommand } from './repro.ts';
+import { type Kept, keepRepro, overwrite, replaceRepro } from './keep-repro.ts';
+import { notRepeated, type Repro, replayCommand, serializeRepro } from './repro.ts';
 import { pageOf } from './repro-page.ts';
 
 export interface SaveRequest {
@@ -28,7 +28,7 @@ export interface SavedFailure {
   verify(): Promise<unknown>;
   /**
    * Shrinks the repro and writes its page. Never rejects because of the harness: `trouble` says
-   * what went wrong.
+   * what went wrong. It may verify the failure too, as above.
    */
   finish(): Promise<HuntFailure>;
 }
@@ -40,8 +40,10 @@ export interface FailureSource {
   readonly brief?: Omit<FailurePage, 'html'>;
   /** `command` replays the original. */
   verify?(command: string): Promise<unknown>;
-  /** Resolves with undefined if shrinking was interrupted. */
-  shrink(): Promise<Repro | undefined>;
+  /**
+   * Resolves with undefined if shrinking was interrupted. `onSmaller` saves an intermediate result.
+   */
+  shrink(onSmaller: (repro: Repro) => void): Promise<Repro | undefined>;
   /** `command` replays the repro. Resolves with undefined if it was interrupted. */
   explain?(repro: Repro, command: string): Promise<FailurePage | undefined>;
 }
@@ -57,23 +59,40 @@ export function saveFailure(stemPath: string, source: FailureSource): SavedFailu
     unshrunk: { ...failureOf(source.original, first), ...source.brief, unshrunk: true },
     verify: async () =>
       source.verify?.(replayCommand(first.path)).catch((error: unknown) => {
-        if (!(error instanceof Undecided)) return;
-        rmSync(first.path, { force: true });
-        throw error;
+        withdrawIfUnrepeatable(first, error);
       }),
     finish: () => finish(first, stem, source),
   };
 }
 
+function withdrawIfUnrepeatable({ path }: Kept, error: unknown): void {
+  if (!(error instanceof Undecided)) return;
+  rmSync(path, { force: true });
+  throw error;
+}
+
 async function finish(first: Kept, stem: string, source: FailureSource): Promise<HuntFailure> {
   const startedMs = performance.now();
   const { original } = source;
-  const shrunk = await orReason(source.shrink());
+  let saved = original;
+  const shrinking = source.shrink((smaller) => {
+    overwrite(first.path, serializeRepro(smaller));
+    saved = smaller;
+  });
+  const shrunk = await shrinking.then(
+    (repro) => repro ?? 'shrinking was stopped',
+    (error: unknown) => {
+      if (source.verify) withdrawIfUnrepeatable(first, error);
+      if (!(error instanceof HarnessFailure)) throw error;
+      return `shrinking failed (${error.message.replace(/\n.*/s, '')})`;
+    },
+  );
+  const state = saved === original ? 'unshrunk' : 'partly shrunk';
   const isDone = typeof shrunk !== 'string';
-  const repro = isDone ? shrunk : original;
+  const repro = isDone ? shrunk : saved;
   const kept = isDone
     ? replaceRepro(first, stem, repro)
-    : { trouble: `${shrunk}: the failure is saved unshrunk`, ...first };
+    : { trouble: `${shrunk}: the failure is saved ${state}`, ...first };
   const shrinkSeconds = (performance.now() - startedMs) / 1000;
   const explained = await writePage(kept.path, repro, source);
   const isSmaller =
@@ -117,17 +136,6 @@ async function writePage(
     return { page: pageOf(path), ...summary };
   } catch (error) {
     if (error instanceof HarnessFailure || 'syscall' in Object(error)) return undefined;
-    throw error;
-  }
-}
-
-/** The repro, or the reason why there is none. */
-async function orReason(shrinking: Promise<Repro | undefined>): Promise<Repro | string> {
-  try {
-    return (await shrinking) ?? 'shrinking was stopped';
-  } catch (error) {
-    if (error instanceof HarnessFailure)
-      return `shrinking failed (${error.message.replace(/\n.*/s, '')})`;
     throw error;
   }
 }

@@ -58,12 +58,12 @@ const runCost = (test: TestSpec): number =>
   costOf(test.operations ? { ...test, rate: test.operations.length / test.time } : test);
 
 /** Each run goes to the contender that will then have cost the least. */
-function* heats(repro: Varied, contenders: readonly Contender[]) {
+function* heats(repro: Varied, contenders: readonly Contender[], tried: number) {
   const next = (calibration: Contender, number: number, spent: number) => {
     const test = variationOf({ ...repro, calibration }, number);
     return { calibration, number, test, spent: spent + runCost(test) };
   };
-  const queue = contenders.map((one) => next(one, calibrationRunsMax + 1, 0));
+  const queue = contenders.map((one) => next(one, calibrationRunsMax + tried + 1, 0));
   for (;;) {
     const heat = queue.reduce((a, b) => (b.spent < a.spent ? b : a));
     yield heat;
@@ -71,16 +71,20 @@ function* heats(repro: Varied, contenders: readonly Contender[]) {
   }
 }
 
-/** Undefined if none failed. Once `isLate`, the leading contender wins. */
+/**
+ * Undefined if none failed. Once `isLate`, the leading contender wins. `tried`: the runs so far,
+ * which an earlier race may have been among.
+ */
 export async function strongest(
   repro: Varied,
   contenders: readonly Contender[],
   fails: Fails,
   isLate: () => boolean,
+  tried = 0,
 ): Promise<Contender | undefined> {
   const failures = new Map<Contender, number>();
   let [leading, most]: [Contender | undefined, number] = [undefined, 0];
-  for (const [{ calibration, test }, upcoming] of withUpcoming(heats(repro, contenders))) {
+  for (const [{ calibration, test }, upcoming] of withUpcoming(heats(repro, contenders, tried))) {
     const hasFailed = await fails(
       test,
       upcoming.map((one) => one.test),

@@ -24,42 +24,35 @@ export function guesses(test: ScriptedTest, evidence: Evidence | undefined): Scr
   // Final operations only reveal what happened during the workload.
   const endMs = Math.min(evidence.untilMs + afterwardsMs, test.time * 1000);
   const sooner = endMs < test.time * 1000 ? until(test, endMs) : test;
-  const bases = endMs > 1.5 * nearMs ? [since(sooner, endMs - nearMs), sooner] : [sooner];
+  const bases = endMs > 1.5 * nearMs ? [without(sooner, 0, endMs - nearMs), sooner] : [sooner];
   return bases
     .flatMap((base) => [...(key === undefined ? [] : [ofKey(base, key)]), base])
     .filter((one) => one.time < test.time || one.operations.length < test.operations.length);
 }
 
 /**
- * The test reduced to each of its consecutive fault sequences, the last one first. Faults outside
- * any sequence stay.
+ * The test without the faults that had not taken effect when its failure showed. The random choices
+ * of a fault depend on its index, so only the second candidate is sure to repeat the execution.
+ * Both continue for `slackMs`, because with another seed the failure may show later.
  */
-export function singleSequences(test: ScriptedTest): ScriptedTest[] {
-  const labelled = test.schedule.filter(({ sequence }) => sequence !== undefined);
-  const starts = labelled.filter(({ sequence }, i) => sequence !== labelled[i - 1]?.sequence);
-  const [first, second] = starts;
-  if (first === undefined || second === undefined) return [];
-  return starts
-    .map(({ at }, i) => {
-      const schedule = test.schedule.filter((one) => one.sequence === undefined || one.at >= at);
-      const endMs = starts[i + 1]?.at ?? test.time * 1000;
-      return since(until({ ...test, schedule }, endMs), at - first.at);
-    })
-    .toReversed();
-}
-
-/** The test without what follows the end of its run, and without the faults that were skipped. */
-export function trimmed(test: ScriptedTest, history: History, endMs: number): ScriptedTest[] {
+export function trimmed(
+  test: ScriptedTest,
+  history: History,
+  shownMs: number,
+  slackMs: number,
+): ScriptedTest[] {
   const played = new Set(
-    faultWindowsOf(history).flatMap(({ outcome, index }) =>
-      outcome.kind === 'skipped' ? [] : index,
+    faultWindowsOf(history).flatMap(({ outcome, index, startNs, begunNs = startNs }) =>
+      outcome.kind === 'skipped' || begunNs > shownMs * 1e6 ? [] : index,
     ),
   );
-  const schedule = test.schedule.filter((_, index) => played.has(index));
-  if (schedule.length === test.schedule.length) return [];
-  return [
-    until({ ...test, schedule }, Math.min(test.time * 1000, Math.max(100, Math.ceil(endMs) + 1))),
-  ];
+  const effective = test.schedule.filter((_, index) => played.has(index));
+  const prefix = test.schedule.slice(0, 1 + test.schedule.findLastIndex((_, i) => played.has(i)));
+  const endMs = Math.min(test.time * 1000, Math.ceil(shownMs + slackMs));
+  const isEarly = shownMs < test.time * 1000 && test.finalChecks !== undefined;
+  return (prefix.length > effective.length ? [effective, prefix] : [effective])
+    .filter(({ length }) => length < test.schedule.length || endMs + slackMs < test.time * 1000)
+    .map((schedule) => until({ ...test, schedule, ...(isEarly && { finalChecks: [] }) }, endMs));
 }
 
 /** Smaller values cost no less. */
@@ -85,23 +78,23 @@ const until = (test: ScriptedTest, ms: number): ScriptedTest => ({
   operations: test.operations.filter(({ at }) => at < ms),
 });
 
-/** The part of a test from this time on, including the faults that are then in effect. */
-const since = (test: ScriptedTest, ms: number): ScriptedTest => ({
-  ...test,
-  time: test.time - ms / 1000,
-  schedule: test.schedule
-    .filter((entry) => entry.at + entry.for > ms)
+/** Cuts an interval out of a test. Faults that reach beyond it keep their other parts. */
+export function without(test: ScriptedTest, fromMs: number, untilMs: number): ScriptedTest {
+  const moved = (ms: number): number =>
+    ms < fromMs ? ms : Math.max(fromMs, ms - untilMs + fromMs);
+  const isOutside = ({ at }: { readonly at: number }): boolean => at < fromMs || at >= untilMs;
+  const schedule = test.schedule
+    .filter((entry) => isOutside(entry) || entry.at + entry.for > untilMs)
     .map((entry) => ({
       ...entry,
-      at: Math.max(0, entry.at - ms),
-      for: entry.for - Math.max(0, ms - entry.at),
-    })),
-  operations: test.operations
-    .filter(({ at }) => at >= ms)
-    .map((one) => ({ ...one, at: one.at - ms })),
-});
+      at: moved(entry.at),
+      for: moved(entry.at + entry.for) - moved(entry.at),
+    }));
+  const operations = test.operations.filter(isOutside).map((op) => ({ ...op, at: moved(op.at) }));
+  return until({ ...test, schedule, operations }, Math.round(moved(test.time * 1000)));
+}
 
-const ofKey = (test: ScriptedTest, key: string | number): ScriptedTest => ({
+export const ofKey = (test: ScriptedTest, key: string | number): ScriptedTest => ({
   ...test,
   operations: test.operations.filter((one) => one.key === key),
 });

@@ -23,7 +23,14 @@ import type { Rate } from '../repro/reproduction-rate.ts';
 import type { Outcome, Run } from '../runner.ts';
 import { amplifications } from './amplify.ts';
 import { guesses } from './guesses.ts';
-import { type ScriptedTest, type ShrinkOptions, shrink } from './shrink.ts';
+import {
+  fewFaults,
+  type Hints,
+  type ScriptedTest,
+  type ShrinkOptions,
+  shrinkWithHints,
+  sizeOf,
+} from './shrink.ts';
 
 type Pass = Pick<ShrinkOptions, 'seeds' | 'isCostly' | 'shownMs'>;
 
@@ -31,8 +38,8 @@ type Pass = Pick<ShrinkOptions, 'seeds' | 'isCostly' | 'shownMs'>;
 export interface Candidates<O extends Outcome> {
   /** As `RunTest`. `upcoming` tests follow if this one passes. */
   run(spec: TestSpec, signal?: AbortSignal, upcoming?: readonly TestSpec[]): Promise<O | undefined>;
-  /** Large cuts to try first, besides those that the evidence suggests. */
-  guesses?(script: ScriptedTest): readonly ScriptedTest[];
+  /** For a failing run of this test, where runs are both deterministic and costly. */
+  hints?(test: ScriptedTest, outcome: O): Hints;
   /** Runs before a candidate counts as passing. At least 1. */
   readonly runsPerCandidate: number;
   /**
@@ -56,6 +63,13 @@ export interface ShrinkLimits {
    * it is used up.
    */
   readonly budgetMs: number;
+  /**
+   * With `hints`: once the test has few faults, the search ends after this many runs that remove
+   * nothing. Default: no limit.
+   */
+  readonly patience?: number;
+  /** The runs of earlier searches, whose seeds this one avoids. */
+  readonly tried?: number;
   /** Aborting returns the smallest test so far. */
   readonly signal?: AbortSignal | undefined;
   /** Called after every run, with the number of runs. */
@@ -69,6 +83,12 @@ const timerMaxMs = 2 ** 31 - 1;
 
 /** Recording a simulated test runs it in a new process, and its report runs it again. */
 const runsPerRecord = 3;
+
+/** Bisecting the sites of stalls takes many runs, so each uses only this much patience. */
+const stalledShare = 1 / 3;
+
+const isSmaller = (test: TestSpec, than: TestSpec): boolean =>
+  !than.operations || sizeOf(test as ScriptedTest) < sizeOf(than as ScriptedTest);
 
 /**
  * Runs one candidate at a time, and discards all runs but the smallest failing one. It preserves
@@ -93,6 +113,7 @@ class FailureShrinker<O extends Outcome> {
    */
   #candidateRate: Rate = notRepeated;
   #runs = 0;
+  #patience: number;
   /** The durations of the latest run and of the smallest failing one. */
   #lastMs = 0;
   #smallestMs = 0;
@@ -111,21 +132,13 @@ class FailureShrinker<O extends Outcome> {
     this.#smallest = failed;
     this.#candidates = candidates;
     this.#limits = limits;
+    this.#patience = (candidates.hints && limits.patience) ?? Infinity;
     this.#deadlineMs = performance.now() + limits.budgetMs;
   }
 
   async repro(): Promise<Repro> {
-    const { spec: given, outcome: first } = this.#original;
-    const script = given.operations ? (given as ScriptedTest) : scripted(this.#original);
-    const cuts = [
-      ...guesses(script, first.evidence),
-      ...(this.#candidates.guesses?.(script) ?? []),
-    ];
-    for (const start of [...cuts, script]) {
-      if (start !== given && !(await this.#fails(start))) continue;
-      await this.#shrink(start);
-      break;
-    }
+    const start = await this.#firstScript();
+    if (start !== undefined) await this.#shrink(start);
     const { spec } = this.#smallest;
     const recorded = await this.#candidates.record?.(spec, this.#smallest.outcome.traceHash);
     const outcome = recorded && (showing(this.#signature, recorded) ?? recorded);
@@ -133,6 +146,18 @@ class FailureShrinker<O extends Outcome> {
     const again = await this.#amplify(await this.#failureRate(spec));
     const amplified = this.#smallest.spec !== spec && ({ amplified: true } as const);
     return { ...reproOf(this.#smallest, this.#origin()), again, ...amplified };
+  }
+
+  async #firstScript(): Promise<ScriptedTest | undefined> {
+    const { spec: given, outcome } = this.#original;
+    const script = given.operations ? (given as ScriptedTest) : scripted(this.#original);
+    const hints = this.#candidates.hints?.(script, outcome);
+    const cuts =
+      hints?.trimmed ?? (this.#candidates.record ? [] : guesses(script, outcome.evidence));
+    for (const cut of cuts) if (await this.#fails(cut)) return cut;
+    // Even if the script passes, its cuts may fail with other seeds.
+    if (hints !== undefined) return cuts.at(-1) ?? script;
+    return script === given || (await this.#fails(script)) ? script : undefined;
   }
 
   /**
@@ -160,11 +185,14 @@ class FailureShrinker<O extends Outcome> {
   async #shrink(start: ScriptedTest): Promise<void> {
     const fails = this.#fails.bind(this);
     const nowMs = (): number => (this.#isSearchOver() ? Infinity : performance.now());
+    const hintsFor = (best: ScriptedTest) => this.#candidates.hints?.(best, this.#smallest.outcome);
     let test = start;
     for (const pass of this.#candidates.passes(this.#smallest.outcome)) {
       const budgetMs = this.#deadlineMs - nowMs();
       if (budgetMs <= 0) return;
-      ({ test } = await shrink(test, { ...pass, fails, budgetMs, nowMs }));
+      const seedOffset = (this.#limits.tried ?? 0) + this.#runs;
+      const options = { ...pass, fails, budgetMs, nowMs, hintsFor, seedOffset };
+      ({ test } = await shrinkWithHints(test, options));
       if (this.#candidates.isReadable?.(test) === true) return;
     }
   }
@@ -173,6 +201,7 @@ class FailureShrinker<O extends Outcome> {
     let runs = 0;
     for await (const run of this.#runsOf(spec, () => this.#isSearchOver(), upcoming)) {
       runs += 1;
+      if (!run.isSame || !isSmaller(spec, this.#smallest.spec)) this.#losePatience();
       this.#keepIf(run.isSame, run);
       if (!run.isSame) continue;
       this.#candidateRate = { runs, failed: 1 };
@@ -181,6 +210,11 @@ class FailureShrinker<O extends Outcome> {
       return true;
     }
     return false;
+  }
+
+  #losePatience(): void {
+    const { schedule, sim } = this.#smallest.spec;
+    if (schedule.length <= fewFaults) this.#patience -= sim?.goroutines?.stalls ? stalledShare : 1;
   }
 
   /** Keeps the failing run with the fewest operations. */
@@ -243,7 +277,7 @@ class FailureShrinker<O extends Outcome> {
     const { record, runsPerCandidate } = this.#candidates;
     const finalMs = this.#smallestMs * (1 + (record ? runsPerRecord : runsPerCandidate));
     const neededMs = record || this.#isReliable === true ? finalMs : Infinity;
-    return this.#leftMs() <= Math.min(neededMs, this.#limits.budgetMs / 2);
+    return this.#patience <= 0 || this.#leftMs() <= Math.min(neededMs, this.#limits.budgetMs / 2);
   }
 
   #keepIf(isKept: boolean, run: Run<O>): void {

@@ -1,11 +1,11 @@
 /** How the candidates of a simulated failure are run. */
 
-import { isDeepStrictEqual } from 'node:util';
 import { BadInput, SeedFailure, Undecided } from '#packages/core/errors';
 import { type FoundBy, symptomsIn } from '../../../run/analyze/verdict.ts';
 import { phaseStartNs } from '../../../run/execute/phase-marks.ts';
 import { notDeterministic } from '../../../run/programs/run-program.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import { electionTimeoutOf } from '../generate/space.ts';
 import { type KnownFailure, showing } from '../known/match.ts';
 import { unshrunkParts } from '../repro/calibration.ts';
 import { originOf, type Repro, reproOf } from '../repro/repro.ts';
@@ -21,6 +21,7 @@ import type { Run } from '../runner.ts';
 import { drawTest, strategyOf } from '../strategies.ts';
 import type { HuntSubject } from '../subject.ts';
 import { trimmed } from './guesses.ts';
+import type { Hints, ScriptedTest } from './shrink.ts';
 import { type Candidates, shrinkFailure } from './shrink-failure.ts';
 
 /** A shrunk failure. */
@@ -57,8 +58,24 @@ interface Target {
   readonly traceHash?: string | undefined;
 }
 
-/** A hunt verifies a failure before it shrinks it, usually in the same thread. */
-let verified: Run<SimulatedOutcome> | undefined;
+/** How long a trimmed test continues after its failure, in election timeouts. */
+const slackTimeouts = 2;
+
+/** When the failure showed, in ms. */
+export function shownMsOf({ endNs, evidence }: SimulatedOutcome, by: FoundBy): number {
+  return Math.min(endNs / 1e6, (by === 'checker' && evidence?.untilMs) || Infinity);
+}
+
+const hintsOf =
+  (by: FoundBy) =>
+  (test: ScriptedTest, outcome: SimulatedOutcome): Hints => {
+    const shownMs = shownMsOf(outcome, by);
+    return {
+      trimmed: trimmed(test, outcome.history, shownMs, slackTimeouts * electionTimeoutOf(test)),
+      shownMs: shownMs < test.time * 1000 ? shownMs : undefined,
+      key: by === 'checker' ? outcome.evidence?.key : undefined,
+    };
+  };
 
 export const runCandidate = (
   spec: TestSpec,
@@ -88,7 +105,7 @@ export function candidatesOf(
   const run = runnerOf(checks);
   return {
     runsPerCandidate: 1,
-    guesses: (script) => (isCostly ? trimmed(script, failed.history, failed.endNs / 1e6) : []),
+    ...(isCostly && { hints: hintsOf(by) }),
     async run(...args) {
       const outcome = await run(...args);
       const hasDrifted = staysEarly && outcome && hasFinalPhase(outcome);
@@ -132,12 +149,7 @@ export async function shrinkTest(
   passes = (): Error => notDeterministic(spec, 'One failed, and the other did not.'),
 ): Promise<ShrunkSeed> {
   const startedMs = performance.now();
-  const isSame =
-    verified?.outcome.traceHash === traceHash && isDeepStrictEqual(verified?.spec, spec);
-  const ran =
-    (isSame && verified?.outcome) ||
-    (await (budgetMs > 0 ? runSimulated(spec) : recordSimulated(spec, traceHash)));
-  verified = budgetMs > 0 ? undefined : { spec, outcome: ran };
+  const ran = await (budgetMs > 0 ? runSimulated(spec) : recordSimulated(spec, traceHash));
   const outcome = showing(signature, ran) ?? ran;
   const { verdict } = outcome;
   if (verdict.kind !== 'failed') throw passes();
@@ -154,6 +166,16 @@ export async function shrinkTest(
       ? await shrinkFailure(failed, candidates, { budgetMs: leftMs })
       : reproOf(failed, originOf(failed));
   const seconds = (performance.now() - startedMs) / 1000;
-  const former = repro.spec !== spec && { unshrunk: unshrunkParts(spec, outcome.endNs) };
-  return { repro: { ...repro, ...former, origin: { ...repro.origin, seed } }, seconds };
+  return { repro: withOrigin(repro, failed, seed), seconds };
+}
+
+/** Adds the test that a repro was shrunk from, and the hunt's seed. */
+export function withOrigin(
+  repro: Repro,
+  { spec, outcome }: Run<SimulatedOutcome>,
+  seed: number,
+): Repro {
+  const shownNs = 1e6 * shownMsOf(outcome, repro.failure.by);
+  const former = repro.spec !== spec && { unshrunk: unshrunkParts(spec, shownNs) };
+  return { ...repro, ...former, origin: { ...repro.origin, seed } };
 }

@@ -3,7 +3,8 @@
  * remove, and the caller says whether the rest still fails in the same way.
  *
  *     end earlier, drop final checks and large values
- *     keep one fault sequence, and remove chunks of faults and operations, so that later candidates run faster
+ *     remove fault sequences and faults under the whole workload, with many seeds
+ *     remove chunks of faults and operations, so that later candidates run faster
  *     bisect the sites at which a Go server's goroutines stall
  *     remove single faults, operations, nodes and clients, until nothing more can be removed
  *     start earlier, and shorten the faults
@@ -18,8 +19,9 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
 import { isElectionLayout } from '../generate/focus.ts';
 import { leaveOutChunks } from './delta-debugging.ts';
+import { withFewerFaults } from './fewer-faults.ts';
 import { withHalfOfSites, withLowerRate } from './goroutines.ts';
-import { singleSequences, withSmallerValues } from './guesses.ts';
+import { ofKey, withSmallerValues } from './guesses.ts';
 import { withUpcoming } from './lookahead.ts';
 
 /** A test with a script of operations in place of a generator. */
@@ -60,6 +62,26 @@ export interface Shrunk {
 
 /** Returns the smallest test found that still fails. `test` must fail; it is not run again. */
 export async function shrink(test: ScriptedTest, options: ShrinkOptions): Promise<Shrunk> {
+  return shrinkWithHints(test, options);
+}
+
+/** What a failing run of a simulated program tells about its test. */
+export interface Hints {
+  /** Smaller tests that should have the same execution up to the failure. */
+  readonly trimmed: readonly ScriptedTest[];
+  /** When the failure showed, unless that was in the final phase. */
+  readonly shownMs: number | undefined;
+  readonly key?: string | number | undefined;
+}
+
+interface HintedOptions extends ShrinkOptions {
+  /** For the test that failed last. */
+  readonly hintsFor?: (best: ScriptedTest) => Hints | undefined;
+  /** Keeps a later search from repeating the seeds of an earlier one. */
+  readonly seedOffset?: number;
+}
+
+export async function shrinkWithHints(test: ScriptedTest, options: HintedOptions): Promise<Shrunk> {
   const shrinker = new Shrinker(test, options);
   await shrinker.run();
   return { test: shrinker.best, tried: shrinker.tried, ended: shrinker.ended };
@@ -82,11 +104,13 @@ interface Durations {
 const runsPerHalf = 6;
 
 /** These runs are cheap, and one failure makes all later ones cheap too. */
-const runsWithoutClients = 12;
+const runsWithoutClients = 6;
 
-/** Each fault sequence runs alone at most this often, within this fraction of the budget. */
-const runsPerSequence = 60;
-const sequenceShare = 0.4;
+/** A reader can follow this many faults. */
+export const fewFaults = 6;
+
+/** The search for fewer faults ends after this many passing runs, or this part of the budget. */
+const faultSearch = { runs: 200, runsPerFewFaults: 2, share: 0.6 };
 
 /** Bisecting a duration down to the millisecond would take seven more runs. */
 const costlyStepMs = 100;
@@ -95,20 +119,21 @@ class Shrinker {
   best: ScriptedTest;
   tried = 0;
   ended: Shrunk['ended'] = 'minimal';
-  readonly #options: ShrinkOptions;
+  readonly #options: HintedOptions;
   readonly #deadlineMs: number;
   readonly #known = new Map<string, ScriptedTest | undefined>();
 
-  constructor(test: ScriptedTest, options: ShrinkOptions) {
+  constructor(test: ScriptedTest, options: HintedOptions) {
     this.best = test;
     this.#options = options;
     this.#deadlineMs = options.nowMs() + options.budgetMs;
   }
 
   async run(): Promise<void> {
-    await this.#endSooner();
+    if (this.#hints?.shownMs === undefined) await this.#endSooner();
     await this.#reduceCost();
-    await this.#keepOneSequence();
+    await this.#cutFaults();
+    await this.#cutWorkload();
     // A failure that needs neither yields nor stalls survives more steps without them. One that
     // needs them would survive fewer.
     await this.#lowerRates([0]);
@@ -125,6 +150,10 @@ class Shrinker {
     await this.#beginSooner();
     await this.#shorten();
     await this.#lowerRates([0, 0.5, 0.5, 0.5]);
+  }
+
+  get #hints(): Hints | undefined {
+    return this.#options.hintsFor?.(this.best);
   }
 
   /** First, since all later candidates then run in less time. */
@@ -155,6 +184,13 @@ class Shrinker {
     const { finalChecks = [] } = this.best;
     await leaveOutChunks(finalChecks, (kept) => this.#keeps({ ...this.best, finalChecks: kept }));
     while (await this.#keepsAny(withSmallerValues(this.best), 1));
+  }
+
+  async #cutWorkload(): Promise<void> {
+    const key = this.#hints?.key;
+    if (key !== undefined && this.best.operations.some((one) => one.key !== key)) {
+      await this.#keepsAny([ofKey(this.best, key)], runsWithoutClients);
+    }
     const { isCostly, shownMs } = this.#options;
     // An invariant or a crash may need no client, but the execution changes without them.
     if (isCostly && shownMs !== undefined && this.best.operations.length > 0) {
@@ -162,15 +198,19 @@ class Shrinker {
     }
   }
 
-  /**
-   * Without its first faults, an election test has other leaders and timers, so the rest fails only
-   * with some seeds, and only while the whole workload is still there.
-   */
-  async #keepOneSequence(): Promise<void> {
-    if (!isElectionLayout(this.best.focus)) return;
-    const { nowMs, budgetMs } = this.#options;
-    const untilMs = nowMs() + sequenceShare * budgetMs;
-    await this.#keepsAny(singleSequences(this.best), runsPerSequence, untilMs);
+  /** Before the operations, without which the failure would not recur with another seed. */
+  async #cutFaults(): Promise<void> {
+    if (this.#hints === undefined && !isElectionLayout(this.best.focus)) return;
+    const { nowMs, budgetMs, seedOffset = 0 } = this.#options;
+    const untilMs = nowMs() + faultSearch.share * budgetMs;
+    for (;;) {
+      await this.#keepsFirst(this.#hints?.trimmed ?? [], 1);
+      const [hints, { length }] = [this.#hints, this.best.schedule];
+      const isSmall = hints !== undefined && length <= fewFaults;
+      const runs = isSmall ? faultSearch.runsPerFewFaults * length : faultSearch.runs;
+      const cuts = withFewerFaults(this.best, hints?.shownMs, seedOffset);
+      if (!(await this.#keepsFirst(cuts.take(runs), 1, untilMs))) return;
+    }
   }
 
   async #removeChunks(): Promise<void> {
@@ -210,26 +250,34 @@ class Shrinker {
   }
 
   /** Tries the candidates in turn, with further seeds, until one fails or each has had its runs. */
-  async #keepsAny(
-    candidates: readonly ScriptedTest[],
-    runs = runsPerHalf,
-    untilMs = Infinity,
-  ): Promise<boolean> {
-    const { seeds, nowMs } = this.#options;
+  #keepsAny(candidates: readonly ScriptedTest[], runs = runsPerHalf): Promise<boolean> {
+    const { seeds } = this.#options;
     const tests = Array.from({ length: Math.ceil(runs / seeds) }, (_, round) =>
       candidates.map((one) => ({ ...one, seed: one.seed + round * seeds })),
-    ).flat();
+    );
+    return this.#keepsFirst(tests.flat(), seeds);
+  }
+
+  async #keepsFirst(
+    tests: Iterable<ScriptedTest>,
+    seeds: number,
+    untilMs = Infinity,
+  ): Promise<boolean> {
     for (const [candidate, upcoming] of withUpcoming(tests)) {
-      if (this.#isOver() || nowMs() > untilMs) return false;
-      if (await this.#keeps(candidate, upcoming)) return true;
+      if (this.#isOver() || this.#options.nowMs() > untilMs) return false;
+      if (await this.#keeps(candidate, upcoming, seeds)) return true;
     }
     return false;
   }
 
   /** Whether the candidate fails; then it is the best. */
-  async #keeps(candidate: ScriptedTest, upcoming: readonly ScriptedTest[] = []): Promise<boolean> {
+  async #keeps(
+    candidate: ScriptedTest,
+    upcoming: readonly ScriptedTest[] = [],
+    seeds = this.#options.seeds,
+  ): Promise<boolean> {
     if (this.#isOver()) return false;
-    const failing = await this.#failing(candidate, upcoming);
+    const failing = await this.#failing(candidate, upcoming, seeds);
     if (failing === undefined) return false;
     this.best = failing;
     this.#options.onProgress?.(failing, this.tried);
@@ -364,11 +412,12 @@ class Shrinker {
   async #failing(
     candidate: ScriptedTest,
     upcoming: readonly ScriptedTest[],
+    seeds: number,
   ): Promise<ScriptedTest | undefined> {
-    const key = JSON.stringify(candidate);
+    const key = JSON.stringify([candidate, seeds]);
     if (this.#known.has(key)) return this.#known.get(key);
     let found: ScriptedTest | undefined;
-    const { seeds, fails } = this.#options;
+    const { fails } = this.#options;
     const tests = [candidate, ...upcoming]
       .values()
       .flatMap((one) => Array.from({ length: seeds }, (_, i) => ({ ...one, seed: one.seed + i })));

@@ -1,0 +1,85 @@
+/** Verifies, shrinks and explains a failure of a simulated hunt, in the hunt's worker threads. */
+
+import { join } from 'node:path';
+import { Interrupted } from '#packages/core/errors';
+import type { Attempt } from './jobs.ts';
+import { newSymptoms, showing } from './known/match.ts';
+import type { FailurePage } from './repro/explain.ts';
+import { type Repro, reproOf } from './repro/repro.ts';
+import { type SavedFailure, type SaveRequest, saveFailure } from './repro/save-failure.ts';
+import type { HuntLimits } from './run-hunt.ts';
+import type { SimulatedOutcome } from './run-simulated.ts';
+import type { Run } from './runner.ts';
+import { pooledCandidates, type ShrinkJob } from './shrink/pooled.ts';
+import { shrinkFailure } from './shrink/shrink-failure.ts';
+import { withOrigin } from './shrink/shrink-simulated.ts';
+import { type Request, unlessAborted } from './simulated-tests.ts';
+
+type Limits = HuntLimits & { readonly workers: number };
+
+/** A hunt reports soon, and leaves the rest to `dissent shrink`. */
+const patience = 30;
+
+/** Recording the smallest test verifies the failure. Resolves with undefined if interrupted. */
+function shrinkProgram(
+  failed: Run<SimulatedOutcome>,
+  { failure, origin }: Repro,
+  request: Request,
+  { shrinkBudgetMs: budgetMs, signal, workers }: Limits,
+  { onRun, onSmaller }: Pick<SaveRequest, 'onRun'> & { readonly onSmaller: (repro: Repro) => void },
+): Promise<Repro | undefined> {
+  const run = async (job: ShrinkJob): Promise<SimulatedOutcome> => {
+    const outcome = signal?.aborted ? undefined : await unlessAborted(request(job), signal);
+    if (outcome === undefined) throw new Interrupted('shrinking was stopped');
+    return outcome;
+  };
+  const completed = (repro: Repro): Repro => withOrigin(repro, failed, origin.seed);
+  const shrinking = shrinkFailure(failed, pooledCandidates(failed, failure.by, run, workers), {
+    budgetMs,
+    patience,
+    onRun,
+    onSmaller: (smaller) => onSmaller(completed(reproOf(smaller, origin))),
+  });
+  return unlessAborted(shrinking.then(completed), signal);
+}
+
+/** The failure is verified in a fresh simulation process. */
+export function saveSimulated(
+  { seed, verdict, unshrunk, outcome }: Attempt,
+  { signature, onRun }: SaveRequest,
+  request: Request,
+  limits: Limits,
+): SavedFailure {
+  const { out, shrinkBudgetMs, signal } = limits;
+  const failure = newSymptoms(verdict).find((one) => one.signature === signature);
+  if (!unshrunk || !failure) throw new TypeError('only a new failure can be saved');
+  const { spec, traceHash } = unshrunk;
+  const { by, name, explanation } = failure;
+  const original = { ...unshrunk, failure: { by, name, explanation, signature } };
+  const shown = outcome && showing(signature, outcome);
+  const shrinkInWorker = (budgetMs: number) =>
+    unlessAborted(request({ kind: 'shrink', seed, spec, signature, budgetMs, traceHash }), signal);
+  const explain = (repro: Repro, command: string) =>
+    unlessAborted(request({ kind: 'explain', repro, command }), signal);
+  let explained: { readonly command: string; readonly page: FailurePage | undefined } | undefined;
+  return saveFailure(join(out, `${spec.system}-${seed}`), {
+    original,
+    async verify(command) {
+      if (shrinkBudgetMs > 0) return;
+      // Without shrinking, the run for the report verifies the failure.
+      explained = { command, page: await explain(original, command) };
+      if (explained.page?.headline === undefined) await shrinkInWorker(0);
+    },
+    async shrink(onSmaller) {
+      if (shrinkBudgetMs === 0) return original;
+      // A run of a built-in algorithm takes hardly longer than passing it to another thread.
+      if (shown === undefined) return shrinkInWorker(shrinkBudgetMs);
+      return shrinkProgram({ spec, outcome: shown }, original, request, limits, {
+        onRun,
+        onSmaller,
+      });
+    },
+    explain: async (repro, command) =>
+      command === explained?.command ? explained.page : explain(repro, command),
+  });
+}

@@ -1,0 +1,119 @@
+/**
+ * Candidates with fewer faults, under the whole workload. Without an earlier fault a test has other
+ * leaders and timers, so the rest fails only with some seeds. Each cut therefore gets runs in
+ * proportion to its promise: how likely it is to fail, and how much it removes, for its duration.
+ */
+
+import type { ScheduleEntry } from '#nemesis/schedule/schedule';
+import { withLowerRate } from './goroutines.ts';
+import { without } from './guesses.ts';
+import type { ScriptedTest } from './shrink.ts';
+
+/** A consecutive fault sequence, and the pause after it. */
+interface Span {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+interface Cut {
+  readonly test: ScriptedTest;
+  /** Relative to the other cuts. */
+  readonly likelihood: number;
+}
+
+/** Starting the cluster and the final phase cost about as much as this much workload. */
+const fixedSeconds = 4;
+
+/** Bounds the number of cuts of each kind in a long schedule. */
+const partsMax = 12;
+
+function spansOf({ schedule, time }: ScriptedTest): Span[] {
+  const labelled = schedule.filter(({ sequence }) => sequence !== undefined);
+  const firsts = labelled.filter(({ sequence }, i) => sequence !== labelled[i - 1]?.sequence);
+  const starts = [...new Set(firsts.map(({ at }) => at))].toSorted((a, b) => a - b);
+  return starts.map((fromMs, i) => ({ fromMs, untilMs: starts[i + 1] ?? time * 1000 }));
+}
+
+/** Faults outside any sequence stay, as does the workload just before the first span. */
+function onlySpans(test: ScriptedTest, all: readonly Span[], kept: readonly Span[]): ScriptedTest {
+  const isKept = ({ sequence, at }: ScheduleEntry): boolean =>
+    sequence === undefined || kept.some(({ fromMs, untilMs }) => at >= fromMs && at < untilMs);
+  const joined = kept.reduceRight(
+    (rest, { untilMs }, i) => without(rest, untilMs, kept[i + 1]?.fromMs ?? test.time * 1000),
+    { ...test, schedule: test.schedule.filter(isKept) },
+  );
+  return without(joined, 0, (kept[0]?.fromMs ?? 0) - (all[0]?.fromMs ?? 0));
+}
+
+function sequenceCuts(test: ScriptedTest, shownMs: number | undefined): Cut[] {
+  const spans = spansOf(test);
+  const [last, ...earlier] = spans.toReversed().slice(0, partsMax);
+  if (last === undefined || earlier.length === 0) return [];
+  const cut = (likelihood: number, kept: readonly Span[]): Cut => ({
+    likelihood,
+    test: onlySpans(test, spans, kept),
+  });
+  const others = (span: Span): Span[] => spans.filter((one) => one !== span);
+  // A sequence that had hardly begun is less suspect than the one before it.
+  const meanMs = (1000 * test.time) / spans.length;
+  const begun = Math.min(1, (2 * Math.max(0, (shownMs ?? Infinity) - last.fromMs)) / meanMs);
+  return [
+    cut(1 + 7 * begun, [last]),
+    ...earlier.flatMap((span, i) => [
+      cut(shownMs === undefined ? 8 : (8 - 5 * begun) / (i + 1) ** 2, [span]),
+      cut(8 / (i + 1), [span, last]),
+      cut(8, others(span)),
+    ]),
+    cut(2, others(last)),
+  ];
+}
+
+/** Without each chunk of faults, and without everything before it. */
+function faultCuts(test: ScriptedTest): Cut[] {
+  const { schedule } = test;
+  const size = Math.ceil(schedule.length / partsMax);
+  const leadMs = schedule.find(({ at }) => at > 0)?.at ?? 0;
+  return schedule.flatMap(({ at }, i) => {
+    if (i % size !== 0) return [];
+    const later = schedule.filter((one) => one.sequence === undefined || one.at >= at);
+    const left = 1 - i / schedule.length;
+    return [
+      { likelihood: 6, test: { ...test, schedule: schedule.toSpliced(i, size) } },
+      {
+        likelihood: 4 * left,
+        test: without({ ...test, schedule: later }, 0, Math.max(0, at - leadMs)),
+      },
+    ];
+  });
+}
+
+/**
+ * Never ends, unless the test has no fault. A cut first keeps the seed, and so the execution up to
+ * the cut. Its further runs count their seeds from `seedOffset`. `shownMs`: when the failure
+ * showed, if that was during the workload.
+ */
+export function* withFewerFaults(
+  test: ScriptedTest,
+  shownMs: number | undefined,
+  seedOffset: number,
+): Generator<ScriptedTest> {
+  const all = [...sequenceCuts(test, shownMs), ...faultCuts(test)];
+  const distinct = Map.groupBy(all, (cut) => JSON.stringify(cut.test.schedule));
+  const queue = [...distinct.values()]
+    .flatMap((equal) => equal.slice(0, 1))
+    .map(({ likelihood, test: cut }) => {
+      const removed = test.schedule.length - cut.schedule.length;
+      return { cut, runs: 0, promise: (likelihood * removed) / (cut.time + fixedSeconds) };
+    })
+    .filter(({ promise }) => promise > 0);
+  while (queue.length > 0) {
+    const next = queue.reduce((a, b) =>
+      b.promise / (b.runs + 1) > a.promise / (a.runs + 1) ? b : a,
+    );
+    const { cut, runs } = next;
+    next.runs += 1;
+    const reseeded = runs === 0 ? cut : { ...cut, seed: cut.seed + seedOffset + runs };
+    // Another seed is another execution anyway, and few failures need stalled threads.
+    yield (runs % 2 === 1 && withLowerRate(reseeded, 'stalls', 0)) || reseeded;
+  }
+}
