@@ -73,6 +73,7 @@ export async function withCpuTime(
   return {
     stdout: stdout.join(''),
     stderr: stderr.join(''),
+    exitCode: child.exitCode,
     cpuSeconds: secondsIn(ticks),
     wallSeconds: (performance.now() - startMs) / 1000,
   };

@@ -38,7 +38,7 @@ export interface Hunted {
 /** An interrupted hunt finishes its test, which may be in a livelock. */
 const graceCpuSeconds = 10;
 
-function reproIn(folder: string): Repro | undefined {
+export function reproIn(folder: string): Repro | undefined {
   const [name] = globSync('*.repro.json', { cwd: folder });
   try {
     return name ? (JSON.parse(readFileSync(join(folder, name), 'utf8')) as Repro) : undefined;
