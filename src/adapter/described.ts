@@ -31,7 +31,7 @@ import {
   startCommand,
   valuesIn,
 } from './yaml/placeholders.ts';
-import { loadMethods, readMethods } from './yaml/proto.ts';
+import { methodFinder, readMethods } from './yaml/proto.ts';
 import { dialOf } from './yaml/requests.ts';
 import { type Described, type DescribedNode, requestsIn, yamlSchema } from './yaml/schema.ts';
 
@@ -141,14 +141,12 @@ export function systemFactory(value: unknown, source: string, execute?: Execute)
     ...logProblems(Object(value).logs, source),
   ]);
   const described = value as Described;
-  const grpc =
-    described.proto === undefined ? undefined : loadMethods([described.proto].flat(), source);
+  const methods =
+    described.proto === undefined ? undefined : readMethods([described.proto].flat(), source);
+  const grpc = methods && methodFinder(methods);
   refuse([...referenceProblems(described), ...grpcProblems(described, grpc)]);
   const mapped = mappedIn(Object(value).events);
-  if (described.proto !== undefined && mapped.length > 0) {
-    const methods = readMethods([described.proto].flat(), source);
-    refuse(linesOf('events', mappedFieldProblems(mapped, methods), source));
-  }
+  refuse(linesOf('events', mappedFieldProblems(mapped, methods ?? []), source));
   const adapter = {
     described,
     cwd: dirname(resolve(source)),

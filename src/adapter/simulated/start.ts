@@ -63,17 +63,16 @@ async function startFailure(
   seed: number,
 ): Promise<unknown> {
   const toolAdvice = commandAdvice(cluster.program, cluster.world.nodes);
-  // The tool's own output would mislead: rustup, for example, asks for a default toolchain.
-  if (toolAdvice !== undefined) {
-    return new BadInput(`${file}: the simulated cluster did not start: ${toolAdvice}`);
-  }
-  if (error instanceof BadInput || error instanceof HarnessFailure) return error;
+  if (toolAdvice === undefined && (error instanceof BadInput || error instanceof HarnessFailure))
+    return error;
   const nodes = [...cluster.nodes.values()];
   const shown = nodes.find(({ end }) => end !== undefined) ?? nodes[0];
   const lines = shown?.tail.trimEnd().split('\n').slice(-12) ?? [];
   const log =
     lines.join('') === '' ? '' : `\nThe log of ${shown?.id} ends:\n    ${lines.join('\n    ')}`;
   const failure = `${file}: the simulated cluster did not start (seed ${seed}): ${(error as Error).message}${log}`;
+  // Last, since the tool's own advice may mislead: rustup asks for a default toolchain.
+  if (toolAdvice !== undefined) return new BadInput(`${failure}\n${toolAdvice}`);
   const advice = startDateAdvice([failure, ...nodes.map(({ tail }) => tail)].join('\n'));
   const hasExited = shown?.end !== undefined;
   // A node that has no fixed address may exit before the others listen.

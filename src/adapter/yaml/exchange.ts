@@ -232,7 +232,11 @@ export class Exchange {
       throw unexplained(f, response, `at ${node} is always an error that no rule matches`, next);
     }
     if ((response.isError && !saysMalformed(response)) || !this.#seen.keepsFailing(f)) return;
-    const next = response.isError ? `check the request in client.${f}` : 'correct `ok`';
+    const failure = errorCondition(response, f === 'write');
+    const rule = failure
+      ? `add \`indeterminate: ${failure}\` to client, or \`refused\` if the request was not executed`
+      : 'correct `ok` if this is a success, or else match it with `indeterminate` or `refused`';
+    const next = response.isError ? `check the request in client.${f}` : rule;
     throw unexplained(f, response, 'has never been a success', next);
   }
 }

@@ -2,6 +2,7 @@
  * The HTTP requests of a YAML client, and how they are sent in simulation and outside the workload.
  */
 
+import type { IncomingMessage } from 'node:http';
 import type { Response } from './responses.ts';
 
 export interface HttpRequest {
@@ -23,18 +24,74 @@ export interface HttpClient {
  */
 const closed: unknown = AbortSignal.abort().reason;
 
+/** The request that follows a redirect, by the rules of `fetch`. */
+function redirected(given: HttpRequest, code: number, isSameOrigin: boolean): HttpRequest {
+  const headers = { ...given.headers };
+  if (!isSameOrigin)
+    for (const name of ['authorization', 'proxy-authorization', 'cookie', 'host'])
+      delete headers[name];
+  const becomesGet = code === 303 || (code < 303 && given.method === 'POST');
+  if (!becomesGet) return { ...given, headers };
+  delete headers['content-type'];
+  return { method: 'GET', headers };
+}
+
+const redirects: ReadonlySet<unknown> = new Set([301, 302, 303, 307, 308]);
+const redirectsMax = 20;
+
+type Send = (url: string, request: HttpRequest, hops?: number) => Promise<Response>;
+
+/** The response itself, unless it is a redirect. */
+export function followed(
+  response: Response,
+  send: Send,
+  url: string,
+  given: HttpRequest,
+  hops: number,
+): Response | Promise<Response> {
+  const location = redirects.has(response.code) && response.header?.('location');
+  if (!location || given.redirect === 'manual') return response;
+  const next = URL.parse(location, url);
+  if (next === null) throw new Error('a redirect has an invalid location');
+  if (hops === redirectsMax) throw new Error('too many redirects');
+  const isSameOrigin = next.origin === new URL(url).origin;
+  return send(next.href, redirected(given, Number(response.code), isSameOrigin), hops + 1);
+}
+
+/** `fetch` refuses it, but some servers expect their key there. */
+async function getWithBody(
+  url: string,
+  { headers: own, body = '' }: HttpRequest,
+  signal: AbortSignal,
+): Promise<Response> {
+  // It must not be loaded before a simulation has installed its timers.
+  const { request } = process.getBuiltinModule('node:http');
+  const headers = {
+    'content-type': 'text/plain;charset=UTF-8',
+    ...own,
+    'content-length': Buffer.byteLength(body),
+  };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    request(url, { headers, signal, agent: false }, resolve).on('error', reject).end(body);
+  });
+  const code = response.statusCode ?? 0;
+  return {
+    code,
+    text: new TextDecoder().decode(Buffer.concat(await response.toArray())),
+    isError: code >= 300,
+    header: (name) => response.headers[name.toLowerCase()]?.toString(),
+  };
+}
+
 export function fetchClient(): HttpClient {
   const closing = new AbortController();
-  return {
-    close: () => closing.abort(closed),
-    async send(url, given) {
-      const response = await fetch(url, {
-        ...given,
-        headers: new Headers(given.headers),
-        signal: closing.signal,
-      });
-      const header = (name: string) => response.headers.get(name);
-      return { code: response.status, text: await response.text(), isError: !response.ok, header };
-    },
+  const { signal } = closing;
+  const send: Send = async (url, given, hops = 0) => {
+    if (given.method === 'GET' && given.body !== undefined)
+      return followed(await getWithBody(url, given, signal), send, url, given, hops);
+    const response = await fetch(url, { ...given, headers: new Headers(given.headers), signal });
+    const header = (name: string) => response.headers.get(name);
+    return { code: response.status, text: await response.text(), isError: !response.ok, header };
   };
+  return { send, close: () => closing.abort(closed) };
 }

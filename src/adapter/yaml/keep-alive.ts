@@ -6,7 +6,7 @@
  */
 
 import type * as Undici from 'undici';
-import { fetchClient, type HttpClient, type HttpRequest } from './http.ts';
+import { fetchClient, followed, type HttpClient, type HttpRequest } from './http.ts';
 import { FinalResponseSocket } from './interim-responses.ts';
 import type { Response } from './responses.ts';
 
@@ -95,21 +95,6 @@ function exchange(connection: Connection, path: string, given: HttpRequest): Pro
   return receiver.result.promise;
 }
 
-/** The request that follows a redirect, by the rules of `fetch`. */
-function redirected(given: HttpRequest, code: number, isSameOrigin: boolean): HttpRequest {
-  const headers = { ...given.headers };
-  if (!isSameOrigin)
-    for (const name of ['authorization', 'proxy-authorization', 'cookie', 'host'])
-      delete headers[name];
-  const becomesGet = code === 303 || (code < 303 && given.method === 'POST');
-  if (!becomesGet) return { ...given, headers };
-  delete headers['content-type'];
-  return { method: 'GET', headers };
-}
-
-const redirects: ReadonlySet<unknown> = new Set([301, 302, 303, 307, 308]);
-const redirectsMax = 20;
-
 /** The host and path of a URL that needs no escaping and has no dot segments. */
 const plainUrl = /^http:\/\/([\d.]+:\d+)(\/[\w/-]*)$/;
 
@@ -132,13 +117,7 @@ export function keepAliveClient(): HttpClient {
     const connection = byHost.get(host) ?? new Connection(host);
     byHost.set(host, connection);
     const response = await exchange(connection, path, given);
-    const location = redirects.has(response.code) && response.header?.('location');
-    if (!location || given.redirect === 'manual') return response;
-    const next = URL.parse(location, url);
-    if (next === null) throw new Error('a redirect has an invalid location');
-    if (hops === redirectsMax) throw new Error('too many redirects');
-    const isSameOrigin = next.origin === new URL(url).origin;
-    return send(next.href, redirected(given, Number(response.code), isSameOrigin), hops + 1);
+    return followed(response, send, url, given, hops);
   };
   return {
     send,

@@ -116,8 +116,7 @@ export function grpcDecoder(files: readonly string[], adapterFile: string): Deco
   };
 }
 
-export function loadMethods(files: readonly string[], adapterFile: string): Methods {
-  const all = readMethods(files, adapterFile);
+export function methodFinder(all: readonly Protobuf.Method[]): Methods {
   const cache = new Map<string, Method>();
   const find = (name: string): Method => {
     const suffix = `.${name.replace(/^\//, '').replace('/', '.')}`;

@@ -127,9 +127,12 @@ describe('a project', () => {
       await checked('path.yaml', adapter.replace("PUT: '", "PUT: '/hang")),
       /"write: [^"]*time.* times\)/,
     );
-    writeFileSync(at('cargo'), '#!/usr/bin/env node\nprocess.exit(1);\n');
+    writeFileSync(at('cargo'), '#!/usr/bin/env node\nconsole.error("bad flag");process.exit(1);\n');
     const launched = adapter.replace(/build:.*built\.mjs/s, 'command: ./cargo run --bin kv --');
-    await assert.rejects(checked('cargo.yaml', launched), /`build: cargo build --bin kv`/);
+    await assert.rejects(
+      checked('cargo.yaml', launched),
+      /bad flag.*`build: cargo build --bin kv`/s,
+    );
   });
 
   it('is not looked for in a shared folder, and the message names init', async () => {

@@ -13,7 +13,7 @@ import { parseUserYaml } from '#packages/core/user-files/yaml';
 import { describedSystem } from '#src/adapter/described';
 import { perform } from '#src/adapter/kv/requests';
 import { parseReply } from '#src/adapter/resp';
-import { loadMethods } from '#src/adapter/yaml/proto';
+import { methodFinder, readMethods } from '#src/adapter/yaml/proto';
 import { readAdapterYaml } from '#src/adapter/yaml/read';
 import { fieldIn, satisfies } from '#src/adapter/yaml/responses';
 import { jsonObject, jsonOrText } from '#src/cli/options';
@@ -110,7 +110,7 @@ client:
     const method = (fields, syntax = 'syntax = "proto3";') => {
       const text = `${syntax} import "google/protobuf/struct.proto";
         service S { rpc Call(M) returns (M); } message M { ${fields} }`;
-      return loadMethods([saved('s.proto', text)], join(folder, 'x.yaml'))('Call');
+      return methodFinder(readMethods([saved('s.proto', text)], join(folder, 'x.yaml')))('Call');
     };
     const field = (response, path) => fieldIn(response, path, () => undefined);
 

@@ -219,6 +219,7 @@ describe('client transports', () => {
       for (const how of [
         { method: 'POST' },
         { method: 'DELETE' },
+        { method: 'GET' },
         { method: 'PUT', redirect: 'manual' },
       ]) {
         const request = { ...how, headers: { authorization: 'x' }, body: 'größe' };

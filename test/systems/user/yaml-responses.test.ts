@@ -210,6 +210,13 @@ describe('the responses to a YAML client', () => {
       /check the request in client\.read/,
     ],
     ['a wrong method', {}, { written: [405] }, 'write', /check the request in client\.write/],
+    [
+      'a failure without a rule',
+      { ok: { field: 'code', is: 'done' } },
+      { written: [200, { code: 'fail' }] },
+      'write',
+      /add `indeterminate: \{ field: code, is: "fail" \}`/,
+    ],
     ['a misspelt `ok`', { ok: { field: 'ok' } }, result, 'write', /correct `ok`/],
     [
       'a follower',
