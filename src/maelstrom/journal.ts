@@ -11,6 +11,7 @@ export const maxJournaled = 5000;
 /** Limits on what a node can make the journal remember. */
 const maxBodyLength = 500;
 const maxResponseFields = 100;
+const maxSampleLength = 500_000;
 
 export interface JournalEntry {
   /** The process that wrote the message, which differs from `src` when it forwards one. */
@@ -33,6 +34,8 @@ export class Journal {
   readonly received = { clients: 0, servers: 0 };
   /** The fields of responses to clients, as `type.field`. */
   readonly responseFields = new Set<string>();
+  /** The first messages between servers in full, as JSON lines. */
+  sample = '';
   readonly #inFlight = new Map<Message, JournalEntry>();
   #events = 0;
 
@@ -41,6 +44,8 @@ export class Journal {
     if (isClient(dest) && this.responseFields.size < maxResponseFields) {
       for (const field of Object.keys(body)) this.responseFields.add(`${body.type}.${field}`);
     }
+    if (this.sample.length < maxSampleLength && message.src === from && !involvesClient(message))
+      this.sample += `${JSON.stringify(message)}\n`;
     if (this.entries.length >= maxJournaled) return;
     const text = JSON.stringify(body);
     const entry = {

@@ -66,7 +66,10 @@ function yamlOf(messages: MessageMappings): string[] {
 }
 
 /** Never a failure: only a mapping in the adapter affects a verdict. */
-export function proposalChecks({ mappings, summary, conflict }: Proposal): AdapterCheck[] {
+export function proposalChecks(
+  { mappings, summary, conflict }: Proposal,
+  adoption = 'add these lines to the adapter',
+): AdapterCheck[] {
   const mapped = mappedIn({ messages: mappings });
   if (mapped.length === 0) {
     if (summary.types.length === 0) return undecodedChecks(summary);
@@ -84,7 +87,7 @@ export function proposalChecks({ mappings, summary, conflict }: Proposal): Adapt
     ...(conflict
       ? [`This run would already fail, through a bug or a wrong guess: ${conflict}.`]
       : []),
-    'next: if these examples are what their names say, add these lines to the adapter',
+    `next: if these examples are what their names say, ${adoption}`,
   ];
   const name = `the messages look like ${(mappings.accept ?? mappings.prepare) ? 'Paxos' : 'Raft'}, and could be checked for ${[...names].join(', ')}`;
   return [

@@ -176,6 +176,73 @@ describe('proposed mappings', () => {
     assert.equal(propose(...phases, [of('learn'), of('learn')]).decide, undefined);
   });
 
+  describe("without the paper's names", () => {
+    const election = (vote) => [
+      { cmd: 'ask_vote', t: 2 },
+      { cmd: 'vote_back', t: 2, ...vote },
+    ];
+    const append = (pli, lc = pli) => [
+      { type: 'AE', t: 2, pli, plt: pli > 0 ? 2 : 0, lc, batch: [[2, `set ${pli}`]] },
+      { type: 'AR', t: 2, fine: true },
+    ];
+    const log = [append(0), append(1), append(2)];
+
+    it('follow the course of an election, and read entries that are tuples', () => {
+      const votes = [
+        { type: 'RV', t: 2 },
+        { type: 'RR', t: 2, choice: true },
+      ];
+      assert.deepEqual(propose(votes, ...log), {
+        requestVote: { type: 'RV', term: 't' },
+        vote: { type: 'RR', when: { choice: true }, term: 't' },
+        appendEntries: {
+          type: 'AE',
+          term: 't',
+          prevIndex: 'pli',
+          prevTerm: 'plt',
+          commit: 'lc',
+          entries: 'batch',
+          entryTerm: '0',
+          entryValue: '1',
+        },
+        appended: { type: 'AR', when: { fine: true }, term: 't' },
+      });
+      // One of the two may be a pre-vote.
+      assert.equal(propose([{ type: 'PV', t: 2 }], votes, ...log).requestVote, undefined);
+    });
+
+    it('take a flag for a vote only if it is the only one, and its candidate won', () => {
+      const voteOf = (fields, after = log) => Object(propose(election(fields), ...after).vote).when;
+      assert.deepEqual(voteOf({ choice: true }), { cmd: 'vote_back', choice: true });
+      assert.equal(voteOf({ stale: true }, []), undefined);
+      assert.equal(voteOf({ learner: false }), undefined);
+      assert.equal(voteOf({ alive: true, choice: true }), undefined);
+    });
+
+    it('omit indexes that count from another base', () => {
+      const fieldsFor = (...appends) => Object(propose(...appends).appendEntries);
+      const withLength = fieldsFor(append(-1, 0), append(0, 1), append(1, 1));
+      assert.deepEqual([withLength.prevIndex, withLength.commit], ['pli', undefined]);
+      assert.deepEqual(fieldsFor(append(null), ...log), { type: 'AE', term: 't' });
+    });
+
+    it("look into serde's adjacent tags and wrapper types", () => {
+      const request = { type: 'RequestVote', from: 1, value: { term: { value: 1 } } };
+      assert.deepEqual(propose([request]).requestVote, {
+        type: 'RequestVote',
+        term: 'value.term.value',
+      });
+    });
+
+    it("pair Maelstrom's responses by their IDs", () => {
+      const { vote } = propose([
+        { type: 'request_vote', term: 1, msg_id: 7 },
+        { type: 'res', granted: true, in_reply_to: 7 },
+      ]);
+      assert.deepEqual(vote, { when: { granted: true } });
+    });
+  });
+
   it('are none for another protocol', () => {
     assert.deepEqual(
       propose([

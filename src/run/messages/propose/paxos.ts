@@ -2,6 +2,7 @@
 
 import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
 import { scalarText } from '../../../system-kind/messages/values.ts';
+import { usualFlagIn } from './behaviour.ts';
 import {
   commandIn,
   consentIn,
@@ -87,6 +88,10 @@ function withValue(type: MessageType, isPerKey: boolean): MessageMapping {
   return { ...type.selector, ...place, value: place.slot && commandIn(type.fields, isTaken) };
 }
 
+/** Most requests of a calm run succeed. */
+const successIn = (type: MessageType): MessageMapping['when'] =>
+  consentIn(type) ?? usualFlagIn(type, type.samples);
+
 function responseTo(
   request: MessageType,
   types: readonly MessageType[],
@@ -94,15 +99,15 @@ function responseTo(
   isPerKey: boolean,
 ): MessageMapping | undefined {
   const paired = pairedWith(request, types).find(
-    (one) => consentIn(one) ?? usualStatusIn(one) ?? one.selector.type,
+    (one) => successIn(one) ?? usualStatusIn(one) ?? one.selector.type,
   );
   const separate = types.find(
     (one) =>
       isNamed(one.name) && ballotIn(one) && one.samples.some(({ message }) => !message.request),
   );
   if (separate)
-    return { ...selected(separate, consentIn(separate)), ...placeIn(separate, isPerKey) };
-  return paired && selected(paired, consentIn(paired) ?? usualStatusIn(paired));
+    return { ...selected(separate, successIn(separate)), ...placeIn(separate, isPerKey) };
+  return paired && selected(paired, successIn(paired) ?? usualStatusIn(paired));
 }
 
 /** Acceptors tell learners what they accepted, which is no decision. */

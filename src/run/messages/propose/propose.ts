@@ -7,6 +7,7 @@ import { type MessageMappings, mappedIn } from '../../../system-kind/messages/ma
 import type { MessageSink } from '../../../system-kind/messages/message.ts';
 import { MessageReader } from '../../../system-kind/messages/reader.ts';
 import { messageProblems } from '../../../system-kind/messages/schema.ts';
+import { scalarText, valueAt } from '../../../system-kind/messages/values.ts';
 import { LiveDecoder, type LiveFormat } from '../live.ts';
 import { paxosMappings } from './paxos.ts';
 import { raftMappings } from './raft.ts';
@@ -20,10 +21,12 @@ export interface Proposal {
   readonly conflict: string | undefined;
 }
 
+type Write = Pick<CapturedWrite, 'from' | 'to' | 'bytes'> & Partial<CapturedWrite>;
+
 const writesMax = 30_000;
 
 /** Every write arrives at once. Returns why some are not decoded. */
-function replay(writes: readonly CapturedWrite[], format: LiveFormat, sink: MessageSink): string[] {
+function replay(writes: readonly Write[], format: LiveFormat, sink: MessageSink): string[] {
   const decoder = new LiveDecoder(format, sink);
   const diallers = new Map(
     writes.map(({ connection }) => [connection, connection === undefined ? undefined : {}]),
@@ -33,11 +36,7 @@ function replay(writes: readonly CapturedWrite[], format: LiveFormat, sink: Mess
   return decoder.undecoded();
 }
 
-function tried(
-  mappings: MessageMappings,
-  writes: readonly CapturedWrite[],
-  format: LiveFormat,
-): Proposal {
+function tried(mappings: MessageMappings, writes: readonly Write[], format: LiveFormat): Proposal {
   const invariants = new LogInvariants([]);
   const mapped = mappedIn({ messages: mappings });
   const reader = new MessageReader(mapped, (node, event) =>
@@ -55,10 +54,25 @@ function tried(
   return tried(others, writes, format);
 }
 
-export function proposalFor(writes: readonly CapturedWrite[], format: LiveFormat): Proposal {
+function samplesIn(writes: readonly Write[], format: LiveFormat): Sample[] {
   const samples: Sample[] = [];
-  replay(writes, format, (message) => samples[samples.push(sampleOf(message)) - 1] as Sample);
-  const types = typesOf(samples);
+  const byMaelstromId = new Map<string, Sample>();
+  replay(writes, format, (message) => {
+    const { from, to, fields } = message;
+    const [id, replyTo] = ['msg_id', 'in_reply_to'].map((name) =>
+      scalarText(valueAt(fields, [name])),
+    );
+    const request = byMaelstromId.get(`${to} ${from} ${replyTo}`) ?? message.request;
+    const sample = sampleOf({ ...message, request }, samples.length);
+    if (id !== undefined) byMaelstromId.set(`${from} ${to} ${id}`, sample);
+    samples.push(sample);
+    return sample;
+  });
+  return samples;
+}
+
+export function proposalFor(writes: readonly Write[], format: LiveFormat): Proposal {
+  const types = typesOf(samplesIn(writes, format));
   const paxos = paxosMappings(types);
   const guess = (paxos.accept ?? paxos.prepare) ? paxos : raftMappings(types);
   // Without the fields that were not found.

@@ -1,46 +1,42 @@
-/** Guesses Raft's messages from the names in the paper, in lecture notes and in etcd. */
+/** Guesses Raft's messages from their usual names, or else from their part in an election. */
 
 import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
-import { fieldsIn, integerOf } from '../../../system-kind/messages/values.ts';
+import { respondsTo, usualFlagIn } from './behaviour.ts';
+import { logIn, prevIndexName } from './raft-log.ts';
 import {
-  commandIn,
   consentIn,
-  type Fields,
   fieldNamed,
   groupIn,
   isNumeric,
-  isStructure,
   type MessageType,
   pairedWith,
   refusalWord,
   responseWord,
+  type Sample,
   selected,
+  sole,
   valueIn,
 } from './samples.ts';
 
 const names = {
   term: [
     /^(current|curr?|candidates?|leaders?|sender|voter|follower|my|c)?(term|epoch)(id|number|num|no)?$/,
+    /^(?!.*(last|prev?|log|snap|commit|conflict|entry|after|base)).{2,}term$/,
+    /^(t|tm|trm|gen|generation)$/,
   ],
-  prevIndex: [
-    /^(prev|previous|pre|prefix|after|base)(log)?(entry|id)?(index|idx|len|length)$/,
-    /^(last)?(log)?(index|idx)$/,
-  ],
-  prevTerm: [
-    /^(prev|previous|pre|prefix|after|base)(log)?(entry|id)?term$/,
-    /^(last|log|lastlog)term$/,
-  ],
-  commit: [/^(leaders?|last)?commit(ted)?(log)?(index|idx|len|length|id)?$/],
-  entries: [/entries$|^(suffix|logs?|ents|(log)?entry)$/],
-  entryIndex: [/^(log|entry)?(index|idx)$/],
-  entryTerm: [/^(log|entry)?(term|epoch)(id|number|num|no)?$/],
   candidate: [/^candidate(id)?$/],
   preVote: /pre(vote|elect)|^(is)?pre$|dryrun/,
 };
 
-function termIn({ fields }: MessageType): MessageMapping['term'] {
+/** A larger number is probably a time. */
+const termMax = 10_000;
+
+function termIn({ fields, selector }: MessageType): MessageMapping['term'] {
   const isOwn = (value: unknown, path: string): boolean =>
-    isNumeric(value) && !/(last|prev|after)[^.]*\./i.test(path);
+    isNumeric(value) &&
+    Number(value) < termMax &&
+    selector.when?.[path] === undefined &&
+    !/(last|prev|after)[^.]*\./i.test(path);
   const term = fieldNamed(fields, names.term, isOwn)?.replace(/\?$/, '');
   if (!term?.endsWith('leader_id.term')) return term;
   // In openraft, a term may have several leaders, in the order of their IDs.
@@ -59,11 +55,43 @@ const isResponse = (type: MessageType): boolean =>
   refusalWord.test(type.name) ||
   Object.values(consentIn(type) ?? {}).includes(true);
 
+/** Names a node in the term of a message. */
+function inTermOf(type: MessageType): (sample: Sample, node?: string) => string {
+  const paths = [termIn(type)].flat();
+  return ({ fields, message }, node = message.from) =>
+    [node, ...paths.map((path) => valueIn(fields, path))].join();
+}
+
+function sendersOf(type: MessageType): Set<string> {
+  const inTerm = inTermOf(type);
+  return new Set(type.samples.map((one) => inTerm(one)));
+}
+
+/** The responses to candidates that went on to lead, except from their rivals. */
+function votesForWinners(votes: MessageType, campaign: MessageType, append: MessageType): Sample[] {
+  const [leaders, candidates] = [sendersOf(append), sendersOf(campaign)];
+  const [ofVote, ofRequest] = [inTermOf(votes), inTermOf(campaign)];
+  return votes.samples.filter((vote) => {
+    const { from, to, request } = vote.message;
+    const inTerm = (node: string) =>
+      request ? ofRequest(request as Sample, node) : ofVote(vote, node);
+    return leaders.has(inTerm(to)) && !candidates.has(inTerm(from));
+  });
+}
+
+/** Whether every leader sent this in its term, and only before it led. */
+function precedesLeading(type: MessageType, append: MessageType): boolean {
+  const [ofType, ofAppend] = [inTermOf(type), inTermOf(append)];
+  const lastSent = new Map(type.samples.map((one) => [ofType(one), one.order]));
+  return append.samples.every((one) => (lastSent.get(ofAppend(one)) ?? Infinity) < one.order);
+}
+
 function responseTo(
   request: MessageType,
   types: readonly MessageType[],
   word: RegExp,
   needsTerm: boolean,
+  grantedIn: (responses: MessageType) => readonly Sample[],
 ): MessageMapping | undefined {
   const paired = pairedWith(request, types);
   const separate = types.filter(
@@ -78,11 +106,20 @@ function responseTo(
             .toLowerCase(),
       ),
   );
+  const following = sole(
+    types.filter((one) => respondsTo(one, request) && !refusalWord.test(one.name) && termIn(one)),
+  );
+  if (following?.samples.some(({ message }) => !message.request)) separate.push(following);
   for (const type of [...paired, ...separate]) {
-    const [consent, term] = [consentIn(type), termIn(type)];
+    const [consent, term] = [consentIn(type) ?? usualFlagIn(type, grantedIn(type)), termIn(type)];
     const isSeparate = type.selector.type !== undefined;
     // A response without a term may only acknowledge the delivery.
-    if (term === undefined && (needsTerm || !paired.includes(type) || separate.some(termIn)))
+    if (
+      term === undefined &&
+      (needsTerm ||
+        !paired.includes(type) ||
+        separate.some((one) => one.name !== type.name && termIn(one)))
+    )
       continue;
     if (consent === undefined && !needsTerm && !/grant/.test(type.name)) continue;
     return {
@@ -92,56 +129,6 @@ function responseTo(
     };
   }
   return undefined;
-}
-
-const entriesIn = (fields: Fields, path: string | undefined): Fields[] =>
-  [valueIn(fields, path) ?? []].flat().slice(0, 8).map(fieldsIn);
-
-const isEntries = (value: unknown): boolean =>
-  Array.isArray(value) ? value.length > 0 : isStructure(value);
-
-function logIn(type: MessageType): MessageMapping {
-  // Then an index and a term do not identify an entry.
-  if (Array.isArray(termIn(type))) return {};
-  const { fields } = type;
-  const entries = fieldNamed(fields, names.entries, isEntries);
-  const items = fields.flatMap((one) => entriesIn(one, entries));
-  const [prevIndex, entryIndex] = [
-    fieldNamed(fields, names.prevIndex),
-    fieldNamed(items, names.entryIndex),
-  ];
-  const [entryTerm, commit] = [
-    fieldNamed(items, names.entryTerm),
-    fieldNamed(fields, names.commit),
-  ];
-  if (entryTerm === undefined || (prevIndex ?? entryIndex) === undefined) return {};
-  const numberIn = (one: Fields, path: string | undefined): number =>
-    integerOf(valueIn(one, path)) ?? 0;
-  const firsts = fields.flatMap((one) =>
-    entriesIn(one, entries)
-      .slice(0, 1)
-      .map((entry) => ({
-        counted: numberIn(one, prevIndex) + 1,
-        own: numberIn(entry, entryIndex),
-        commit: numberIn(one, commit),
-      })),
-  );
-  const hasOwn = firsts.some(({ own }) => own > 0);
-  const follows =
-    prevIndex !== undefined && (!hasOwn || firsts.every(({ counted, own }) => counted === own));
-  // If new entries already seem committed, the commit index counts from another base.
-  const isAligned = firsts.some(
-    (one) => one.commit > 0 && one.commit < (follows ? one.counted : one.own),
-  );
-  const resendsAll = firsts.every(({ counted }) => counted <= 1);
-  return {
-    ...(follows && { prevIndex, prevTerm: fieldNamed(fields, names.prevTerm) }),
-    ...((isAligned || resendsAll) && { commit }),
-    entries,
-    ...((hasOwn || !follows) && { entryIndex }),
-    entryTerm,
-    entryValue: commandIn(items),
-  };
 }
 
 /** By their numbers in etcd's raft.proto, which raft-rs shares. */
@@ -158,29 +145,37 @@ function withEtcdName(type: MessageType): MessageType {
   return { ...type, name: (isEtcd && /^\d$/.test(type.name) && etcdNames[type.name]) || type.name };
 }
 
+function appendMapping(type: MessageType): MessageMapping {
+  const term = termIn(type);
+  // With a compound term, an index and a term do not identify an entry.
+  const log = typeof term === 'string' && logIn(type.fields, term);
+  return { ...type.selector, group: groupIn(type), term, ...log };
+}
+
 export function raftMappings(all: readonly MessageType[]): MessageMappings {
   const types = all.map(withEtcdName).filter(({ name }) => !names.preVote.test(name));
   const requests = types.filter((one) => termIn(one) !== undefined && !isResponse(one));
   const has = ({ fields }: MessageType, patterns: readonly RegExp[]): boolean =>
     fieldNamed(fields, patterns, Boolean) !== undefined;
-  const campaign =
+  const named =
     requests.find(({ name }) => /vote/.test(name)) ??
     requests.find((one) => has(one, names.candidate));
   const appends = requests
     .filter(
       (one) =>
-        one !== campaign &&
-        (/app(end|$)|heartbeat$|replicate|logrequest/.test(one.name) ||
-          has(one, names.prevIndex.slice(0, 1))),
+        one !== named &&
+        (/app(end|$)|heartbeat$|replicate|logrequest/.test(one.name) || has(one, [prevIndexName])),
     )
-    .map((type) => ({
-      type,
-      mapping: { ...type.selector, group: groupIn(type), term: termIn(type), ...logIn(type) },
-    }))
+    .map((type) => ({ type, mapping: appendMapping(type) }))
     .sort((a, b) => Number(!a.mapping.entries) - Number(!b.mapping.entries))
     // Some followers send heartbeats too.
     .filter(({ type, mapping }) => mapping.entries !== undefined || hasOneSenderPerTerm(type));
   const [append] = appends;
+  const isCampaign = (one: MessageType): boolean =>
+    append !== undefined &&
+    !appends.some(({ type }) => type === one) &&
+    precedesLeading(one, append.type);
+  const campaign = named ?? sole(requests.filter(isCampaign));
   return {
     ...(campaign && {
       requestVote: {
@@ -188,11 +183,19 @@ export function raftMappings(all: readonly MessageType[]): MessageMappings {
         group: groupIn(campaign),
         term: termIn(campaign),
       },
-      vote: responseTo(campaign, types, /vote|grant/, false),
+      vote: responseTo(campaign, types, /vote|grant/, false, (votes) =>
+        append ? votesForWinners(votes, campaign, append.type) : [],
+      ),
     }),
     ...(append && {
       appendEntries: appends.length > 1 ? appends.map(({ mapping }) => mapping) : append.mapping,
-      appended: responseTo(append.type, types, /app(end|resp)|replicat|logresp/, true),
+      appended: responseTo(
+        append.type,
+        types,
+        /app(end|resp)|replicat|logresp/,
+        true,
+        ({ samples }) => samples,
+      ),
     }),
   };
 }

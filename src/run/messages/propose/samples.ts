@@ -10,6 +10,8 @@ export type Fields = ReadonlyMap<string, unknown>;
 export interface Sample extends Receipt {
   readonly message: SentMessage;
   readonly fields: Fields;
+  /** Of sending. */
+  readonly order: number;
 }
 
 export interface MessageType {
@@ -20,8 +22,9 @@ export interface MessageType {
   readonly fields: readonly Fields[];
 }
 
-export const sampleOf = (message: SentMessage): Sample => ({
+export const sampleOf = (message: SentMessage, order: number): Sample => ({
   message,
+  order,
   fields: fieldsIn(message.fields),
   arrive: () => undefined,
 });
@@ -31,9 +34,42 @@ export const isScalar = (value: unknown): boolean => scalarText(value) !== undef
 export const isNumeric = (value: unknown): boolean =>
   /^-?\d+(\.\d+)?$/.test(scalarText(value) ?? '');
 export const isStructure = (value: unknown): boolean => isRecord(value) && !isScalar(value);
+export const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
+
+/** An ambiguous guess is not proposed. */
+export const sole = <T>(items: readonly T[]): T | undefined =>
+  items.length === 1 ? items[0] : undefined;
 
 /** Within a list or a command, a name means something else. */
-const payload = /(?<!params|args)\.\d+(\.|$)|(^|\.)(command|cmd|value|op|operation)\./i;
+const payload =
+  /(?<!params|args|msg|message|body)\.\d+(\.|$)|(^|\.)(command|cmd|value|op|operation)\./i;
+const header = /^(from|to|src|source|de?st|sender|type|kind|msg|request)?(id)?$/;
+
+type Fits = (value: unknown, path: string) => boolean;
+
+/** The fields that fit in some message. An envelope may have any name for its only content. */
+export function pathsIn(all: readonly Fields[], fits: Fits): string[] {
+  const [paths, outer] = [new Set<string>(), new Set<string>()];
+  for (const fields of all) {
+    for (const [path, value] of fields) {
+      if (!path.includes('.')) outer.add(path);
+      if (fits(value, path)) paths.add(path);
+    }
+  }
+  const isEnvelope = [...outer].filter((name) => !header.test(normalized(name))).length === 1;
+  return [...paths].filter((path) => !payload.test(isEnvelope ? path.replace(/^\w+\./, '') : path));
+}
+
+/** With `?` if some messages omit it. */
+export const marked = (all: readonly Fields[], path: string | undefined): string | undefined =>
+  path && (all.every((one) => (one.get(path) ?? undefined) !== undefined) ? path : `${path}?`);
+
+/** A wrapper type, as in `term: {value: 1}`, has the name of its parent. */
+function namesOf(steps: readonly string[]): string[] {
+  const isWrapped = /^(value|val|inner)$/i.test(steps.at(-1) ?? '');
+  const own = [-1, -2].map((from) => normalized(steps.slice(from).join('')));
+  return isWrapped ? [...own, ...namesOf(steps.slice(0, -1))] : own;
+}
 
 /**
  * The path of a field that matches by its name, or by that and its parent's. Earlier patterns and
@@ -42,23 +78,14 @@ const payload = /(?<!params|args)\.\d+(\.|$)|(^|\.)(command|cmd|value|op|operati
 export function fieldNamed(
   all: readonly Fields[],
   patterns: readonly RegExp[],
-  fits: (value: unknown, path: string) => boolean = isNumeric,
+  fits: Fits = isNumeric,
 ): string | undefined {
-  const paths = new Set(
-    all.flatMap((one) => [...one].flatMap(([path, value]) => (fits(value, path) ? path : []))),
-  );
-  const candidates = [...paths]
-    .filter((path) => !payload.test(path))
+  const candidates = pathsIn(all, fits)
     .map((path) => path.split('.'))
     .sort((a, b) => a.length - b.length);
   for (const pattern of patterns) {
-    const path = candidates
-      .find((steps) =>
-        [-1, -2].some((from) => pattern.test(normalized(steps.slice(from).join('')))),
-      )
-      ?.join('.');
-    if (path === undefined) continue;
-    return all.every((one) => (one.get(path) ?? undefined) !== undefined) ? path : `${path}?`;
+    const found = candidates.find((steps) => namesOf(steps).some((name) => pattern.test(name)));
+    if (found !== undefined) return marked(all, found.join('.'));
   }
   return undefined;
 }
@@ -69,10 +96,17 @@ const protocolWord = /vote|append|heartbeat|prepare|promise|accept|decide|learn|
 const tagField = /^((msg|message|rpc)?(type|kind)|method|rpc)$/;
 const telltales = [/^(lastlogindex|prevlogindex|votegranted)$/, /^(candidateid|leaderid|success)$/];
 
+const namesMessage = (value: unknown): boolean =>
+  typeof value === 'string' &&
+  /^[\w.$ -]{1,99}$/.test(value) &&
+  protocolWord.test(normalized(value));
+
 /** Where one label stands for several types: a tag, the variant of a oneof, or a telltale field. */
 function conditionOf({ message, fields }: Sample): [string, string | number] | undefined {
   if (protocolWord.test(normalized(message.label))) return undefined;
-  const tag = fieldNamed([fields], [tagField], isScalar);
+  const tag =
+    fieldNamed([fields], [tagField], isScalar) ??
+    (message.request ? undefined : pathsIn([fields], namesMessage)[0]);
   const text = scalarText(valueIn(fields, tag)) ?? '';
   if (tag !== undefined) return [tag, isNumeric(text) ? Number(text) : text];
   const variant =
@@ -106,7 +140,8 @@ export function typesOf(samples: readonly Sample[]): MessageType[] {
   });
 }
 
-export const responseWord = /repl(y|ied)|resp|res$|result|answer|ack|ok$/;
+export const responseWord =
+  /repl(y|ied)|resp|res$|result|answer|(?<![bprt])ack|(accept|beat)ack|ok$/;
 export const refusalWord = /reject|nack|refus|denied|deny|fail|error|preempt/;
 
 /** What the transport pairs with these requests, as the types that the responses have. */
@@ -124,13 +159,13 @@ export function pairedWith(requests: MessageType, types: readonly MessageType[])
 
 const consent = [
   /grant/,
-  /^(is|was)?(promised?|prepared|voted?)$/,
+  /^(is|was)?(promised?|prepared|voted?)(ok|given|result|status)?$/,
   /^(is|was)?(ok(ay)?|success(ful)?|succeeded|agreed?|approved?|ack(nowledged)?)$/,
   /^(is|was)?accept(ed)?$/,
-  /^(result|status|response|reply|answer|code|err|value|type)$/,
+  /^(result|status|response|reply|answer|decision|outcome|code|err|value|type)$/,
 ];
-const consentWord = /^(\w+_)?(ok|success|true|yes|ack|granted|promised?|accept(ed)?)$/i;
-const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
+const consentWord =
+  /^(\w+_)?(ok|success|true|yes|ack|grant(ed)?|agreed?|approved?|promised?|accept(ed)?)$/i;
 
 /** The condition under which a response is no refusal. */
 export function consentIn({ fields }: MessageType): MessageMapping['when'] {
@@ -138,7 +173,7 @@ export function consentIn({ fields }: MessageType): MessageMapping['when'] {
     value === true || consentWord.test(scalarText(value) ?? '');
   const field =
     fieldNamed(fields, consent, says) ??
-    fieldNamed(fields, consent.slice(0, 1), (value) => value === 1);
+    fieldNamed(fields, [/grant/, /^(ok|success)$/], (value) => value === 1);
   if (field !== undefined) {
     const value = fields.map((one) => valueIn(one, field)).find(says) ?? 1;
     return {
