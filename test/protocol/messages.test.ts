@@ -99,6 +99,16 @@ describe("Raft's messages", () => {
     );
   }
 
+  contrast(
+    'a ping with a negative term shows no leader',
+    'election-safety',
+    raft,
+    ({ send }, isBug) => {
+      for (const node of ['n1', 'n2'])
+        send(node, 'n3', 'append', { term: isBug ? 1 : -1, ...entry(1) });
+    },
+  );
+
   const separate = { ...raft, vote: { type: 'vote', group: 'shard?', term: 'term' } };
   contrast(
     'a separate response needs a real request',

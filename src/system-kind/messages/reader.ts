@@ -90,8 +90,9 @@ export class MessageReader {
       )
         continue;
       const content = matcher.match(fields);
-      // Terms begin at 1, so this one was not set.
-      if (content === undefined || (mapping.term !== undefined && content.ballot === '0')) continue;
+      // Terms begin at 1, so this one was not set, or marks a ping.
+      if (content === undefined || (mapping.term !== undefined && Number(content.ballot) <= 0))
+        continue;
       if (respondsTo !== undefined) this.#respond(matcher, message, content, request);
       else {
         const { group, ballot, slot } = content;

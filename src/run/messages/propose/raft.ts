@@ -28,13 +28,13 @@ const names = {
   preVote: /pre(vote|elect)|^(is)?pre$|dryrun/,
 };
 
-/** A larger number is probably a time. */
+/** Under an abbreviated name, a larger number is probably a time. */
 const termMax = 10_000;
 
 function termIn({ fields, selector }: MessageType): MessageMapping['term'] {
   const isOwn = (value: unknown, path: string): boolean =>
     isNumeric(value) &&
-    Number(value) < termMax &&
+    (Number(value) < termMax || /term|epoch/i.test(path)) &&
     selector.when?.[path] === undefined &&
     !/(last|prev|after)[^.]*\./i.test(path);
   const term = fieldNamed(fields, names.term, isOwn)?.replace(/\?$/, '');
