@@ -68,7 +68,7 @@ function yamlOf(messages: MessageMappings): string[] {
 /** Never a failure: only a mapping in the adapter affects a verdict. */
 export function proposalChecks(
   { mappings, summary, conflict }: Proposal,
-  adoption = 'add these lines to the adapter',
+  adoption = 'add these lines to the adapter, or to its existing `events`',
 ): AdapterCheck[] {
   const mapped = mappedIn({ messages: mappings });
   if (mapped.length === 0) {

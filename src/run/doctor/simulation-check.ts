@@ -2,13 +2,16 @@
 
 import { join } from 'node:path';
 import type { SystemKind } from '../../system-kind/system.ts';
+import { findings } from '../analyze/findings.ts';
+import type { Verdict } from '../analyze/verdict.ts';
 import type { Simulated } from '../execute/simulate.ts';
 import { unstampedLogs } from '../folder/node-logs.ts';
 import { liveFormatOf } from '../programs/message-watch.ts';
 import { simulatedTrial } from '../programs/simulate-program.ts';
-import { runInMemory } from '../run-in-memory.ts';
+import { finishedRun, runInMemory } from '../run-in-memory.ts';
 import { buildSpec, type TestRequest, withOptions } from '../spec/build-spec.ts';
 import { isExcluded } from '../spec/possible-faults.ts';
+import type { TestSpec } from '../spec/spec.ts';
 import type { AdapterCheck } from './adapter-check.ts';
 import { deposeTimeouts, eventChecks, invariantChecks, powerLossChecks } from './event-check.ts';
 import { anomalyChecks, commonErrors } from './history-check.ts';
@@ -28,6 +31,24 @@ function faultsFor(kind: SystemKind, options: unknown, restarts: boolean, depose
   };
   return { time: 3 + Math.ceil(forMs / 1000), schedule: [...schedule, pause] };
 }
+
+/** `liveness` also passes a run that ended before its probes, as at the work budget. */
+function servingProblem(spec: TestSpec, run: Simulated, liveness: Verdict): string | undefined {
+  if (liveness.kind === 'failed') return liveness.explanation;
+  if (liveness.kind === 'undecided') return liveness.reason;
+  const hasServed = run.probes?.some((one) => one.kind === 'request' && one.outcome === 'served');
+  // A violated invariant ends the run too, and has its own check.
+  if (hasServed || run.invariants?.valid === false) return undefined;
+  return findings(finishedRun(spec, run)).find(({ kind }) => kind === 'interrupted')?.reason;
+}
+
+const silenceIn = ({ captured }: Simulated, nodes: number): string[] =>
+  nodes > 1 && captured?.writes.length === 0
+    ? [
+        "The nodes sent each other nothing. Check their peers' addresses. If clients must wait for a",
+        'leader, declare `leads` or `events.leader`, and `leaderOnly`.',
+      ]
+    : [];
 
 /** A cluster that others join holds its first election only in `deposing`. */
 async function proposedMappings(
@@ -85,6 +106,7 @@ export async function checkSimulation(
   const writes = run.events?.some(
     ({ kind, text }) => kind === 'disk' && /^write to [^/]/.test(text),
   );
+  const problem = servingProblem(spec, run, verdict);
   const logs = unstampedLogs(folder);
   const checks = [
     { name: `${nodes} nodes start in simulation${isNative ? ', as native programs' : ''}` },
@@ -92,9 +114,10 @@ export async function checkSimulation(
     { name: 'two runs of a seed are identical' },
     {
       name: `the cluster serves requests${restarts ? ' after a restart' : ''}`,
-      ...(verdict.kind === 'failed' && { problem: verdict.explanation }),
-      ...(verdict.kind === 'undecided' && { problem: verdict.reason }),
-      ...(['failed', 'undecided'].includes(verdict.kind) && { details: commonErrors(run.history) }),
+      ...(problem && {
+        problem,
+        details: [...commonErrors(run.history), ...silenceIn(run, nodes)],
+      }),
     },
     ...anomalyChecks((await runInMemory(spec, { by: ['checker'], finished: run })).verdict),
     ...(await logChecks(logs, kind.logRules?.(options))),

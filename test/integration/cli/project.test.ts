@@ -115,17 +115,21 @@ describe('a project', () => {
   });
 
   it('is told of the usual mistakes by the simulated smoke test', async () => {
-    const checked = async (name: string, text: string) => {
+    const checked = async (name: string, text: string, request = {}) => {
       writeFileSync(at(name), text.replace(/build:.*built\.mjs/s, 'command: node source.mjs'));
       const kind = systems.get(await loadSystemFile(at(name)));
       return JSON.stringify(
-        await checkSimulation(kind, {}, new AbortController().signal, mkdtempSync(at('run-'))),
+        await checkSimulation(kind, request, new AbortController().signal, mkdtempSync(at('run-'))),
       );
     };
     assert.match(await checked('split.yaml', adapter), /shows an anomaly.*form one cluster/);
     assert.match(
       await checked('path.yaml', adapter.replace("PUT: '", "PUT: '/hang")),
       /"write: [^"]*time.* times\)/,
+    );
+    assert.match(
+      await checked('split.yaml', adapter, { sim: { workBudget: 0.0002 } }),
+      /after a restart","problem":"[^"]*work budget.*sent each other nothing/,
     );
     writeFileSync(at('cargo'), '#!/usr/bin/env node\nconsole.error("bad flag");process.exit(1);\n');
     const launched = adapter.replace(/build:.*built\.mjs/s, 'command: ./cargo run --bin kv --');
