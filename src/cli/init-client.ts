@@ -2,19 +2,29 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { stringify } from 'yaml';
 import { BadInput } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
 import { exampleFile } from '../batch/example-file.ts';
+import type { Project } from './draft/inspect.ts';
+import { lineOf } from './draft/text.ts';
 
 export interface ClientTemplate {
   readonly file: string;
   readonly build?: string;
   /** `folder`: that of the file, relative to the adapter. */
-  program(folder: string): string;
+  program(folder: string, project?: Project): string;
 }
 
 const templates = new Map<string, ClientTemplate>([
-  ['python', { file: 'client.py', program: (folder) => `python3 ${join(folder, 'client.py')}` }],
+  [
+    'python',
+    {
+      file: 'client.py',
+      program: (folder, project) =>
+        lineOf([...(project?.server.python ?? ['python3']), join(folder, 'client.py')]),
+    },
+  ],
   [
     'go',
     { file: 'client.go', build: 'go build client.go', program: (folder) => `${folder}/client` },
@@ -49,4 +59,6 @@ export const clientSource = ({ file }: ClientTemplate): string =>
 
 /** The adapter's text, with the program in place of its last field, `client`. */
 export const withClient = (adapter: string, program: string): string =>
-  adapter.replace(/^client:.*/ms, `client:\n  program: ${program} {host} {port}\n`);
+  adapter.replace(/^client:.*/ms, () =>
+    stringify({ client: { program: `${program} {host} {port}` } }, { lineWidth: 0 }),
+  );

@@ -93,7 +93,7 @@ const clients: Readonly<Record<string, (path: string) => readonly string[]>> = {
     '  #   If the server stores strings, also add: decode: json',
     `  write: { PUT: ${quoted(path)}, body: "{value}" }`,
     `  # cas: { POST: ${quoted(path)}, body: '{"from":{from},"to":{to}}', no: 409 }`,
-    '  refused: []     # statuses that guarantee that the request was not executed, such as [421, 503]',
+    '  refused: []     # responses that guarantee that the request was not executed, such as [421, { has: not the leader }]; never a timeout',
   ],
   redis: () => [
     '  read: { send: [GET, "{key}"] }',
@@ -110,7 +110,8 @@ function huntLines(preset?: string): readonly string[] {
   const example = (key: keyof typeof eventKinds): string => `${key}: '${eventKinds[key].example}'`;
   return [
     'hunt: { faults: [power-loss] }     # so that hunts find a missing fsync; remove it if writes need not survive a power loss',
-    '# For Raft or Paxos, log lines enable invariants: see docs/protocol-events.md',
+    '# For Raft or Paxos, `dissent adapter --world sim` proposes invariants from JSON or gRPC messages.',
+    '# Log lines enable them too: see docs/protocol-events.md',
     ...(preset === undefined
       ? ['# events:', ...(['leader', 'vote', 'apply'] as const).map((key) => `#   ${example(key)}`)]
       : [
@@ -249,8 +250,9 @@ function writeClient(folder: string, client: ClientTemplate): void {
 
 /** The adapter is the user's by now, so they change it. */
 function addClient(adapter: string, client: ClientTemplate): void {
+  const program = client.program(projectClientFolder, inspectProject('.'));
   writeClient(projectClientFolder, client);
-  const field = withClient('client:', client.program(projectClientFolder)).trimEnd();
+  const field = withClient('client:', program).trimEnd();
   console.log(`next: adapt its \`execute\`, and replace \`client\` in ${adapter} by\n${field}`);
   const build = clientBuildIn(projectClientFolder, client);
   if (build !== undefined) console.log(`and add to its \`build\`: ${build}`);
@@ -280,7 +282,8 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
     ? projectLines(project, { ...flags, clientBuild: clientBuildIn(clientFolder, client) })
     : answerLines(answers);
   const base = isExample ? writeExample(file) : textOf(head, answers, project);
-  const text = client === undefined ? base : withClient(base, client.program(clientFolder));
+  const text =
+    client === undefined ? base : withClient(base, client.program(clientFolder, project));
   describedSystem(parse(text), file);
   if (project) printProject(project);
   writeFileSync(file, `# yaml-language-server: $schema=./${schemaFile}\n${text}`);

@@ -9,6 +9,7 @@ import { buildToolAdvice } from '#src/adapter/build-tools';
 import { wordsOf } from '#src/adapter/template';
 import { inspectProject } from '#src/cli/draft/inspect';
 import { projectLines } from '#src/cli/draft/text';
+import { clientTemplate } from '#src/cli/init-client';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -135,6 +136,26 @@ describe('a drafted adapter', () => {
     }
     return root;
   }
+
+  it("lets a Python client import the project, and offers the project's gRPC services", () => {
+    const project = inspectProject(
+      written({
+        'setup.py': '',
+        'src/main.py': '',
+        'venv/pyvenv.cfg': '',
+        'api/kv.proto': 'service KV {}',
+        'api/types.proto': '// service types',
+      }),
+    );
+    assert.deepEqual(wordsOf(clientTemplate('python').program('c', project)), [
+      'env',
+      'PYTHONPATH=src',
+      'venv/bin/python',
+      'c/client.py',
+    ]);
+    const draft = projectLines(project, {}).join('\n');
+    assert.deepEqual(parse(draft.replace('# proto:', 'proto:')).proto, ['api/kv.proto']);
+  });
 
   for (const [title, files, expected, folder = '.'] of cases) {
     it(`fits ${title}, also as Windows saves it`, () => {

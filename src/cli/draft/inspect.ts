@@ -7,7 +7,7 @@ import { cargo } from './cargo.ts';
 import { go } from './go.ts';
 import { maven } from './maven.ts';
 import { python } from './python.ts';
-import type { Candidate } from './toolchain.ts';
+import { type Candidate, sourceText, type Tree } from './toolchain.ts';
 
 const toolchains = [cargo, go, maven, python];
 
@@ -19,6 +19,8 @@ export interface Project {
   readonly server: Omit<Candidate, 'source'> & { readonly source?: string };
   /** The most likely first. */
   readonly others: readonly Candidate[];
+  /** The `.proto` files that define services. */
+  readonly protos?: readonly string[];
 }
 
 function isReadable(path: string): boolean {
@@ -73,6 +75,11 @@ function systemName(given: string): string {
   return /^\d/.test(name) || systems.has(name) ? `my-${name}` : name;
 }
 
+const servicesIn = (tree: Tree): string[] =>
+  tree.files.filter(
+    (file) => file.endsWith('.proto') && /^[ \t]*service\s/m.test(sourceText(tree, file)),
+  );
+
 /** Undefined if the folder has no manifest. Throws BadInput for one that cannot be parsed. */
 export function inspectProject(root: string): Project | undefined {
   let files: readonly string[] | undefined;
@@ -89,7 +96,8 @@ export function inspectProject(root: string): Project | undefined {
         a.source.length - b.source.length ||
         a.source.localeCompare(b.source, 'en'),
     );
-    if (server !== undefined) return { manifest, name, server, others };
+    if (server !== undefined)
+      return { manifest, name, server, others, protos: servicesIn({ root, files }) };
     library ??= { manifest, name, server: toolchain.placeholder, others };
   }
   return library;

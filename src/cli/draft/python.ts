@@ -19,9 +19,11 @@ function launched(tree: Tree, source: string, base: string, args: readonly strin
   const environment = usesUv
     ? '.venv'
     : ['.venv', 'venv'].find((one) => has(tree, `${one}/pyvenv.cfg`));
+  const interpreter = environment === undefined ? 'python3' : `${environment}/bin/python`;
   return {
     source,
-    words: [environment === undefined ? 'python3' : `${environment}/bin/python`, ...args],
+    words: [interpreter, ...args],
+    python: ['env', `PYTHONPATH=${base}`, interpreter],
     build: usesUv ? 'uv sync --inexact' : undefined,
     // The sources take precedence over an installed copy, which may be stale.
     env: { PYTHONPATH: base === '.' ? '{home}' : `{home}/${base}` },

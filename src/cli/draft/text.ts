@@ -10,7 +10,7 @@ const othersMax = 5;
 const fields = (values: object): string =>
   stringify(values, { lineWidth: 0, singleQuote: true }).trimEnd();
 
-const lineOf = (words: readonly string[]): string =>
+export const lineOf = (words: readonly string[]): string =>
   words.map(shellWord).join(' ').replaceAll('{', '{lbrace}');
 
 function otherPrograms({ others, server }: Project): readonly string[] {
@@ -27,6 +27,15 @@ function otherPrograms({ others, server }: Project): readonly string[] {
     ...['Other programs in this project:', ...lines, ...more].map((line) => `# ${plain(line)}`),
   ];
 }
+
+/** A comment, since an adapter with `proto` needs a driver and all the imports. */
+const protoLines = ({ protos = [] }: Project): readonly string[] =>
+  protos.length === 0
+    ? []
+    : [
+        `# proto: ${plain(JSON.stringify(protos))}     # decodes gRPC between nodes, and allows requests such as`,
+        "#   read: { rpc: Get, body: { key: '{key}' }, field: value, decode: json }",
+      ];
 
 export interface Choices {
   readonly name?: string;
@@ -62,6 +71,10 @@ export function projectLines(project: Project, given: Choices): readonly string[
     "# config: { node.conf: 'id = {number}' }     # files to write into {dir}",
     '# form: { POST: /init }     # requests that form the cluster',
     "# cwd: '{dir}'     # if it writes to its working directory",
+    '# listen: [127.0.0.1:8001, 127.0.0.1:8002, 127.0.0.1:8003]     # if its addresses are fixed',
+    '# excludeFaults: [kill]     # if it keeps its state only in memory; then also remove `hunt`',
+    '# electionTimeoutMs: 5000     # if elections take seconds',
+    ...protoLines(project),
     ...otherPrograms(project),
     '',
   ];

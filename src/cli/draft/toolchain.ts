@@ -22,6 +22,8 @@ export interface Candidate {
   readonly build?: string | undefined;
   readonly go?: string;
   readonly env?: Readonly<Record<string, string>>;
+  /** For Python: the command that runs a script which imports the project. */
+  readonly python?: readonly string[];
   readonly preset?: PresetName | undefined;
   /** Whether the manifest names it as the program to run. */
   readonly isDeclared?: boolean;
