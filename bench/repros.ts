@@ -19,7 +19,7 @@ import { hunt, verify } from './repros/measure.ts';
 import { preparePlanted, prepareTinyraft } from './repros/rust-cases.ts';
 import { printTables, type Row } from './repros/tables.ts';
 
-/** Fixed before the shrinker was tuned, on other planted bugs and seeds. */
+/** Fixed before shrinking was tuned, on other seeds. */
 const defaultCases = [
   'double-vote',
   'lost-entry',
@@ -40,7 +40,7 @@ const { values, positionals } = parseArgs({
     against: { type: 'string' },
     work: { type: 'string', default: join(root, '.cache', 'repros') },
     cache: { type: 'string', default: join(homedir(), '.cache', 'dissent', 'protocol-bugs') },
-    seed: { type: 'string', default: '710000' },
+    seed: { type: 'string', default: '720000' },
     'search-cpu': { type: 'string', default: '150' },
     steps: { type: 'string', default: 'build,hunt,verify' },
     jobs: { type: 'string', default: '1' },

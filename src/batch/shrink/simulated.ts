@@ -16,9 +16,10 @@ import { defaultVariations } from '../hunt/repro/replay.ts';
 import { reproOf } from '../hunt/repro/repro.ts';
 import type { SimulatedOutcome } from '../hunt/run-simulated.ts';
 import type { Run } from '../hunt/runner.ts';
-import { contendersOf, measured, strongest } from '../hunt/shrink/calibrate.ts';
+import { contendersOf, generatorOf, measured } from '../hunt/shrink/calibrate.ts';
 import { Lookahead, withUpcoming } from '../hunt/shrink/lookahead.ts';
 import { pooledCandidates, type ShrinkJob } from '../hunt/shrink/pooled.ts';
+import { strongest } from '../hunt/shrink/race.ts';
 import { shrinkFailure } from '../hunt/shrink/shrink-failure.ts';
 import { shownMsOf } from '../hunt/shrink/shrink-simulated.ts';
 import { variationOf } from '../hunt/shrink/variations.ts';
@@ -31,7 +32,7 @@ import { noLongerFails, type ShrinkTask, showingRecorded } from './task.ts';
 const shares = { shrinking: 0.4, amplifying: 0.5 };
 
 /** See `ShrinkLimits`. */
-const patience = 100;
+const patience = 60;
 
 export async function shrinkSimulated(file: ReproFile, task: ShrinkTask): Promise<void> {
   const program = new URL(import.meta.resolve('#src/batch/shrink/worker'));
@@ -136,7 +137,7 @@ class ShrinkSteps {
       contenders,
       this.#fails('amplifying'),
       () => this.#task.leftMs() < lateMs,
-      this.#file.repro.origin.tried,
+      { tried: this.#file.repro.origin.tried, generate: generatorOf(smallest.spec) },
     );
     this.#file.save(this.#file.repro, this.#runs);
     if (winner === earlier && this.#isSameCode) return earlier;

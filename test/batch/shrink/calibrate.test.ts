@@ -6,8 +6,9 @@ import { fraction, independentStream } from '#packages/core/random/random';
 import { calibrationRunsMax, partsOf, variationsNeeded } from '#src/batch/hunt/repro/calibration';
 import { missProbability, passesNeeded } from '#src/batch/hunt/repro/reproduction-rate';
 import type { Run } from '#src/batch/hunt/runner';
-import { contendersOf, measured, strongest } from '#src/batch/hunt/shrink/calibrate';
+import { contendersOf, generatorOf, measured } from '#src/batch/hunt/shrink/calibrate';
 import { Lookahead } from '#src/batch/hunt/shrink/lookahead';
+import { strongest } from '#src/batch/hunt/shrink/race';
 import { type ScriptedTest, shrink } from '#src/batch/hunt/shrink/shrink';
 import { variationOf } from '#src/batch/hunt/shrink/variations';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -105,6 +106,26 @@ describe('the calibration of a repro', () => {
       () => false,
     );
     assert.ok(numbers(5).every((number) => shows(variationOf({ ...repro, calibration }, number))));
+  });
+
+  it('turns to generated tests with the same kinds of fault only if its own are weak', async () => {
+    const program = { spec: specOf({ system: 'etcd' }) };
+    const generate = generatorOf(program.spec);
+    const killsAll = ({ schedule }) => schedule.some(({ target }) => target === 'all');
+    const winnerAt = (rate: number) =>
+      strongest(
+        program,
+        [{}],
+        async (test) => killsAll(test) || hits(rate, 'bug', test),
+        () => false,
+        { generate },
+      );
+    assert.deepEqual(await winnerAt(1), {});
+    const test = specSchema.parse(
+      variationOf({ ...program, calibration: await winnerAt(0.01) }, 1),
+    );
+    assert.ok(killsAll(test) && test.schedule.every(({ fault }) => fault.kind === 'kill'));
+    assert.deepEqual([test.nodes, test.workload], [3, program.spec.workload]);
   });
 
   it('relies on neither the seed nor the stall sites of the stored test', () => {

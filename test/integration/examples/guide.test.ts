@@ -9,30 +9,22 @@ import { unpacked } from './unpacked.ts';
 
 const chapters = ['connect', 'declare', 'hunt', 'debug', 'verify', 'ci'];
 
-/** Calibration and its variations take minutes, so the gate runs two variations instead. */
-const withoutCalibration = (markdown: string): string =>
-  markdown
-    .replace(/^dissent shrink /gm, 'test -f ')
-    .replace(/^dissent replay$/gm, '$& --variations 2')
-    .replace('.args(["replay"', '$&, "--variations", "2"');
-
 describe('the guide', () => {
   let reader: Reader | undefined;
-  afterEach(() => reader?.stop());
+  after(() => reader?.stop());
 
-  async function follow(test: Mocha.Context, edit: (markdown: string) => string): Promise<void> {
-    test.timeout(3_600_000);
-    const { folder, home } = unpacked(test, ['cargo', 'gdb']);
+  it('prints the documented output for every command', async function () {
+    this.timeout(1_800_000);
+    const { folder, home } = unpacked(this, ['cargo', 'gdb']);
     reader = new Reader(folder, { ...process.env, CARGO_TARGET_DIR: undefined });
     for (const chapter of chapters) {
       const voter = [...reader.printed.matchAll(/^ +(n\d) voted for both/gm)].at(-1)?.[1];
       await reader.follow(`docs/guide-${chapter}.md`, (markdown) =>
-        edit(markdown)
-          .replaceAll('$HOME/dissent', home)
-          .replace(/^voter=n\d/m, `voter=${voter}`),
+        markdown.replaceAll('$HOME/dissent', home).replace(/^voter=n\d/m, `voter=${voter}`),
       );
     }
 
+    assert.match(reader.printed, /calibrated: \d+ of.*chance of a miss about/s);
     const read = (file: string) => parse(readFileSync(join(folder, 'tinyraft', file), 'utf8'));
     assert.deepEqual(read('dissent.yaml'), {
       ...read('finished.yaml'),
@@ -42,14 +34,5 @@ describe('the guide', () => {
     const { inputs } = parse(readFileSync('action.yml', 'utf8'));
     const step = read('.github/workflows/dissent.yml').jobs.dissent.steps.at(-1);
     for (const name of Object.keys(step.with)) assert.ok(name in inputs, name);
-  }
-
-  it('prints the documented output for every command', function () {
-    return follow(this, withoutCalibration);
-  });
-
-  it('calibrates both repros, and verifies their fixes with the defaults @nightly', async function () {
-    await follow(this, (markdown) => markdown);
-    assert.match(reader.printed, /calibrated: \d+ of.*chance of a miss about/s);
   });
 });

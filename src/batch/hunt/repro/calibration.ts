@@ -20,9 +20,10 @@ const shrunkFields = {
   finalChecks: true,
 } as const;
 
-export const amplifiedSchema = specSchema
-  .pick(shrunkFields)
-  .extend({ goroutines: environmentSchema.shape.goroutines });
+export const amplifiedSchema = specSchema.pick(shrunkFields).extend({
+  goroutines: environmentSchema.shape.goroutines,
+  rate: specSchema.shape.rate.optional(),
+});
 export type Amplified = z.infer<typeof amplifiedSchema>;
 
 export const partsOf = (test: TestSpec): Amplified => ({
@@ -30,9 +31,17 @@ export const partsOf = (test: TestSpec): Amplified => ({
   ...(test.sim?.goroutines && { goroutines: test.sim.goroutines }),
 });
 
-export function withParts(test: TestSpec, { goroutines, ...parts }: Amplified): TestSpec {
+export function withParts(
+  test: TestSpec,
+  { goroutines, rate = test.rate, ...parts }: Amplified,
+): TestSpec {
   const { operations: _, ...spec } = test;
-  return { ...spec, ...parts, ...(spec.sim && goroutines && { sim: { ...spec.sim, goroutines } }) };
+  return {
+    ...spec,
+    ...parts,
+    rate,
+    ...(spec.sim && goroutines && { sim: { ...spec.sim, goroutines } }),
+  };
 }
 
 /** A run that ended at its failure did not need the rest of its schedule. */

@@ -1,11 +1,14 @@
 /**
  * Measures how often variations of a simulated test show its failure. The test and its
- * amplifications first race for a few failures at equal cost. The winner is then measured with
+ * amplifications first race for a few failures (race.ts). The winner is then measured with
  * other seeds, because its rate in the race is biased upwards.
  */
 
+import { BadInput } from '#packages/core/errors';
+import { pickFields } from '#packages/core/fields';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { costOf } from '../generate/cost.ts';
+import { algorithmOf } from '../../../systems/index.ts';
+import { scaleOf } from '../generate/cost.ts';
 import {
   type Amplified,
   type Calibration,
@@ -13,6 +16,7 @@ import {
   partsOf,
 } from '../repro/calibration.ts';
 import type { Run } from '../runner.ts';
+import { drawTest } from '../strategies.ts';
 import { amplifications } from './amplify.ts';
 import { withUpcoming } from './lookahead.ts';
 import {
@@ -24,17 +28,12 @@ import {
 } from './variations.ts';
 
 /** Whether the test shows the failure. Undefined once time is up. */
-type Fails = (spec: TestSpec, upcoming: readonly TestSpec[]) => Promise<boolean | undefined>;
+export type Fails = (spec: TestSpec, upcoming: readonly TestSpec[]) => Promise<boolean | undefined>;
 
-type Contender = Pick<Calibration, 'amplified'>;
-
-const failuresToWin = 3;
+export type Contender = Pick<Calibration, 'amplified'>;
 
 /** More would hardly lower the number of variations that a replay needs. */
 export const failuresMeasured = 8;
-
-/** Starting a cluster and the final phase, in the unit of `costOf`. */
-const fixedCost = 200;
 
 /**
  * The test as it is, and its former and repeated faults with its script and with the full workload.
@@ -53,49 +52,35 @@ export function contendersOf(smallest: Run, unshrunk: Amplified): Contender[] {
   return [{}, ...tests.map((test) => ({ amplified: partsOf(test) }))];
 }
 
-const runCost = (test: TestSpec): number =>
-  fixedCost +
-  costOf(test.operations ? { ...test, rate: test.operations.length / test.time } : test);
-
-/** Each run goes to the contender that will then have cost the least. */
-function* heats(repro: Varied, contenders: readonly Contender[], tried: number) {
-  const next = (calibration: Contender, number: number, spent: number) => {
-    const test = variationOf({ ...repro, calibration }, number);
-    return { calibration, number, test, spent: spent + runCost(test) };
-  };
-  const queue = contenders.map((one) => next(one, calibrationRunsMax + tried + 1, 0));
-  for (;;) {
-    const heat = queue.reduce((a, b) => (b.spent < a.spent ? b : a));
-    yield heat;
-    queue[queue.indexOf(heat)] = next(heat.calibration, heat.number + 1, heat.spent);
-  }
-}
-
 /**
- * Undefined if none failed. Once `isLate`, the leading contender wins. `tried`: the runs so far,
- * which an earlier race may have been among.
+ * The faults and the load of the tests that a hunt generates with only this test's kinds of fault.
+ * A hunt stops at its first failure, which may be one of the rarest ways to reach the bug.
  */
-export async function strongest(
-  repro: Varied,
-  contenders: readonly Contender[],
-  fails: Fails,
-  isLate: () => boolean,
-  tried = 0,
-): Promise<Contender | undefined> {
-  const failures = new Map<Contender, number>();
-  let [leading, most]: [Contender | undefined, number] = [undefined, 0];
-  for (const [{ calibration, test }, upcoming] of withUpcoming(heats(repro, contenders, tried))) {
-    const hasFailed = await fails(
-      test,
-      upcoming.map((one) => one.test),
-    );
-    if (hasFailed === undefined) break;
-    const count = (failures.get(calibration) ?? 0) + Number(hasFailed);
-    failures.set(calibration, count);
-    if (count > most) [leading, most] = [calibration, count];
-    if (most >= (isLate() ? 1 : failuresToWin)) break;
-  }
-  return leading;
+export function generatorOf(spec: TestSpec): ((seed: number) => Contender) | undefined {
+  const nemesis = [...new Set(spec.schedule.map(({ fault }) => fault.kind))];
+  // A built-in algorithm's faults must fit the options that are generated with them.
+  if (nemesis.length === 0 || algorithmOf(spec.system) !== undefined) return undefined;
+  const subject = {
+    ...pickFields(spec, ['system', 'systemFile', 'systemOptions', 'workload', 'nodes']),
+    ...pickFields(spec, ['workloadFile', 'faultFiles', 'regions']),
+    // Large values at another rate could overload a correct server.
+    ...('valueSize' in spec.workloadOptions && { rate: spec.rate }),
+    nemesis,
+  };
+  const { operations: _, ...parts } = partsOf(spec);
+  return (seed) => {
+    // A large test would hold up the generator's turns.
+    let small = seed;
+    while (scaleOf(small) > 1) small += calibrationRunsMax + 1;
+    try {
+      const { time, schedule, clients, rate } = drawTest(subject, small);
+      return { amplified: { ...parts, time, schedule, clients, rate } };
+    } catch (error) {
+      // An edited repro may have faults or a workload that no hunt would combine.
+      if (error instanceof BadInput) return {};
+      throw error;
+    }
+  };
 }
 
 /** Continues the measurement of `calibration`, and yields it after each run. */
