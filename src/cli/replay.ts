@@ -417,7 +417,7 @@ export const replayCommand = (): Command =>
     )
     .option(
       '--adapter <file>',
-      'test this adapter (default: the recorded one, nearest to the repro)',
+      'test this adapter (default: the recorded one, in the clone of the repro)',
     )
     .option('--bin <file>', 'maelstrom: test this program')
     .option(

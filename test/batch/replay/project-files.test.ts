@@ -106,8 +106,9 @@ describe('the files of a repro', () => {
   it('come from another project of the repository only on request, or after a move', async () => {
     const other = put('b/other/kv.yaml', adapter('kv'));
     const repro = hunted('a/crate', 'kv.yaml', 'b/other/repros');
-    await assert.rejects(loadRepro(repro, {}), /recorded with crate\/kv.yaml.*--adapter/s);
-    await loadRepro(repro, { adapter: other });
+    assert.equal(tested(repro), 'b/crate/kv.yaml');
+    const { spec } = await loadRepro(repro, { adapter: other });
+    assert.equal(relative(top, spec.systemFile), 'b/other/kv.yaml');
     await loadRepro(hunted('a/crate', 'kv.yaml', 'b/crate/repros'), {});
     rmSync(at('b/crate'), { recursive: true });
     assert.equal(relative(top, (await loadRepro(repro, {})).spec.systemFile), 'b/other/kv.yaml');
@@ -122,12 +123,16 @@ describe('the files of a repro', () => {
   it('do not include the workload of another project', async () => {
     for (const folder of ['a/crate', 'b/crate', 'b/other']) put(`${folder}/load.ts`);
     const repro = hunted('a', 'kv.yaml', 'b/other/repros', { workloadFile: 'crate/load.ts' });
-    for (const overrides of [{}, { adapter: at('b/kv.yaml') }]) {
-      await assert.rejects(
-        loadRepro(repro, overrides),
-        /recorded with crate\/load.ts.*other\/load.ts/,
-      );
-    }
+    assert.equal(relative(top, readRepro(repro).spec.workloadFile), 'b/crate/load.ts');
+  });
+
+  it('do not include the program of another project if their own is not built', () => {
+    for (const project of ['a/crate', 'b/other']) put(`${project}/target/node`);
+    const repro = hunted('a/crate', './target/node', 'b/crate/repros');
+    assert.equal(tested(repro), 'b/crate/target/node');
+    rmSync(at('b/target/node'));
+    process.chdir(at('b/other'));
+    assert.equal(tested(repro), 'b/crate/target/node');
   });
 
   it('define another system only on request', async () => {

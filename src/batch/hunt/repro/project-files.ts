@@ -60,32 +60,6 @@ export function projectPathsOf(spec: TestSpec): ProjectPaths | undefined {
   return paths.length === 0 ? undefined : Object.fromEntries(paths);
 }
 
-/**
- * The part of `path` before the names that it shares with the end of `other`; at least one name.
- */
-const distinctPart = (path: string, other: string): string =>
-  basename(path) === basename(other) && dirname(path) !== '.'
-    ? distinctPart(dirname(path), dirname(other))
-    : path;
-
-/**
- * The files that were found in one project of the repository, but recorded in another that still
- * exists. The folder decides, because a program may not be built yet.
- */
-export function mistakenFiles(
-  root: string,
-  spec: TestSpec,
-  paths: ProjectPaths,
-): { file: string; recorded: string }[] {
-  const files = filesOf(spec).filter((one) => repositoryOf(one) === root);
-  return files.flatMap((file) => {
-    const found = relative(root, file);
-    const named = Object.values(paths).filter((one) => basename(one) === basename(file));
-    const recorded = named.find((one) => existsSync(join(root, distinctPart(one, found))));
-    return recorded === undefined || named.includes(found) ? [] : [{ file, recorded }];
-  });
-}
-
 /** Whether a hunt or a campaign wrote its results here. */
 export const isResultsFolder = (folder: string): boolean =>
   lstatSync(join(folder, 'latest'), { throwIfNoEntry: false })?.isSymbolicLink() === true ||
@@ -105,9 +79,28 @@ function nearest(folder: string, path: string): string | undefined {
     .find(isFile);
 }
 
-/**
- * The test with paths that hold in the working directory. A file that is not found keeps its path.
- */
+const search = (folder: string, path: string, recorded = path): string =>
+  nearest(folder, recorded) ?? [join(folder, path)].find(isFile) ?? path;
+
+/** `path` without the trailing names that it shares with `other`; at least one name. */
+const distinctPart = (path: string, other: string): string =>
+  basename(path) === basename(other) && dirname(path) !== '.'
+    ? distinctPart(dirname(path), dirname(other))
+    : path;
+
+/** `recorded` is relative to the repository's root. The search is for projects that have moved. */
+function locate(folder: string, path: string, recorded: string | undefined): string {
+  const root = repositoryOf(folder);
+  if (root === undefined || recorded === undefined) return search(folder, path, recorded);
+  const expected = join(root, recorded);
+  if (isFile(expected)) return expected;
+  const found = search(folder, path, recorded);
+  // A program that is not built yet must not be replaced by that of another project.
+  const hasMoved = !existsSync(join(root, distinctPart(recorded, relative(root, found))));
+  return hasMoved || repositoryOf(found) !== root ? found : expected;
+}
+
+/** The test with paths that hold in the working directory. */
 export function withProjectFiles(
   reproFile: string,
   spec: TestSpec,
@@ -117,11 +110,8 @@ export function withProjectFiles(
   // The command that a hunt prints tests what the hunt did, even if that is in another project.
   const isAsHunted = isResultsFolder(folder) && repositoryOf(folder) === repositoryOf('.');
   return mapFiles(spec, (path) => {
-    const inProject = Object.hasOwn(paths, path) ? paths[path] : undefined;
-    const found =
-      isAsHunted && isFile(path)
-        ? path
-        : (nearest(folder, inProject ?? path) ?? [join(folder, path)].find(isFile) ?? path);
+    const recorded = Object.hasOwn(paths, path) ? paths[path] : undefined;
+    const found = isAsHunted && isFile(path) ? path : locate(folder, path, recorded);
     return resolve(found) === resolve(path) ? path : relative('.', found);
   });
 }
