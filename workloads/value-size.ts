@@ -43,14 +43,14 @@ const shownMax = 24;
 /** Responses also contain keys and the names of steps, which are shorter. */
 const nameLengthMax = 24;
 
+const paddingRandom = stream(0, 'padding');
 let characters = '';
 
 /** Random, so that compression does not remove them. Returns at least `count`. */
 function randomCharacters(count: number): string {
   if (characters.length >= count) return characters;
-  const random = stream(0, 'padding');
-  characters = Buffer.alloc(count)
-    .map(() => alphabet.charCodeAt(random.below(alphabet.length)))
+  characters += Buffer.alloc(count - characters.length)
+    .map(() => alphabet.charCodeAt(paddingRandom.below(alphabet.length)))
     .toString();
   return characters;
 }

@@ -46,7 +46,8 @@ const increment = (counts: Int32Array, at: number): void => {
   counts[at] = (counts[at] as number) + 1;
 };
 
-const firstCapacity = 1024;
+/** V8 allocates typed arrays of up to 64 bytes on its heap, which is much cheaper. */
+const firstCapacity = 16;
 
 /** Collects edges in any order, and omits self-loops. */
 export class GraphBuilder {

@@ -14,19 +14,24 @@ const historyShare = 0.7;
 
 const operationsPerCheck = 4096;
 
+function oldGenerationLimit(): number {
+  const total = getHeapStatistics().heap_size_limit;
+  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
+  const configured = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
+  return configured === undefined
+    ? total - Math.min(youngBytes, total / 4)
+    : Number(configured) * mebibyte;
+}
+
+let knownLimit: number | undefined;
+
 /** The size that `--max-old-space-size` sets, and how much of it is in use, in bytes. */
 export function oldGeneration(): { readonly limit: number; readonly used: number } {
-  const total = getHeapStatistics().heap_size_limit;
+  knownLimit ??= oldGenerationLimit();
   const used = getHeapSpaceStatistics()
     .filter(({ space_name: name }) => !name.startsWith('new_'))
     .reduce((sum, space) => sum + space.space_used_size, 0);
-  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-  const configured = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
-  const limit =
-    configured === undefined
-      ? total - Math.min(youngBytes, total / 4)
-      : Number(configured) * mebibyte;
-  return { limit, used };
+  return { limit: knownLimit, used };
 }
 
 /** V8 aborts when repeated collections leave more than 80 % in use. */
@@ -36,7 +41,6 @@ const garbageShare = 0.08;
 
 type Collect = (options?: { readonly type: 'minor' }) => void;
 
-let knownLimit: number | undefined;
 let collectGarbage: Collect | undefined;
 
 /**
@@ -45,7 +49,7 @@ let collectGarbage: Collect | undefined;
  * allocations.
  */
 export function isHeapFull(extraBytes = 0, share = checkShare): boolean {
-  knownLimit ??= oldGeneration().limit;
+  knownLimit ??= oldGenerationLimit();
   const limit = knownLimit;
   const usedShare = (): number => (getHeapStatistics().used_heap_size + extraBytes) / limit;
   if (usedShare() <= share + garbageShare) return false;

@@ -217,6 +217,14 @@ export function problem<State, Input, Output>(
   const rank = ints(of.length);
   for (let n = 0; n < idle.length; n += 1) rank[at(idle, n)] = isIdle;
   pass();
+  // Spreading these into the result would dominate the check of a short history.
+  const { effect, call, byCall } = intervals(required, of, eventOrder, rank, pass);
+  const { classEffect, classStart, optional, optionalCall } = classes(
+    of,
+    eventOrder,
+    rank,
+    readonly,
+  );
   return {
     model,
     operations,
@@ -233,8 +241,13 @@ export function problem<State, Input, Output>(
     growth: byEffect(model.growth, inputs, outputs),
     required,
     return: returned,
-    ...intervals(required, of, eventOrder, rank, pass),
+    effect,
+    call,
+    byCall,
     idle,
-    ...classes(of, eventOrder, rank, readonly),
+    classEffect,
+    classStart,
+    optional,
+    optionalCall,
   };
 }
