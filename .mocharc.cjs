@@ -2,6 +2,26 @@
 // and no optional tool.
 const { availableParallelism } = require('node:os');
 
+// esbuild and TypeScript are Go programs. This trades memory for CPU time.
+process.env.GOGC ??= '400';
+
+const workerFlags = [
+  // Most code is hot for one file only, so eager optimization costs more CPU time than it saves.
+  'invocation-count-for-maglev=1000',
+  'invocation-count-for-turbofan=25000',
+  'max-inlined-bytecode-size-cumulative=150',
+  'max-maglev-inlined-bytecode-size-cumulative=200',
+  'no-turbo-loop-peeling',
+  'no-turboshaft-loop-unrolling',
+  'no-concurrent-sparkplug',
+  // Fewer collections. Marking stays incremental, because some tests run in real time.
+  'min-semi-space-size=16',
+  'initial-old-space-size=512',
+  'no-parallel-scavenge',
+  'no-memory-reducer',
+  'no-flush-bytecode',
+];
+
 module.exports = {
   extension: ['ts'],
   // The safety suites mostly wait, so they start first and overlap with the rest.
@@ -19,6 +39,8 @@ module.exports = {
     './test/support/bundle/setup.ts',
     './test/support/registries.ts',
   ],
+  // Another V8 may reject one of them.
+  'node-option': process.version.startsWith('v24.') ? workerFlags : [],
   reporter: './test/support/reporter.ts',
   parallel: true,
   jobs: Math.min(availableParallelism() + 1, 8),

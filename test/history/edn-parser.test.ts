@@ -9,6 +9,7 @@ import {
   EdnTagged,
 } from '#checkers/porcupine-ts/src/history/edn-parser';
 import { plain } from '#checkers/porcupine-ts/src/history/edn-values';
+import { anyCodePoint } from '#test/support/unicode';
 
 /** Parses a string that must contain exactly one value. */
 function parse(text: string): Edn {
@@ -24,7 +25,7 @@ const scalar = fc.oneof(
   fc.constantFrom(null, true, false),
   fc.maxSafeInteger(),
   fc.double({ noNaN: true, noDefaultInfinity: true }).map((x) => x + 0),
-  fc.string({ unit: 'binary', maxLength: 10 }),
+  fc.string({ unit: anyCodePoint, maxLength: 10 }),
   keyword,
 );
 const { value: anyEdn } = fc.letrec<{ value: unknown; leaf: unknown }>((tie) => ({

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import type { Operation, OperationType } from '#packages/core/history/operation';
+import { anyCodePoint } from '#test/support/unicode';
 
 /** A partial operation; `history` fills in the remaining fields. */
 export type Sketch = Partial<Operation> & { readonly type: OperationType };
@@ -11,7 +12,7 @@ export const history = (...sketches: readonly Sketch[]): Operation[] =>
 /** Values that survive a JSON round trip, so no -0. */
 const json = fc.jsonValue().map((value): unknown => JSON.parse(JSON.stringify(value)));
 
-const text = fc.string({ unit: 'binary', maxLength: 8 });
+const text = fc.string({ unit: anyCodePoint, maxLength: 8 });
 
 /** An arbitrary well-typed operation. */
 const sketch = fc.record(

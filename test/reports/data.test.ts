@@ -10,6 +10,7 @@ import { reportData } from '#reports/run/data';
 import { outcomeNames } from '#reports/run/types';
 import { operationText } from '#reports/verdict/evidence';
 import { corners } from '#src/builtin/consensus/invariants/index';
+import { anyCodePoint } from '#test/support/unicode';
 import { anyHistory } from '../metrics/histories.ts';
 import { syntheticReport, syntheticRun } from './support/synthetic.ts';
 
@@ -17,7 +18,7 @@ describe('reports: data', () => {
   it('round-trip through packing for any history', () => {
     const run = syntheticRun({ seconds: 1 });
     fc.assert(
-      fc.property(anyHistory, fc.array(fc.string({ unit: 'binary' })), (history, reasons) => {
+      fc.property(anyHistory, fc.array(fc.string({ unit: anyCodePoint })), (history, reasons) => {
         const results = { ...run.results, reasons: reasons.map((text) => text.toWellFormed()) };
         const data = reportData({ ...run, history, results });
         assert.deepEqual(unpack(pack(data)), data);
@@ -33,7 +34,7 @@ describe('reports: data', () => {
         timeMs: fc.integer().map((us) => us / 1000),
         node: fc.constantFrom('n1', 'n2'),
         kind: fc.constantFrom('log', 'disk'),
-        text: fc.oneof(fc.string({ unit: 'binary' }), fc.constantFrom('a\nb', '\ufeffa')),
+        text: fc.oneof(fc.string({ unit: anyCodePoint }), fc.constantFrom('a\nb', '\ufeffa')),
         line: fc.integer({ min: 1 }),
         isNotable: fc.constant(true),
       },

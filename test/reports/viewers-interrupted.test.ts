@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { execa } from 'execa';
 
+// Resolving it here would give the test bundle, whose viewers are prebuilt.
+const source = new URL('../../reports/viewers.ts', import.meta.url);
+
 describe('a viewer', () => {
   it('is bundled after Ctrl-C, which also kills the bundler', async () => {
     const script = `(async () => {
-      const { viewer } = await import(${JSON.stringify(import.meta.resolve('#reports/viewers'))});
+      const { viewer } = await import(${JSON.stringify(source)});
       viewer('store');
       process.on('SIGINT', () => {});
       process.kill(-process.pid, 'SIGINT');

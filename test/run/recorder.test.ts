@@ -15,6 +15,7 @@ import { LineEncoder } from '#src/run/folder/line-encoder';
 import { type Client, interpret } from '#src/run/interpreter/interpreter';
 import { RealTimeline } from '#src/run/interpreter/real-timeline';
 import { fileRecorder, memoryRecorder } from '#src/run/interpreter/recorder';
+import { anyCodePoint } from '#test/support/unicode';
 
 const anyNumber = fc.oneof(
   fc.integer(),
@@ -23,7 +24,7 @@ const anyNumber = fc.oneof(
   fc.constantFrom(-0, 9, 10, 99, 100, 1e9 - 1, 1e9, 1e9 + 1, 2 ** 53, 2 ** 31),
 );
 const anyText = fc.oneof(
-  fc.string({ unit: 'binary' }),
+  fc.string({ unit: anyCodePoint }),
   fc.string(),
   fc.constantFrom('read', '"', '\\', '\ud800', 'ü€𐍈\u2028'),
 );

@@ -10,6 +10,7 @@ import { BadInput } from '#packages/core/errors';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { addMachine } from '#src/systems/index';
+import { anyCodePoint } from '#test/support/unicode';
 import bank, { createBank } from '../../examples/machines/bank.ts';
 import chat, { createChat } from '../../examples/machines/chat.ts';
 
@@ -129,7 +130,7 @@ describe('the example state machines', () => {
     const say = fc.record({
       f: fc.constant('say' as const),
       room: name,
-      text: fc.string({ unit: 'binary' }),
+      text: fc.string({ unit: anyCodePoint }),
     });
     const queries = [{ f: 'messages', room: 'Ann', from: 1 }] as const;
     fc.assert(

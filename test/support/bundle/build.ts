@@ -72,7 +72,9 @@ async function buildInto(folder: string): Promise<void> {
       `import { launch } from '${path}';\nawait launch('${source}', import.meta.url);\n`,
     );
   }
-  write(join(folder, 'entries.json'), JSON.stringify({ entries, programs }));
+  // Each mocha worker would otherwise bundle the viewers again.
+  const redirected = { entries, programs: [...programs, 'reports/viewers.ts'] };
+  write(join(folder, 'entries.json'), JSON.stringify(redirected));
   writeViewers(folder);
 }
 

@@ -10,8 +10,8 @@ const sourceUrl = (source: string, bundle: URL): string =>
   new URL(`../../../${source}`, bundle).href;
 
 /**
- * `programs` are the entry points that start a process or a thread; `entries` adds the package's
- * exports.
+ * `programs` are the entry points that start a process or a thread, and the viewers; `entries` adds
+ * the package's exports.
  */
 export function redirect(which: 'entries' | 'programs', bundle: URL): void {
   const sources: string[] = JSON.parse(readFileSync(new URL('entries.json', bundle), 'utf8'))[
