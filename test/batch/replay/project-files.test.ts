@@ -106,7 +106,7 @@ describe('the files of a repro', () => {
   it('come from another project of the repository only on request, or after a move', async () => {
     const other = put('b/other/kv.yaml', adapter('kv'));
     const repro = hunted('a/crate', 'kv.yaml', 'b/other/repros');
-    assert.equal(tested(repro), 'b/crate/kv.yaml');
+    await assert.rejects(loadRepro(repro, {}), /recorded with crate\/kv.yaml.*--adapter/s);
     const { spec } = await loadRepro(repro, { adapter: other });
     assert.equal(relative(top, spec.systemFile), 'b/other/kv.yaml');
     await loadRepro(hunted('a/crate', 'kv.yaml', 'b/crate/repros'), {});
@@ -123,7 +123,12 @@ describe('the files of a repro', () => {
   it('do not include the workload of another project', async () => {
     for (const folder of ['a/crate', 'b/crate', 'b/other']) put(`${folder}/load.ts`);
     const repro = hunted('a', 'kv.yaml', 'b/other/repros', { workloadFile: 'crate/load.ts' });
-    assert.equal(relative(top, readRepro(repro).spec.workloadFile), 'b/crate/load.ts');
+    for (const overrides of [{}, { adapter: at('b/kv.yaml') }]) {
+      await assert.rejects(
+        loadRepro(repro, overrides),
+        /recorded with crate\/load.ts.*other\/load.ts/,
+      );
+    }
   });
 
   it('do not include the program of another project if their own is not built', () => {

@@ -18,7 +18,7 @@ import { prepareSystemFile } from '../../../run/spec/system-files.ts';
 import { pathInTest } from '../../../run/spec/user-module.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { algorithmOf, systems } from '../../../systems/index.ts';
-import { isResultsFolder, repositoryOf } from './project-files.ts';
+import { ambiguousFiles, isResultsFolder, repositoryOf } from './project-files.ts';
 import { type Repro, readRepro } from './repro.ts';
 
 /** What a replay may change in a stored test. */
@@ -94,14 +94,34 @@ export async function loadStoredTest(
   };
 }
 
-/** A repro must not pass with the files of another clone. */
-function refuseOtherClone({ spec, projectPaths }: Repro, path: string): void {
+/**
+ * A repro must not pass with the files of another clone or project. `isReplaced`: the user has
+ * named the file to test.
+ */
+function refuseOtherProject(
+  { spec, projectPaths }: Repro,
+  path: string,
+  isReplaced: boolean,
+): void {
   const [file, folder] = [testedFile(spec), realpathSync(dirname(path))];
   // Repros of earlier releases have always followed the working directory.
   if (projectPaths === undefined || isResultsFolder(folder)) return;
   const [own, other] = [repositoryOf(folder), file && repositoryOf(file)];
   const flag = spec.systemFile === undefined ? '--bin' : '--adapter';
-  if (!own || !file || !other || !existsSync(file)) return;
+  const isTested = (recorded: string): boolean =>
+    resolve(own ?? '', recorded) === resolve(file ?? '');
+  const mistaken =
+    own &&
+    !isResultsFolder(folder) &&
+    ambiguousFiles(own, folder, projectPaths).find((one) => !isReplaced || !isTested(one.recorded));
+  if (mistaken) {
+    const option = isTested(mistaken.recorded) ? `, or name the file to test with ${flag}` : '';
+    throw new BadInput(
+      `${path} was recorded with ${mistaken.recorded}, but is nearer to ${mistaken.nearer}.\n` +
+        `next: move the repro into its project${option}`,
+    );
+  }
+  if (isReplaced || !own || !file || !other || !existsSync(file)) return;
   if (!relative(own, other).startsWith('..')) return;
   throw new BadInput(
     `${path} is in ${own}, but would test ${resolve(file)} of another repository.\n` +
@@ -112,7 +132,7 @@ function refuseOtherClone({ spec, projectPaths }: Repro, path: string): void {
 /** Throws BadInput for a repro that cannot be run. */
 export async function loadRepro(path: string, overrides: Overrides): Promise<Repro> {
   const repro = readRepro(path);
-  if ((overrides.adapter ?? overrides.bin) === undefined) refuseOtherClone(repro, path);
+  refuseOtherProject(repro, path, (overrides.adapter ?? overrides.bin) !== undefined);
   return { ...repro, spec: await loadStoredTest(repro.spec, path, overrides) };
 }
 

@@ -100,6 +100,20 @@ function locate(folder: string, path: string, recorded: string | undefined): str
   return hasMoved || repositoryOf(found) !== root ? found : expected;
 }
 
+/**
+ * The recorded files that still exist, although another of their name is nearer to the repro, as in
+ * a copy of a project. Testing either could pass the wrong code. Paths are relative to `root`.
+ */
+export const ambiguousFiles = (
+  root: string,
+  folder: string,
+  paths: ProjectPaths,
+): { recorded: string; nearer: string }[] =>
+  Object.values(paths)
+    .filter((recorded) => isFile(join(root, recorded)))
+    .map((recorded) => ({ recorded, nearer: relative(root, search(folder, recorded)) }))
+    .filter(({ recorded, nearer }) => recorded !== nearer);
+
 /** The test with paths that hold in the working directory. */
 export function withProjectFiles(
   reproFile: string,
