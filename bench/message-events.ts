@@ -56,7 +56,10 @@ function measureMemory(valueBytes: number, copies: number): void {
   );
 }
 
-/** Both get the tests of the adapter without mappings, in alternating order. */
+/**
+ * Both get the tests of the adapter without mappings, in alternating order. Only equal executions
+ * compare: mappings reveal the leader to faults, unless `leads` or log events do.
+ */
 async function measureCpu(file: string, tests: number): Promise<void> {
   const adapter = parseDocument(readFileSync(file, 'utf8'));
   if (!adapter.deleteIn(['events', 'messages'])) throw new RangeError(`${file} maps no messages`);
@@ -73,16 +76,25 @@ async function measureCpu(file: string, tests: number): Promise<void> {
   for (let seed = 0; seed <= tests; seed += 1) {
     const spec = drawTest({ ...plain, isNative, ...supported }, seed);
     const hashes = new Set<unknown>();
+    const spent = new Map<typeof plain, number>();
     for (const side of seed % 2 === 0 ? [plain, mapped] : [mapped, plain]) {
       const before = ownCpuSeconds();
       hashes.add((await runSimulated({ ...spec, ...side }, {})).traceHash);
-      if (seed > 0) seconds.set(side, (seconds.get(side) ?? 0) + ownCpuSeconds() - before);
+      spent.set(side, ownCpuSeconds() - before);
     }
-    if (seed > 0 && hashes.size === 1) identical += 1;
+    const times = [plain, mapped].map((side) => spent.get(side)?.toFixed(2)).join(' and ');
+    console.error(
+      `seed ${seed}: ${times} CPU s${hashes.size > 1 ? ', in different executions' : ''}`,
+    );
+    if (seed === 0 || hashes.size > 1) continue;
+    identical += 1;
+    for (const [side, own] of spent) seconds.set(side, (seconds.get(side) ?? 0) + own);
   }
+  if (identical === 0)
+    throw new RangeError('all executions differ; add `leads` or `events.leader`');
   const [without = 0, withMappings = 0] = seconds.values();
   console.log(
-    `${tests} tests, ${identical} with the same execution: ${without.toFixed(1)} CPU s without mappings, ` +
+    `${identical} of ${tests} tests with the same execution: ${without.toFixed(1)} CPU s without mappings, ` +
       `${withMappings.toFixed(1)} with them (${(100 * (withMappings / without - 1)).toFixed(0)} % more)`,
   );
 }

@@ -26,6 +26,7 @@ export const joined = (parts: readonly Frame[]): Buffer =>
 
 /** Recognizes gzip, deflate and zstd by their first bytes, and returns anything else as it is. */
 export function inflated(bytes: Buffer): Buffer {
+  if (bytes[0] !== 0x1f && bytes[0] !== 0x78 && bytes[0] !== 0x28) return bytes;
   const magic = bytes.toString('hex', 0, 4);
   const options = { maxOutputLength: bytes.length * inflationMax };
   try {

@@ -60,7 +60,7 @@ function grpcMessages(backlog: Backlog, chunk: Buffer, end: number): Frame[] {
     const size = grpcPrefixBytes + bytes.readUInt32BE(1);
     if (size > bytes.length) break;
     const payload = inflated(bytes.subarray(grpcPrefixBytes, size));
-    frames.push({ end: end - (bytes.length - size), payload, isGrpc: true });
+    frames.push({ end: end - (bytes.length - size), payload });
     backlog.drop(size);
   }
   return frames;
@@ -76,8 +76,15 @@ function grpcFrames(
   const method = path.slice(path.lastIndexOf('/') + 1);
   if (frame.type === types.reset) return [{ end, payload: noBytes, name: `${method} reset` }];
   if (frame.type === types.data) {
-    const names = { name: isResponse ? `${method} reply` : method, path, exchange: frame.id };
-    return grpcMessages(half.backlog, contentOf(frame), end).map((one) => ({ ...one, ...names }));
+    const name = isResponse ? `${method} reply` : method;
+    return grpcMessages(half.backlog, contentOf(frame), end).map((one) => ({
+      end: one.end,
+      payload: one.payload,
+      isGrpc: true,
+      name,
+      path,
+      exchange: frame.id,
+    }));
   }
   const status = half.headers.get('grpc-status') ?? '0';
   if (status === '0') return [];
@@ -147,8 +154,10 @@ class Http2Splitter implements Splitter {
     if (hasHeaders) {
       this.#block.push(contentOf(frame));
       if (!(bits & flags.endHeaders)) return [];
-      for (const field of this.#hpack.decode(Buffer.concat(this.#block.splice(0))))
-        halves?.[this.#side].headers.set(...field);
+      const parts = this.#block.splice(0);
+      const block = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
+      for (const [name, value] of this.#hpack.decode(block))
+        halves?.[this.#side].headers.set(name, value);
     }
     if (type === types.reset) this.#resets.push(id);
     if (halves === undefined || halves[this.#side].isEnded) return [];

@@ -1,4 +1,4 @@
-/** Decodes the messages between nodes as they are sent, and keeps none that is complete. */
+/** Decodes the messages between nodes as they are sent, and keeps only the last few. */
 
 import { isText } from '#reports/trace/message-text';
 import type { WriteListener } from '../../sim/runtime/net/capture.ts';
@@ -8,6 +8,7 @@ import { messageBytesMax } from './backlog.ts';
 import type { Frame, Splitter } from './frame.ts';
 import { messagesIn } from './naming.ts';
 import { Pairing } from './pairing.ts';
+import { cachingRepeats } from './repeats.ts';
 import { mayBecomeHttp, splittersFor } from './streams.ts';
 import { decodeValue } from './values.ts';
 
@@ -64,7 +65,10 @@ export class LiveDecoder {
   readonly #undecoded = new Set<string>();
 
   constructor(format: LiveFormat, sink: MessageSink) {
-    this.#format = format;
+    this.#format = {
+      ...format,
+      decodeGrpc: format.decodeGrpc && cachingRepeats(format.decodeGrpc),
+    };
     this.#sink = sink;
   }
 

@@ -73,6 +73,8 @@ export class Matcher {
   readonly #conditions: readonly (readonly [Field, (value: unknown) => boolean | undefined])[];
   /** The last embedded message, which the paths of all fields may lead through. */
   #embedded: readonly [encoded: unknown, value: unknown] | undefined;
+  /** A decoder may give one object for all copies of a message. */
+  readonly #matched = new WeakMap<object, Content | undefined>();
 
   constructor(mapped: Mapped) {
     const { kind, mapping } = mapped;
@@ -94,6 +96,12 @@ export class Matcher {
 
   /** Undefined unless the conditions hold, and the message has every field that identifies it. */
   match(message: unknown): Content | undefined {
+    if (typeof message !== 'object' || message === null) return this.#contentOf(message);
+    if (!this.#matched.has(message)) this.#matched.set(message, this.#contentOf(message));
+    return this.#matched.get(message);
+  }
+
+  #contentOf(message: unknown): Content | undefined {
     for (const [field, holds] of this.#conditions)
       if (!this.#read(field, message, holds)) return undefined;
     const fields = this.#fields;

@@ -49,6 +49,7 @@ export class Statements {
   /** By ballot and slot. */
   readonly #proposed = new Map<string, string>();
   #highestTerm = '';
+  #lastAppend: Content | undefined;
 
   constructor(node: string) {
     this.#node = node;
@@ -64,6 +65,8 @@ export class Statements {
       case 'vote':
         return this.#isNew(kind, ballot, to) ? [this.#vote(ballot, to, true)] : [];
       case 'appendEntries':
+        if (content === this.#lastAppend) return [];
+        this.#lastAppend = content;
         return this.#append(content);
       case 'appended':
         return this.#report(ballot);

@@ -11,6 +11,7 @@ import { fieldsText } from '#reports/trace/message-text';
 import { grpcDecoder } from '#src/adapter/yaml/proto';
 import { LiveDecoder } from '#src/run/messages/live';
 import { proposalFor } from '#src/run/messages/propose/propose';
+import { cachingRepeats } from '#src/run/messages/repeats';
 import { preface } from '#src/sim/runtime/net/http2/frames';
 import { bytesOf, grpcTraffic, u32 } from './support.ts';
 
@@ -81,6 +82,14 @@ describe('decoding during a run', () => {
     assertReads([values.map(json).join('\n')], expected);
     assertReads([bytesOf(...prefixed(json))], expected);
     assertReads([bytesOf(...prefixed((one) => encode(one)))], expected, {}, [Infinity, 7]);
+  });
+
+  it('decodes a repeated gRPC message once, unless its method or direction differs', () => {
+    let count = 0;
+    const decode = cachingRepeats(() => ++count);
+    const of = (path, isResponse, byte) => decode(path, isResponse, Buffer.of(byte));
+    const values = [of('a', false, 1), of('b', false, 1), of('a', true, 1), of('a', false, 2)];
+    assert.deepEqual([...values, of('a', false, 1)], [1, 2, 3, 4, 1]);
   });
 
   it('survives any bytes', () => {
