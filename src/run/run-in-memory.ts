@@ -87,24 +87,16 @@ export async function runInMemory(
   // The monitor's violation, if any, is added below.
   const monitored = monitor && { invariants: { valid: true, checked: events } };
   const finished = { ...finishedRun(spec, run), ...monitored };
-  const {
-    verdict: checked,
-    claims,
-    checkers,
-    findings,
-  } = await checkRun(finished, {
-    by,
-    allowsStalls,
-    isBrief: true,
-  });
+  const checked = await checkRun(finished, { by, allowsStalls, isBrief: true });
+  const { claims, checkers, findings } = checked;
   const isExcused = findings.some(({ kind }) => kind === 'unsupported-call');
   const [crash] = by.includes('crash') && !isExcused ? run.brokenNodes : [];
-  const symptoms = symptomsIn(checked);
+  const symptoms = symptomsIn(checked.verdict);
   const violatedNs = run.invariants?.anomalies?.[0]?.events?.at(-1)?.timeNs ?? Infinity;
   if (crash && violatedNs <= crash.timeNs)
     violation ??= symptoms.find(({ by }) => by === 'invariant');
   const first = violation ?? (crash && crashSymptom(crash, symptoms, crashContext));
-  const verdict = first === undefined ? checked : failedWith(first, symptoms);
+  const verdict = first === undefined ? checked.verdict : failedWith(first, symptoms);
   return {
     run,
     verdict,

@@ -5,7 +5,7 @@
  */
 
 import { BadInput } from '#packages/core/errors';
-import { pickFields } from '#packages/core/fields';
+import { pickFields, withoutUndefined } from '#packages/core/fields';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { algorithmOf } from '../../../systems/index.ts';
 import { scaleOf } from '../generate/cost.ts';
@@ -62,7 +62,7 @@ export function generatorOf(spec: TestSpec): ((seed: number) => Contender) | und
   if (nemesis.length === 0 || algorithmOf(spec.system) !== undefined) return undefined;
   const subject = {
     ...pickFields(spec, ['system', 'systemFile', 'systemOptions', 'workload', 'nodes']),
-    ...pickFields(spec, ['workloadFile', 'faultFiles', 'regions']),
+    ...withoutUndefined(pickFields(spec, ['workloadFile', 'faultFiles', 'regions'])),
     // Large values at another rate could overload a correct server.
     ...('valueSize' in spec.workloadOptions && { rate: spec.rate }),
     nemesis,
