@@ -30,13 +30,13 @@ const verdict = { kind: 'failed', by: 'checker', name: 'linearizable', explanati
 const failed = { spec, outcome: { verdict, history: [], traceHash: 'a' } };
 
 /** A quarter of the executions with these sequences fail. */
-function shrunk(needed, limits = {}, onRun = () => undefined) {
+function shrunk(needed, limits = {}, onRun = () => undefined, cuts = []) {
   const fails = (test) =>
     needed.test(namesOf(test)) && fraction(independentStream(1, JSON.stringify(test))) < 0.25;
   const candidates = {
     runsPerCandidate: 1,
     passes: () => [1, 2, 4].map((seeds) => ({ seeds, isCostly: true })),
-    hints: ({ time }) => ({ trimmed: [], shownMs: 1000 * time - 1 }),
+    hints: ({ time }) => ({ trimmed: cuts, shownMs: 1000 * time - 1 }),
     record: async () => failed.outcome,
     async run(test) {
       onRun(test);
@@ -60,6 +60,11 @@ describe('shrinking the failure of a program', () => {
     const hintsFor = () => ({ trimmed: [], shownMs: 1 });
     const options = { fails, hintsFor, seeds: 1, budgetMs: 1, nowMs: () => 0 };
     assert.equal((await shrinkWithHints(test, options)).test.operations.length, 1);
+  });
+
+  it('continues from the whole test if the witness precedes the faults that it needs', async () => {
+    const repro = await shrunk(/fff/, {}, undefined, [{ ...spec, schedule: [] }]);
+    assert.equal(namesOf(repro.spec), 'fff');
   });
 
   it('ends early only once few faults are left', async () => {

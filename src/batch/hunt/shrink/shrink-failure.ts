@@ -160,7 +160,7 @@ class FailureShrinker<O extends Outcome> {
       hints?.trimmed ?? (this.#candidates.record ? [] : guesses(script, outcome.evidence));
     for (const cut of cuts) if (await this.#fails(cut)) return cut;
     // Even if the script passes, its cuts may fail with other seeds.
-    if (hints !== undefined) return cuts.at(-1) ?? script;
+    if (hints !== undefined) return script;
     return script === given || (await this.#fails(script)) ? script : undefined;
   }
 
