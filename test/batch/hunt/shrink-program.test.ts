@@ -13,7 +13,6 @@ import { saveFailure } from '#src/batch/hunt/repro/save-failure';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { withFewerFaults } from '#src/batch/hunt/shrink/fewer-faults';
 import { trimmed } from '#src/batch/hunt/shrink/guesses';
-import { shrinkWithHints } from '#src/batch/hunt/shrink/shrink';
 import { shrinkFailure } from '#src/batch/hunt/shrink/shrink-failure';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { specSchema } from '#src/run/spec/spec';
@@ -52,14 +51,6 @@ describe('shrinking the failure of a program', () => {
       const repro = await shrunk(new RegExp(needed), { patience: 1000 });
       assert.equal(namesOf(repro.spec), needed.replace('.*', ''));
     }
-  });
-
-  it('halves a long script with other seeds, if its own seed needs every operation', async () => {
-    const test = { ...spec, schedule: [] };
-    const fails = async ({ seed, operations }) => seed !== test.seed && operations.length > 0;
-    const hintsFor = () => ({ trimmed: [], shownMs: 1 });
-    const options = { fails, hintsFor, seeds: 1, budgetMs: 1, nowMs: () => 0 };
-    assert.equal((await shrinkWithHints(test, options)).test.operations.length, 1);
   });
 
   it('continues from the whole test if the witness precedes the faults that it needs', async () => {

@@ -55,14 +55,6 @@ export function trimmed(
     .map((schedule) => until({ ...test, schedule, ...(isEarly && { finalChecks: [] }) }, endMs));
 }
 
-/** The test with the later half of its operations, the earlier half, and every other one. */
-export function withHalfOfOperations(test: ScriptedTest): ScriptedTest[] {
-  const all = test.operations;
-  const middle = Math.floor(all.length / 2);
-  const halves = [all.slice(middle), all.slice(0, middle), all.filter((_, i) => i % 2 === 0)];
-  return halves.map((operations) => ({ ...test, operations }));
-}
-
 /** Smaller values cost no less. */
 const cheapValueBytes = 1024;
 

@@ -25,7 +25,6 @@ import { amplifications } from './amplify.ts';
 import { guesses } from './guesses.ts';
 import {
   fewFaults,
-  fewOperations,
   type Hints,
   type ScriptedTest,
   type ShrinkOptions,
@@ -85,11 +84,8 @@ const timerMaxMs = 2 ** 31 - 1;
 /** Recording a simulated test runs it in a new process, and its report runs it again. */
 const runsPerRecord = 3;
 
-/**
- * Bisecting a long script or the sites of stalls takes many runs, so each uses only this much
- * patience.
- */
-const bisectingShare = 1 / 3;
+/** Bisecting the sites of stalls takes many runs, so each uses only this much patience. */
+const stalledShare = 1 / 3;
 
 const isSmaller = (test: TestSpec, than: TestSpec): boolean =>
   !than.operations || sizeOf(test as ScriptedTest) < sizeOf(than as ScriptedTest);
@@ -217,9 +213,8 @@ class FailureShrinker<O extends Outcome> {
   }
 
   #losePatience(): void {
-    const { schedule, operations = [], sim } = this.#smallest.spec;
-    const hasMuchLeft = operations.length > fewOperations || sim?.goroutines?.stalls;
-    if (schedule.length <= fewFaults) this.#patience -= hasMuchLeft ? bisectingShare : 1;
+    const { schedule, sim } = this.#smallest.spec;
+    if (schedule.length <= fewFaults) this.#patience -= sim?.goroutines?.stalls ? stalledShare : 1;
   }
 
   /** Keeps the failing run with the fewest operations. */

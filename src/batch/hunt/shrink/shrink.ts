@@ -21,7 +21,7 @@ import { isElectionLayout } from '../generate/focus.ts';
 import { leaveOutChunks } from './delta-debugging.ts';
 import { withFewerFaults } from './fewer-faults.ts';
 import { withHalfOfSites, withLowerRate } from './goroutines.ts';
-import { ofKey, withHalfOfOperations, withSmallerValues } from './guesses.ts';
+import { ofKey, withSmallerValues } from './guesses.ts';
 import { withUpcoming } from './lookahead.ts';
 
 /** A test with a script of operations in place of a generator. */
@@ -106,9 +106,8 @@ const runsPerHalf = 6;
 /** These runs are cheap, and one failure makes all later ones cheap too. */
 const runsWithoutClients = 6;
 
-/** A reader can follow this many faults and operations. */
+/** A reader can follow this many faults. */
 export const fewFaults = 6;
-export const fewOperations = 20;
 
 /** The search for fewer faults ends after this many passing runs, or this part of the budget. */
 const faultSearch = { runs: 200, runsPerFewFaults: 2, share: 0.6 };
@@ -196,9 +195,6 @@ class Shrinker {
     // An invariant or a crash may need no client, but the execution changes without them.
     if (isCostly && shownMs !== undefined && this.best.operations.length > 0) {
       await this.#keepsAny([{ ...this.best, operations: [] }], runsWithoutClients);
-    }
-    while (this.#hints !== undefined && this.best.operations.length > fewOperations) {
-      if (!(await this.#keepsAny(withHalfOfOperations(this.best)))) return;
     }
   }
 
