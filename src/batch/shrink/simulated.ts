@@ -12,11 +12,12 @@ import {
   unshrunkParts,
   variationsNeeded,
 } from '../hunt/repro/calibration.ts';
+import { evidenceOf, isFullPass } from '../hunt/repro/evidence.ts';
 import { defaultVariations } from '../hunt/repro/replay.ts';
 import { reproOf } from '../hunt/repro/repro.ts';
 import type { SimulatedOutcome } from '../hunt/run-simulated.ts';
 import type { Run } from '../hunt/runner.ts';
-import { contendersOf, generatorOf, measured } from '../hunt/shrink/calibrate.ts';
+import { contendersOf, type Fails, generatorOf, measured } from '../hunt/shrink/calibrate.ts';
 import { Lookahead, withUpcoming } from '../hunt/shrink/lookahead.ts';
 import { pooledCandidates, type ShrinkJob } from '../hunt/shrink/pooled.ts';
 import { strongest } from '../hunt/shrink/race.ts';
@@ -158,11 +159,14 @@ class ShrinkSteps {
     );
   }
 
-  #fails(phase: string) {
+  #fails(phase: string): Fails {
     const run = this.#runner(phase);
-    return async (spec: TestSpec, upcoming: readonly TestSpec[]): Promise<boolean | undefined> => {
+    return async (spec, upcoming) => {
       if (this.#task.leftMs() <= 0) return undefined;
-      return showing(this.#file.repro.failure.signature, await run(spec, upcoming)) !== undefined;
+      const [{ repro }, outcome] = [this.#file, await run(spec, upcoming)];
+      if (outcome.verdict.kind === 'failed')
+        return showing(repro.failure.signature, outcome) !== undefined;
+      return isFullPass({ ...outcome, ...evidenceOf(repro, outcome) }) ? false : 'inconclusive';
     };
   }
 

@@ -128,6 +128,16 @@ describe('the calibration of a repro', () => {
     assert.deepEqual([test.nodes, test.workload], [3, program.spec.workload]);
   });
 
+  it('avoids a cheap test whose runs would not count as passes after the fix', async () => {
+    const [idle, busy] = [4, 5].map((nodes) => ({ amplified: { ...partsOf(spec), nodes } }));
+    async function winnerIf(otherwise) {
+      const runs = { 4: 0, 5: 0 };
+      const fails = async ({ nodes }) => ++runs[nodes] % 5 === 0 || (nodes === 4 && otherwise);
+      return strongest({ spec }, [idle, busy], fails, () => false);
+    }
+    assert.deepEqual([await winnerIf(false), await winnerIf('inconclusive')], [idle, busy]);
+  });
+
   it('relies on neither the seed nor the stall sites of the stored test', () => {
     const narrow = { ...specOf(), system: 'go-server' };
     narrow.sim.goroutines = {

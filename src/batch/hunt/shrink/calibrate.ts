@@ -27,8 +27,14 @@ import {
   withScriptOf,
 } from './variations.ts';
 
-/** Whether the test shows the failure. Undefined once time is up. */
-export type Fails = (spec: TestSpec, upcoming: readonly TestSpec[]) => Promise<boolean | undefined>;
+/**
+ * Whether the test shows the failure; `inconclusive` if a replay would not count its run as a pass
+ * either. Undefined once time is up.
+ */
+export type Fails = (
+  spec: TestSpec,
+  upcoming: readonly TestSpec[],
+) => Promise<boolean | 'inconclusive' | undefined>;
 
 export type Contender = Pick<Calibration, 'amplified'>;
 
@@ -98,7 +104,7 @@ export async function* measured(
     const hasFailed = failed < failuresMeasured ? await fails(test, upcoming) : undefined;
     if (hasFailed === undefined) return;
     runs += 1;
-    failed += Number(hasFailed);
+    failed += Number(hasFailed === true);
     yield { ...calibration, runs, failed };
   }
 }

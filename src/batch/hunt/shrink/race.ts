@@ -43,6 +43,9 @@ const fixedCost = 200;
 /** Lets the given contenders run about twice each first. */
 const generatorHandicap = 25 * fixedCost;
 
+/** In runs. A test with many inconclusive runs would leave the replay of a fix inconclusive. */
+const inconclusiveCost = 10;
+
 const runCost = (test: TestSpec): number =>
   fixedCost +
   costOf(test.operations ? { ...test, rate: test.operations.length / test.time } : test);
@@ -105,8 +108,9 @@ export async function strongest(
       const hasFailed = isOver ? undefined : await fails(test, later);
       if (hasFailed === undefined) return leaderOf(entries);
       Object.assign(entry, { runs, spent });
-      if (!hasFailed) continue;
-      if (entry.isGenerator) entries.push(entryOf(calibration, priors.generated));
+      if (hasFailed === false || (hasFailed === 'inconclusive' && entry.isGenerator)) continue;
+      if (hasFailed === 'inconclusive') entry.spent += inconclusiveCost * runCost(test);
+      else if (entry.isGenerator) entries.push(entryOf(calibration, priors.generated));
       else entry.failed += 1;
       if (hasWon(entry)) return calibration;
       break;
