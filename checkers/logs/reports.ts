@@ -1,7 +1,12 @@
 /** Groups a fatal log line with the lines that belong to it, such as its message and its stack. */
 
 import { stripVTControlCharacters } from 'node:util';
-import { type FatalKind, fatalKindOf, pythonThreadEnd } from '#packages/core/fatal-lines';
+import {
+  type FatalKind,
+  fatalKindOf,
+  isDisconnect,
+  pythonThreadEnd,
+} from '#packages/core/fatal-lines';
 import { stoppingMark } from '#packages/core/log-marks';
 import { isStackFrame } from '#packages/core/panic';
 
@@ -20,12 +25,13 @@ export interface Report {
 const limits = { characters: 8192, lines: 200 };
 
 const continuation =
-  /^(?:\s|$|Caused by: |future: |SUMMARY: |(?:Previous )?(?:read|write) (?:at|of) |Goroutine \d|\S+\(.*\)$|(?:The|During handling of the) above exception)/i;
+  /^(?:\s|$|Caused by: |(?:future|handle|transport): |\*\* \(|SUMMARY: |(?:Previous )?(?:read|write) (?:at|of) |Goroutine \d|\S+\(.*\)$|(?:The|During handling of the) above exception)/i;
 
-/** Rust's message follows its place, and Python's exception its frames. */
+/** The message of Rust, Erlang and Ruby is the second line. Python's follows its frames. */
 function isMessage({ lines }: Report, line: string): boolean {
   const [first = ''] = lines;
-  if (lines.length === 1) return /panicked at .*:$/.test(first) && !line.includes('panicked at');
+  if (lines.length === 1)
+    return /(?:panicked at .*|exit value|is true\)):$/.test(first) && !line.includes('panicked at');
   return (
     pythonThreadEnd.test(first) && /^\s/.test(lines.at(-1) ?? '') && /^[\w.]+(?::|$)/.test(line)
   );
@@ -68,8 +74,11 @@ export class ReportReader {
   }
 
   end(): void {
-    if (this.#open) this.#onReport(this.#open);
+    const open = this.#open;
     this.#open = undefined;
+    if (open === undefined) return;
+    const isDeclared = this.#patterns.some((one) => open.lines.some((line) => one.test(line)));
+    if (isDeclared || !isDisconnect(open.lines)) this.#onReport(open);
   }
 
   #kindOf(line: string): FatalKind | undefined {

@@ -12,7 +12,33 @@ export type FatalKind = 'abort' | 'panic' | 'thread' | 'level';
 
 /** Python prints a traceback after each of these. */
 export const pythonThreadEnd =
-  /Exception in thread (?!").{1,200}:$|Exception ignored in thread started by|^Process [\w:-]+-\d+:$|\bTask exception was never retrieved/;
+  /Exception in thread (?!").{1,200}:$|Exception ignored in thread started by|^Process [\w:-]+-\d+:$|\bTask exception was never retrieved|Exception in callback (?:<|[\w.<>]+\(|\w+\.[\w.<>]+$)|Unhandled exception in client_connected_cb/;
+
+/** Of Erlang and Elixir. */
+const beamProcessEnd =
+  /^=CRASH REPORT====|\bError in process (?:#PID)?<[\d.]+> .{0,200}exit value:|\[error\] +(?:(?:GenServer|Task|:gen_statem) .{1,200} terminating|Process .{1,200} raised an exception)$/;
+
+const pythonConnectionEnd = /client_connected_cb|callback StreamReaderProtocol\./;
+const pythonDisconnect =
+  /^[\w.]*(?:Connection\w*|BrokenPipe|IncompleteRead|Timeout|Cancelled)Error\b/;
+const beamDisconnect =
+  /\{:?error, ?:?(?:closed|timeout|econn\w+|enotconn|epipe|etimedout|e(?:host|net)unreach)\}|\{:?(?:nodedown|timeout|noproc), ?[{'a-z]|\bnoconnection\b|\(EXIT\) (?:time out|no connection|no process)/;
+
+/**
+ * Whether a report is of a connection's handler, or of an Erlang process, that ended because its
+ * peer was unreachable. Both are meant to end that way.
+ */
+export function isDisconnect([first = '', ...rest]: readonly string[]): boolean {
+  if (pythonConnectionEnd.test(first))
+    return pythonDisconnect.test(rest.findLast((line) => /^\S/.test(line)) ?? '');
+  if (!beamProcessEnd.test(first)) return false;
+  // The mailbox and the state follow the reason.
+  const [reason = ''] = rest
+    .join(' ')
+    .replace(/\s+/g, ' ')
+    .split(/ancestors:|Last message/, 1);
+  return beamDisconnect.test(reason);
+}
 
 /** Most are not anchored, because another thread may have left its line unfinished. */
 const reports: readonly (readonly [FatalKind, RegExp])[] = [
@@ -29,6 +55,10 @@ const reports: readonly (readonly [FatalKind, RegExp])[] = [
   ['panic', /\bAssertionError(?:$|[:([]| \[)/],
   ['thread', /Exception in thread ".{0,200}" /],
   ['thread', pythonThreadEnd],
+  ['thread', beamProcessEnd],
+  // Ruby, Perl and gevent
+  ['thread', /terminated with exception \(report_on_exception is true\)/],
+  ['thread', /^Thread \d+ terminated abnormally: |<Greenlet .{1,400}> failed with \w+$/],
   // Node
   ['panic', /UnhandledPromiseRejectionWarning: (?!Unhandled)|JavaScript heap out of memory/],
   // C, C++ and the shell that started them
@@ -67,7 +97,7 @@ function states(phrase: RegExp, text: string): boolean {
 
 /** Every rule needs one of these, and most lines have none. */
 const hint =
-  /pani|fata|ftl|pnc|crit|emerg|":\s?60\b|^F\d|uncaught|unhandled|assert|invariant|segmentation|exception|sanitizer|data race|runtime error|memory|overflow|^process |terminat|detected|corrupt|\(\): /i;
+  /pani|fata|ftl|pnc|crit|emerg|":\s?60\b|^F\d|uncaught|unhandled|assert|invariant|segmentation|exception|sanitizer|data race|runtime error|memory|overflow|^process |in process |crash report|greenlet|terminat|detected|corrupt|\(\): /i;
 
 /** `line` has no colour codes. */
 export function fatalKindOf(line: string): FatalKind | undefined {

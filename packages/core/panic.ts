@@ -131,6 +131,18 @@ const cpp: Parser = (lines, from) => {
   return what ? { to: from + 1, message: `${type}: ${what}` } : undefined;
 };
 
+/** The first line has only a time or the ID of a process or thread. */
+const erlangOrRuby: Parser = (lines, from) => {
+  const first = lines[from] ?? '';
+  if (!/^=CRASH REPORT====|(?:with exit value|report_on_exception is true\)):$/.test(first))
+    return undefined;
+  const offset = first.startsWith('=')
+    ? lines.slice(from, from + 10).findIndex((line) => /^ +exception \w+: /.test(line))
+    : 1;
+  const message = offset > 0 && lines[from + offset]?.trim();
+  return message ? { to: from + offset, message } : undefined;
+};
+
 /** Go, Node, and an error that Rust's `main` returns. */
 const oneLine: Parser = (lines, from) => {
   const message = lines[from] ?? '';
@@ -140,7 +152,7 @@ const oneLine: Parser = (lines, from) => {
 };
 
 const exceptionParsers = [rust, python, java, oneLine];
-const allParsers = [...exceptionParsers, goRace, sanitizer, cpp];
+const allParsers = [...exceptionParsers, goRace, sanitizer, cpp, erlangOrRuby];
 
 /** Python prints this between the tracebacks of a cause and of its exception. */
 const chainedException = /^(?:The|During handling of the) above exception/;
@@ -159,7 +171,7 @@ export function panicsIn(lines: readonly string[], parsers = allParsers): Panic[
   return panics;
 }
 
-/** Without the reports of detectors and of C++, which never name an exit. */
+/** Without the reports of detectors, C++, Erlang and Ruby, which never name an exit. */
 export const exceptionsIn = (lines: readonly string[]): Panic[] =>
   panicsIn(lines, exceptionParsers);
 

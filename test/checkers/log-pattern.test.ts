@@ -148,6 +148,25 @@ describe('log-pattern', () => {
     assert.partialDeepStrictEqual(found, { matchCount: 2, matches: [{ line: 5 }, { line: 11 }] });
   });
 
+  it('exempts a handler or an Erlang process only if it lost its peer', async () => {
+    const traceback = 'Traceback (most recent call last):\n  File "a.py", line 1\n';
+    const handler = `Unhandled exception in client_connected_cb\ntransport: <T>\n${traceback}`;
+    const crash = '=CRASH REPORT==== 2-Jan-2026 ===\n  crasher:\n    exception error: ';
+    const exit = 'Error in process <0.80.0> with exit value:\n';
+    for (const [text, valid] of [
+      [`${handler}ConnectionResetError: reset`, true],
+      [`${handler}KeyError: 1`, false],
+      [`Exception in callback Node.tick()\nhandle: <H>\n${traceback}ConnectionResetError`, false],
+      [`${exit}{{badmatch,{error,closed}},[]}`, true],
+      [`${exit}{{badmatch,{error,gap}},[]}`, false],
+      [`${crash}no match of right hand side value {error,\n      econnrefused}`, true],
+      [`${crash}bad key: 7\n    ancestors: []\n    messages: [{nodedown,n2}]`, false],
+    ] as const) {
+      log('n1', `${text}\n`);
+      assert.equal((await check()).valid, valid, text);
+    }
+  });
+
   it('exempts a fatal level of a node that is being stopped, but no panic', async () => {
     log('n1', ['\x1b[31mFATAL\x1b[0m closed', 'panic: closed'].map(whileStopping).join('\n'));
     assert.partialDeepStrictEqual(await check(), {
@@ -200,6 +219,13 @@ describe('log-pattern', () => {
       '2026-01-02 10:00:00 UTC [7] PANIC:  could not fsync',
       '2026/01/02 10:00:00 panic: no entry',
       '10:00:00 ERROR kv::raft: task 7 panicked',
+      'ERROR:asyncio:Exception in callback Node.tick()',
+      'Unhandled exception in client_connected_cb',
+      '=CRASH REPORT==== 2-Jan-2026::10:00:00.123456 ===',
+      'Error in process <0.80.0> with exit value:',
+      '10:00:00.123 [error] GenServer Kv.Log terminating',
+      '#<Thread:0x01 kv.rb:7 run> terminated with exception (report_on_exception is true):',
+      'Thread 1 terminated abnormally: no entry at kv.pl line 7.',
       'INFO node 2: invariant violated: two leaders',
     ];
     const routine = [
@@ -208,6 +234,8 @@ describe('log-pattern', () => {
       'cut off a torn tail of 12 bytes at offset 900 of log: checksum',
       'nobody leads in term 4, as far as this node knows',
       'companicable',
+      'WARN Exception in callback for n2, retrying',
+      'Error in process 7: retrying',
       'INFO installed panic hook',
       'panic hook installed',
       'INFO build: release, panic=abort',
