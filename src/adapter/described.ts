@@ -2,7 +2,7 @@
 
 import { dirname, resolve } from 'node:path';
 import { problemsIn } from '#packages/core/shape';
-import { linesOf } from '../system-kind/events/problems.ts';
+import { linesOf, sizeProblems } from '../system-kind/events/problems.ts';
 import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
 import { mappedIn } from '../system-kind/messages/mapping.ts';
 import { modelFromDescription } from './consistency-model.ts';
@@ -33,7 +33,13 @@ import {
 } from './yaml/placeholders.ts';
 import { methodFinder, readMethods } from './yaml/proto.ts';
 import { dialOf } from './yaml/requests.ts';
-import { type Described, type DescribedNode, requestsIn, yamlSchema } from './yaml/schema.ts';
+import {
+  type Described,
+  type DescribedNode,
+  nodeOperations,
+  requestsIn,
+  yamlSchema,
+} from './yaml/schema.ts';
 
 /** The fields of `from` that this part of the schema has. */
 const picked = (from: object, schema: object): object =>
@@ -135,6 +141,11 @@ export function systemFactory(value: unknown, source: string, execute?: Execute)
   const refuse = (problems: readonly string[]): void => {
     if (problems.length > 0) throw notASystem(source, problems);
   };
+  refuse(
+    [...nodeOperations, 'form', 'maintenance', 'groups', 'lists'].flatMap((field) =>
+      sizeProblems(field, Object(value)[field], field === 'maintenance' ? 1 : 0),
+    ),
+  );
   refuse([
     ...problemsIn(yamlSchema, value, 'the file'),
     ...eventProblems(Object(value).events, source),

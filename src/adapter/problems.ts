@@ -19,6 +19,7 @@ import {
 } from '#packages/core/shape';
 import { clockKinds } from '../cluster/clock-support.ts';
 import { logPatternFields } from '../system-kind/events/log-rules.ts';
+import { sizeProblems } from '../system-kind/events/problems.ts';
 import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
 import { framings } from '../system-kind/message-format.ts';
 import { toleranceSchema } from '../system-kind/tolerance.ts';
@@ -357,6 +358,8 @@ function problemsOf(value: unknown): readonly string[] {
     return [`its default export is ${shown(value)}; allowed: an object {name, command, connect}`];
   }
   const system = value as System;
+  const excess = sizeProblems('maintenance', system.maintenance, 0);
+  if (excess.length > 0) return excess;
   const shapes = [
     ...problemsIn(systemSchema, system),
     ...eventProblems(system.events),

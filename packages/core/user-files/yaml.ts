@@ -65,6 +65,20 @@ function resolved(document: Document, file: string): unknown {
   }
 }
 
+/** The parser's own check takes quadratic time. */
+function checkUniqueKeys(document: Document, lines: LineCounter, file: string): void {
+  visit(document, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key) || seen.size < seen.add(key.value).size) continue;
+        const { line } = lines.linePos(key.range?.[0] ?? 0);
+        throw new BadInput(`${file}:${line}: not YAML: Map keys must be unique`);
+      }
+    },
+  });
+}
+
 type LargeInteger = (digits: string) => unknown;
 
 function keepLargeIntegers(document: Document, convert: LargeInteger): void {
@@ -86,7 +100,12 @@ export function parseUserYaml(
 ): UserYaml {
   checkNesting(text, file);
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, merge: true, prettyErrors: false });
+  const document = parseDocument(text, {
+    lineCounter: lines,
+    merge: true,
+    prettyErrors: false,
+    uniqueKeys: false,
+  });
   const [error] = document.errors;
   if (error !== undefined) {
     const why =
@@ -100,6 +119,7 @@ export function parseUserYaml(
         : '';
     throw new BadInput(`${file}:${line}: not YAML: ${why}${hint}`);
   }
+  checkUniqueKeys(document, lines, file);
   keepLargeIntegers(document, large);
   const value = resolved(document, file);
   if (isTooDeep(value)) throw new BadInput(`${file}: with its aliases expanded, ${tooDeep}.`);

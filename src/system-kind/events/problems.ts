@@ -17,6 +17,19 @@ export const unknownField = (path: Path, known: readonly string[]): Problem[] =>
   [path, `is not known; there are: ${known.join(', ')}`],
 ];
 
+/** Of the patterns, message mappings, operations or steps in one field. */
+const maxEntries = 256;
+
+/** Check it before the entries themselves. It looks `depth` levels below the field. */
+export function sizeProblems(field: string, value: unknown, depth: number): string[] {
+  if (typeof value !== 'object' || value === null) return [];
+  const entries = Object.entries(value);
+  if (entries.length > maxEntries)
+    return [`${field} has ${entries.length} entries, more than the limit of ${maxEntries}`];
+  if (depth === 0) return [];
+  return entries.flatMap(([key, one]) => sizeProblems(`${field}.${key}`, one, depth - 1));
+}
+
 /** One line per problem. If they are in the field `name` of a YAML file, each names its line. */
 export function linesOf(name: string, problems: readonly Problem[], yamlFile: string): string[] {
   const yaml =

@@ -9,7 +9,14 @@ import { backtrackingProblem } from './backtracking.ts';
 import { customKinds, eventKinds, fieldOfGroup, type Groups } from './events.ts';
 import { patternsOf } from './patterns.ts';
 import { presets } from './presets.ts';
-import { isMapping, linesOf, type Path, type Problem, unknownField } from './problems.ts';
+import {
+  isMapping,
+  linesOf,
+  type Path,
+  type Problem,
+  sizeProblems,
+  unknownField,
+} from './problems.ts';
 import { foreignSyntax, groupNames, toRegExp } from './regex-syntax.ts';
 
 const maxPatternLength = 1000;
@@ -145,11 +152,16 @@ function problemsOf(events: unknown): Problem[] {
   return optional.flatMap((key, i) => oneOf(['optional', i], key, keys));
 }
 
-export const eventProblems = (events: unknown, yamlFile = ''): string[] =>
-  linesOf('events', events === undefined ? [] : problemsOf(events), yamlFile);
+export function eventProblems(events: unknown, yamlFile = ''): string[] {
+  const excess = sizeProblems('events', events, 4);
+  if (excess.length > 0 || events === undefined) return excess;
+  return linesOf('events', problemsOf(events), yamlFile);
+}
 
 /** Only of the patterns: the form of the other fields is for a schema to check. */
 export function logProblems(logs: unknown, yamlFile = ''): string[] {
+  const excess = sizeProblems('logs', logs, 1);
+  if (excess.length > 0) return excess;
   const problems = ['fatal', 'ignore'].flatMap((key) => {
     const given: unknown = Object(logs)[key];
     const isEmpty = given === undefined || (Array.isArray(given) && given.length === 0);

@@ -64,9 +64,18 @@ const companions: readonly (readonly [FieldRole, ...FieldRole[]])[] = [
   ['value', 'slot'],
 ];
 
-function omissions({ kind, path, mapping }: Mapped, all: readonly Mapped[]): Problem[] {
+/** What any of the mappings has. */
+interface Overview {
+  readonly kinds: ReadonlySet<string>;
+  readonly hasGroups: boolean;
+  readonly proposesValues: boolean;
+}
+
+function omissions(
+  { kind, path, mapping }: Mapped,
+  { kinds, hasGroups, proposesValues }: Overview,
+): Problem[] {
   const { required, respondsTo } = messageKinds[kind];
-  const proposesValues = all.some((one) => one.kind === 'accept' && one.mapping.value);
   return [
     ...required.map((role) => !mapping[role] && `lacks \`${role}\``),
     ...companions.map(
@@ -76,25 +85,18 @@ function omissions({ kind, path, mapping }: Mapped, all: readonly Mapped[]): Pro
         `has \`${role}\`, which needs \`${others.join('` or `')}\``,
     ),
     !respondsTo && !mapping.type && 'lacks `type`',
-    !respondsTo &&
-      !mapping.group &&
-      all.some((one) => one.mapping.group) &&
-      'lacks `group`, which other messages have',
-    respondsTo &&
-      !all.some((one) => one.kind === respondsTo) &&
-      `needs its request, \`${respondsTo}\``,
+    !respondsTo && !mapping.group && hasGroups && 'lacks `group`, which other messages have',
+    respondsTo && !kinds.has(respondsTo) && `needs its request, \`${respondsTo}\``,
     respondsTo &&
       !mapping.type &&
       !mapping.when &&
       !mapping.ballot &&
       kind !== 'appended' &&
       'would also match a refusal; add a condition, such as `when: {granted: true}`',
-    kind === 'prepare' &&
-      !all.some((one) => one.kind === 'promise') &&
-      'needs its response, `promise`',
+    kind === 'prepare' && !kinds.has('promise') && 'needs its response, `promise`',
     kind === 'accept' &&
       !mapping.value &&
-      (mapping.commit || !all.some((one) => one.kind === 'accepted')) &&
+      (mapping.commit || !kinds.has('accepted')) &&
       'lacks `value`',
     kind === 'decide' &&
       !mapping.value &&
@@ -121,5 +123,11 @@ export function messageProblems(messages: unknown): Problem[] {
     ),
     ...all.flatMap(formProblems),
   ];
-  return problems.length > 0 ? problems : all.flatMap((one) => omissions(one, all));
+  if (problems.length > 0) return problems;
+  const overview = {
+    kinds: new Set(all.map(({ kind }) => kind)),
+    hasGroups: all.some(({ mapping }) => mapping.group),
+    proposesValues: all.some(({ kind, mapping }) => kind === 'accept' && mapping.value),
+  };
+  return all.flatMap((one) => omissions(one, overview));
 }
