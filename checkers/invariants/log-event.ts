@@ -61,6 +61,8 @@ export interface Matched extends Captured {
   readonly mayBeSpliced?: true;
   /** False if the program may apply entries out of order. */
   readonly isOrdered?: boolean;
+  /** Of a candidate: unlike a term, a ballot may be tried again after a restart. */
+  readonly isPaxos?: true;
   /** Of a custom invariant, which `ev` names. */
   readonly rule?: 'unique' | 'monotonic';
   readonly per?: Scope;

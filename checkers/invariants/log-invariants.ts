@@ -7,11 +7,13 @@
 
 import { catalogue } from '#packages/core/invariant-catalogue';
 import { pushTo } from '#packages/core/maps';
+import { DecidedSlots } from './decided-slots.ts';
 import { type Disturbance, lastCalmStart } from './disturbances.ts';
 import { type Fact, factsOf, invariantName, type Rule } from './facts.ts';
 import type { LogEvent } from './log-event.ts';
 import { Tally } from './observations.ts';
 import { isBelow } from './rank.ts';
+import { WonTerms } from './won-terms.ts';
 
 export interface Conflict {
   /** Such as `I1 election-safety`, or the name of a custom invariant. */
@@ -37,6 +39,7 @@ interface NodeState {
   readonly applied: Map<string, Fact>;
   /** The facts of its current process that may outlive it. */
   pending: Fact[];
+  terms: WonTerms;
   /** From its start on, the node may rightly have lost any state. */
   readonly erasedBy: Disturbance | undefined;
 }
@@ -94,6 +97,7 @@ export class LogInvariants {
   readonly exempt = new Map<string, string>();
   readonly #disturbances: readonly Disturbance[];
   readonly #cluster: Records = new Map();
+  readonly #decided = new DecidedSlots();
   readonly #nodes = new Map<string, NodeState>();
 
   constructor(disturbances: readonly Disturbance[]) {
@@ -104,9 +108,10 @@ export class LogInvariants {
     const node = this.#stateOf(event.node);
     if (event.ev === 'started') this.#restart(node, event);
     if (event.ev === 'started' || event.ev === 'snapshotInstalled') node.applied.clear();
+    const erasedBy = event.timeNs >= (node.erasedBy?.fromNs ?? Infinity) && node.erasedBy;
     for (const fact of factsOf(event)) {
-      if (fact.rule.per !== 'cluster' && node.erasedBy && event.timeNs >= node.erasedBy.fromNs) {
-        this.exempt.set(event.node, node.erasedBy.kind);
+      if (fact.rule.per !== 'cluster' && erasedBy) {
+        this.exempt.set(event.node, erasedBy.kind);
         continue;
       }
       const name = nameOf(fact);
@@ -114,6 +119,11 @@ export class LogInvariants {
       this.tallies.set(name, tally);
       tally.add(fact, this.#check(node, fact));
     }
+    this.#decided.observe(event);
+    if (erasedBy) return;
+    const { won = [], conflict } = node.terms.observe(event, node.kept) ?? {};
+    node.pending.push(...won);
+    if (conflict) this.#report(...conflict);
   }
 
   /** Returns whether there was an earlier fact to compare with, as do the methods that it calls. */
@@ -140,6 +150,7 @@ export class LogInvariants {
       current: new Map(),
       applied: new Map(),
       pending: [],
+      terms: new WonTerms(),
       erasedBy: this.#disturbances.find(
         ({ effect, nodes }) => effect === 'erases' && nodes.includes(node),
       ),
@@ -175,13 +186,14 @@ export class LogInvariants {
         keep(state.kept, { ...fact, basis: hadTime(fact.event) });
     }
     state.pending = [];
+    state.terms = new WonTerms();
     state.current.clear();
   }
 
   #report(earlier: Kept, fact: Fact): void {
     const { rule, event } = fact;
     const name = nameOf(fact);
-    if (this.conflicts.some((known) => known.name === name)) return;
+    if (this.conflicts.some((known) => known.name === name) || this.#decided.excuses(fact)) return;
     const group = event.group === undefined ? '' : ` (group ${event.group})`;
     const explanation = `${rule.explain(earlier.event, event)}${group}`;
     this.conflicts.push({

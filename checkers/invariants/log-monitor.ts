@@ -24,11 +24,21 @@ function textOf({ node, line, message }: LogEvent): string {
   return line === undefined ? `${node} started` : `${node} logged: ${line}`;
 }
 
+const isOfElection = ({ ev }: LogEvent): boolean =>
+  ev === 'voteGranted' || ev === 'becomeCandidate';
+
+const comparesSlotBallots = ({ rule, events: [, later] }: Conflict): boolean =>
+  rule.value === 'ballot' && later.index !== undefined;
+
 /** How a correct system could have sent these messages. */
-function mappingCauses({ rule, events: [, { ev, group, ballot = '' }] }: Conflict): string[] {
+function mappingCauses(conflict: Conflict): string[] {
+  const { rule, events } = conflict;
+  const [, { ev, group, ballot = '' }] = events;
   return [
-    ev === 'voteGranted' &&
+    events.some(isOfElection) &&
       'If one of these is a pre-vote, exclude it with `when` in events.messages.',
+    comparesSlotBallots(conflict) &&
+      'If an acceptor responds to any ballot once a slot is decided, map `decide`, or exclude those responses with `when`.',
     (ev === 'proposed' || (rule.form === 'monotonic' && ranksOf(ballot).length > 1)) &&
       'If a ballot has several fields, list them all in the order in which they are compared.',
     group === undefined && 'If a process runs several consensus groups, map `group`.',
@@ -41,6 +51,8 @@ function otherCauses({ name, rule, events: [, later] }: Conflict): string[] {
   return [
     isCompound &&
       'Values are ordered by their integers from left to right. If these are fractions or begin with a node ID, print the round first.',
+    later.ev === 'becomeCandidate' &&
+      'If this line is a pre-vote, events.candidate must not match it.',
     name === applyOrder &&
       'If the node installed an older snapshot, declare events.snapshot. If it applies or logs out of order by design, add `ordered: false` to events.apply.',
     later.group === undefined &&

@@ -158,6 +158,39 @@ describe("Raft's messages", () => {
     },
   );
 
+  for (const excuse of ['was lost', 'is still being asked for', 'is over']) {
+    contrast(
+      `a node may campaign if its term ${excuse}`,
+      'monotone-term',
+      raft,
+      ({ send, recorder }, isBug) => {
+        send('n1', 'n2', 'ask', { term: 2 });
+        if (isBug || excuse !== 'was lost') send('n1', 'n2', 'append', { term: 2 });
+        if (isBug || excuse !== 'is still being asked for') recorder.started('n1');
+        send('n1', 'n3', 'ask', { term: !isBug && excuse === 'is over' ? 3 : 2 });
+      },
+    );
+  }
+
+  contrast(
+    'a restarted leader may resume its term, but not vote in it',
+    'monotone-term',
+    raft,
+    ({ send, recorder }, isBug) => {
+      send('n1', 'n2', 'append', { term: 2 });
+      recorder.started('n1');
+      if (isBug) send('n3', 'n1', 'ask', { term: 2 })(granted);
+      else send('n1', 'n2', 'append', { term: 2 });
+    },
+  );
+
+  it('name a pre-vote as a possible cause if it is the earlier message', () => {
+    const { send, result } = cluster(raft);
+    send('n3', 'n1', 'ask', { term: 3 });
+    send('n1', 'n3', 'append', { term: 2 })({ term: 2 });
+    assert.match(result().anomalies[0].explanation, /is a pre-vote/);
+  });
+
   contrast('a term of zero was not set', 'monotone-term', raft, ({ send }, isBug) => {
     for (const term of [3, Number(isBug)]) send('n1', 'n3', 'append', { term: 3 })({ term });
   });
@@ -268,6 +301,58 @@ describe('the messages of Paxos', () => {
     },
   );
 
+  for (const [request, response, invariant] of [
+    ['prepare', 'promise', 'monotone-term'],
+    ['accept', 'accepted', 'promise-respected'],
+  ]) {
+    contrast(
+      `a decided slot may respond to any ${request}`,
+      invariant,
+      paxos,
+      ({ send }, isBug) => {
+        exchange(send, 'prepare', 'promise', { round: 3, slot: 1 });
+        send('n2', 'n3', 'decide', { round: 3, slot: isBug ? 2 : 1, value: 'a' });
+        exchange(send, request, response, { round: 2, slot: 1, value: 'b' });
+      },
+    );
+  }
+
+  contrast(
+    'only its proposer knows a decision that was not sent',
+    'monotone-term',
+    paxos,
+    ({ send }, isBug) => {
+      exchange(send, 'prepare', 'promise', { round: 3, slot: 1 });
+      const proposer = isBug ? 'n1' : 'n3';
+      send(proposer, 'n2', 'accept', { round: 4, slot: 1, value: 'a' });
+      send('n2', proposer, 'accepted', { round: 4, slot: 1 });
+      exchange(send, 'prepare', 'promise', { round: 2, slot: 1 });
+    },
+  );
+
+  contrast('a decided slot keeps its value', 'slot-agreement', paxos, ({ send }, isBug) => {
+    exchange(send, 'prepare', 'promise', { round: 3, slot: 1 });
+    send('n2', 'n3', 'decide', { round: 3, slot: 1, value: 'a' });
+    exchange(send, 'accept', 'accepted', { round: 2, slot: 1, value: 'b' });
+    send('n1', 'n3', 'decide', { round: 2, slot: 1, value: isBug ? 'b' : 'a' });
+  });
+
+  const multiPaxos = {
+    ...paxos,
+    prepare: { type: 'prepare', ballot: place.ballot },
+    promise: { type: 'promise', ballot: place.ballot },
+  };
+  contrast(
+    'an old leader may have only the chosen value accepted',
+    'promise-respected',
+    multiPaxos,
+    ({ send }, isBug) => {
+      exchange(send, 'prepare', 'promise', { round: 3 });
+      send('n2', 'n3', 'decide', { round: 3, slot: 1, value: 'a' });
+      exchange(send, 'accept', 'accepted', { round: 2, slot: 1, value: isBug ? 'b' : 'a' });
+    },
+  );
+
   contrast('a ballot includes its owner', 'one-command-per-ballot', paxos, ({ send }, isBug) => {
     send('n1', 'n3', 'accept', { round: 1, node: 1, slot: 1, value: 'a' });
     send('n2', 'n3', 'accept', { round: 1, node: isBug ? 1 : 2, slot: 1, value: 'b' });
@@ -287,6 +372,48 @@ describe('the messages of Paxos', () => {
         send('n2', 'n3', 'decide', { round: 2, slot: 1, value: 'b' });
       },
     );
+  }
+});
+
+describe('the same excuses for log lines', () => {
+  const logged = {
+    candidate: 'candidate (?<term>\\d)',
+    vote: 'votes (?<candidate>n\\d) (?<term>\\d)',
+    leader: { pattern: 'leads (?<term>\\d)', durable: true },
+  };
+  const ofPaxos = {
+    accept: 'accepts (?<slot>\\d)=(?<value>\\w) in (?<ballot>\\d)',
+    decide: 'decides (?<slot>\\d)=(?<value>\\w)',
+  };
+  const again = 'candidate 2, leads 2, restart, candidate 2';
+  for (const [lines, reason, patterns] of [
+    [again, 'n1 campaigned for term 2 after it led term 2'],
+    [again, undefined, { leader: logged.leader.pattern }],
+    [again, undefined, { candidate: 'candidate (?<ballot>\\d)' }],
+    [again, undefined, ofPaxos],
+    ['candidate 2, leads 2, restart, candidate 1', 'n1 campaigned for term 1 after it led term 2'],
+    ['candidate 2, leads 2, candidate 2, restart, pre-candidate 2, candidate 3'],
+    ['candidate 1, leads 2, restart, candidate 2'],
+    ['votes n1 2, leads 2, restart, votes n1 2, restart, leads 2'],
+    [
+      'votes n1 2, leads 2, restart, votes n1 2, leads 2',
+      'n1 was elected in term 2 after it led term 2',
+    ],
+    ['accepts 1=a in 3, decides 1=a, accepts 1=a in 2', undefined, ofPaxos],
+    [
+      'accepts 1=a in 3, decides 1=a, accepts 1=b in 2',
+      'n1 accepted in ballot 2 after it accepted in 3',
+      ofPaxos,
+    ],
+  ] as [string, string?, object?][]) {
+    it(`${lines} ${reason ? 'fails' : 'passes'} (${Object.keys(patterns ?? logged).join()})`, () => {
+      const { recorder, result } = cluster(raft, { ...logged, ...patterns });
+      for (const line of lines.split(', ')) {
+        if (line === 'restart') recorder.started('n1');
+        else recorder.line('n1', line);
+      }
+      assert.equal(result().reason, reason);
+    });
   }
 });
 
@@ -312,6 +439,7 @@ describe('mappings', () => {
   it('are refused if they are malformed or incomplete', () => {
     for (const [messages, expected] of [
       [{ votes: {} }, /votes is not known/],
+      [{ vote: Array(257).fill(null) }, /^events.messages.vote has 257 entries, .* limit of 256$/],
       [{ vote: null }, /vote is null/],
       [{ vote: [null] }, /vote\[0\] is null/],
       [{ vote: raft.vote }, /needs its request/],

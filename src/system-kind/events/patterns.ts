@@ -55,12 +55,22 @@ function patternOf(
   return [{ key, isPreset: own === undefined, event, alternatives }];
 }
 
+function isPaxos({ promise, accept, decide, messages, candidate }: Events): boolean {
+  const groups = patternOf('candidate', candidate, undefined, { ev: '' })
+    .flatMap(({ alternatives }) => alternatives)
+    .flatMap(({ regex }) => groupNames(regex));
+  return [promise, accept, decide, messages?.prepare].some(Boolean) || groups.includes('ballot');
+}
+
 /** `declared` must be valid. */
 export function patternsOf(declared: Events | PresetName = {}): readonly Pattern[] {
   const own: Events = typeof declared === 'string' ? { preset: declared } : declared;
   const preset = own.preset === undefined ? {} : presets[own.preset];
   const standard = (Object.keys(eventKinds) as EventKey[]).flatMap((key) =>
-    patternOf(key, own[key], preset[key], { ev: eventKinds[key].ev }),
+    patternOf(key, own[key], preset[key], {
+      ev: eventKinds[key].ev,
+      ...(key === 'candidate' && isPaxos(own) && { isPaxos: true }),
+    }),
   );
   const custom = (['unique', 'monotonic'] as const).flatMap((rule) =>
     Object.keys({ ...preset[rule], ...own[rule] }).flatMap((ev) => {

@@ -112,7 +112,7 @@ export class Statements {
   }
 
   #append({ ballot = '', entries = [], commit = 0 }: Content): Matched[] {
-    const elected = this.#logs.has(ballot) ? [] : [{ ev: 'becomeLeader', ballot }];
+    const elected = this.#logs.has(ballot) ? [] : [{ ev: 'becomeLeader', ballot, isDurable: true }];
     const log = this.#logOf(ballot);
     const added = entries.filter((entry) => log.add(entry));
     // In a log that begins at index 0, a commit index of 0 may also mean none.
