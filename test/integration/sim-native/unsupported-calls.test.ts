@@ -49,7 +49,7 @@ describe('a program with unsupported system calls', function () {
         'setsockopt with the option SO_BUSY_POLL',
         'ioctl with the request FS_IOC_GETFLAGS',
         'fcntl with the command F_SETLEASE',
-        'sendto with the flags 0x4000000',
+        'sendto with the flags 0x1',
         'mseal',
       ],
     );

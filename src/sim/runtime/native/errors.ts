@@ -3,6 +3,7 @@
 import { constants } from 'node:os';
 import type { UnsupportedCode } from '../kernel/unsupported-call.ts';
 import type { ErrorCode } from '../system-error.ts';
+import type { Call } from './call.ts';
 
 /** Negative, as system calls return them. */
 export const errno = Object.fromEntries(
@@ -47,6 +48,11 @@ export class NotSimulated extends Error {
  */
 export function unsupported(detail: string, code: UnsupportedCode = 'EINVAL'): never {
   throw new NotSimulated(detail, code);
+}
+
+/** For a request that no Linux refuses. `call` continues "the system call". */
+export function noteIgnored({ process }: Call, call: string): void {
+  process.simulation.notice(`the system call ${call} succeeds, but its effect is not simulated`);
 }
 
 /** Ends the run as inconclusive, where no program could expect an error. */

@@ -23,7 +23,7 @@ static void make_calls(void) {
   expect(setsockopt(fd, SOL_SOCKET, SO_BUSY_POLL, &value, sizeof value), ENOPROTOOPT);
   expect(ioctl(fd, FS_IOC_GETFLAGS, NULL), ENOTTY);
   expect(fcntl(fd, F_SETLEASE, F_RDLCK), EINVAL);
-  expect(send(fd, "", 1, MSG_ZEROCOPY), EOPNOTSUPP);
+  expect(send(fd, "", 1, MSG_OOB), EOPNOTSUPP);
   expect(syscall(462, 0, 0, 0), ENOSYS);
   close(fd);
 }

@@ -9,7 +9,7 @@ import { block, writeAll } from './blocking.ts';
 import type { Description, Direction } from './description.ts';
 import { O, POLL, S } from './flags.ts';
 
-const SPLICE_F = { MOVE: 1, NONBLOCK: 2, MORE: 4 };
+const SPLICE_F = { MOVE: 1, NONBLOCK: 2, MORE: 4, GIFT: 8 };
 
 /**
  * The most that one call copies, and the most that it offers to a descriptor that may take only a
@@ -103,7 +103,7 @@ export const copyCalls: CallTable = {
     return target.appends ? errno.EBADF : copyFromFile(call, source, target, size);
   },
   splice(call, from, fromAt, to, toAt, size, flags) {
-    requireKnownFlags(flags, SPLICE_F.MOVE | SPLICE_F.NONBLOCK | SPLICE_F.MORE);
+    requireKnownFlags(flags, SPLICE_F.MOVE | SPLICE_F.NONBLOCK | SPLICE_F.MORE | SPLICE_F.GIFT);
     const [source, target] = [
       new Side(call, from, 'read', fromAt),
       new Side(call, to, 'write', toAt),

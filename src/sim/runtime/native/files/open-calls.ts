@@ -25,12 +25,13 @@ import {
 } from './paths.ts';
 import { GeneratedFile } from './special-inodes.ts';
 
+/** Linux ignores any other flag, and O_ASYNC works only through fcntl. */
 const knownFlags = Object.values(O).reduce<number>((all, flag) => all | flag, 0) & ~O.ASYNC;
 const MFD = { CLOEXEC: 1, ALLOW_SEALING: 2, NOEXEC_SEAL: 8, EXEC: 16 };
 
 /** The flags that a description keeps. */
 const statusFlags = (flags: number): number =>
-  (flags & ~(O.CREAT | O.EXCL | O.NOCTTY | O.TRUNC)) | O.LARGEFILE;
+  (flags & knownFlags & ~(O.CREAT | O.EXCL | O.NOCTTY | O.TRUNC)) | O.LARGEFILE;
 
 export const newFile = ({ io }: Call, type: number, mode: number): File =>
   Object.assign(new File(), { mode: type | (mode & 0o7777 & ~io.umask) });
@@ -85,7 +86,6 @@ function openat(
   flags: number,
   mode: number,
 ): number | undefined {
-  requireKnownFlags(flags, knownFlags);
   const path = pathAt(call, at);
   if (path === assertionsPath) return install(call, new AssertionOutput(statusFlags(flags)), flags);
   if (path === '/dev/ptmx') unsupported('a pseudoterminal', 'ENODEV');

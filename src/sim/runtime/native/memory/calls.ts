@@ -4,14 +4,15 @@
  */
 
 import type { CallTable, Handler } from '../call.ts';
-import { errno, requireKnownFlags, unsupported } from '../errors.ts';
+import { errno, noteIgnored, requireKnownFlags, unsupported } from '../errors.ts';
 import { pageBytes, pageCeil } from '../platform.ts';
 import type { Thread } from '../thread.ts';
 import { MAP, MREMAP } from './address-space.ts';
 
 /** DENYWRITE, EXECUTABLE, LOCKED, POPULATE, NONBLOCK and STACK affect only performance. */
 const knownFlags = Object.values(MAP).reduce<number>((all, flag) => all | flag, 0x3_b800);
-const [MAP_HUGETLB, MAP_SYNC] = [0x4_0000, 0x8_0000];
+const [MAP_SHARED_VALIDATE, MAP_TYPE] = [3, 0xf];
+const [MAP_GROWSDOWN, MAP_HUGETLB, MAP_SYNC] = [0x100, 0x4_0000, 0x8_0000];
 
 /** Advice on read-ahead, page merging, huge pages, core dumps and paging. */
 const performanceAdvice = new Set([0, 1, 2, 3, 12, 13, 14, 15, 16, 17, 20, 21, 22, 23, 25]);
@@ -23,8 +24,15 @@ export const mmapWith =
   (thread, at, size, protection, flags, fd, offset) => {
     // The machine has no huge pages and no persistent memory.
     if (flags & MAP_HUGETLB) return errno.ENOMEM;
-    if (flags & MAP_SYNC) return errno.EOPNOTSUPP;
-    requireKnownFlags(flags, knownFlags);
+    if (flags & MAP_SYNC && !(flags & MAP.ANONYMOUS)) return errno.EOPNOTSUPP;
+    const type = flags & MAP_TYPE;
+    if (type > MAP_SHARED_VALIDATE) return errno.EINVAL;
+    if (flags & MAP_GROWSDOWN) {
+      if (type !== MAP.PRIVATE || !(flags & MAP.ANONYMOUS)) return errno.EINVAL;
+      noteIgnored(thread, 'mmap with MAP_GROWSDOWN');
+    }
+    // The other types ignore unknown flags.
+    if (type === MAP_SHARED_VALIDATE && flags & ~knownFlags) return errno.EOPNOTSUPP;
     thread.mapRequest = { at, size, protection, flags, offset };
     if (flags & MAP.ANONYMOUS) return thread.mapFile(undefined);
     return mapDescriptor(thread, at, size, protection, flags, fd, offset);

@@ -1,7 +1,7 @@
 /** Resource limits and usage. Of the limits, only that on descriptors is enforced. */
 
 import type { CallTable } from '../call.ts';
-import { errno, unsupported } from '../errors.ts';
+import { errno, noteIgnored } from '../errors.ts';
 import { rlimit } from '../layouts.ts';
 import { mainStack } from '../platform.ts';
 import type { Thread } from '../thread.ts';
@@ -43,12 +43,13 @@ const decode = (word: number): number => (word < 0 || word > 2 ** 52 ? unlimited
 const encode = (value: number): number => (value === unlimited ? -1 : value);
 
 function prlimit64(
-  { task, memory }: Thread,
+  thread: Thread,
   pid: number,
   resource: number,
   at: number,
   oldAt: number,
 ): number {
+  const { task, memory } = thread;
   const { limits } = task.tree.table.find(task, pid);
   const old = limits[resource | 0];
   if (old === undefined) return errno.EINVAL;
@@ -59,7 +60,8 @@ function prlimit64(
     ];
     if (soft > hard) return errno.EINVAL;
     if (hard > old.hard) return errno.EPERM;
-    if ((resource | 0) === RLIMIT.FSIZE && soft !== unlimited) unsupported('RLIMIT_FSIZE', 'EPERM');
+    if ((resource | 0) === RLIMIT.FSIZE && soft !== unlimited)
+      noteIgnored(thread, 'setrlimit with RLIMIT_FSIZE');
     limits[resource | 0] = { soft, hard };
   }
   if (oldAt !== 0) memory.write(oldAt, words(encode(old.soft), encode(old.hard)));

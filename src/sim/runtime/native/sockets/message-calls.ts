@@ -8,9 +8,9 @@ import { type Destination, destinationAt, headerBytes, MSG, messageAt } from './
 import { type Message, type Socket, socketOf } from './socket.ts';
 import { addressAt, addressOutput } from './socket-calls.ts';
 
-const commonFlags = MSG.DONTWAIT | MSG.NOSIGNAL | MSG.WAITALL | MSG.CMSG_CLOEXEC;
-const sendFlags = commonFlags | MSG.DONTROUTE | MSG.EOR | MSG.CONFIRM;
-const receiveFlags = commonFlags | MSG.PEEK | MSG.TRUNC;
+/** Linux ignores unknown flags, and MSG_ZEROCOPY without its socket option. */
+const sendFlags = ~(MSG.OOB | MSG.PROBE | MSG.MORE | MSG.FASTOPEN);
+const receiveFlags = ~(MSG.OOB | MSG.ERRQUEUE);
 
 /** Of a `struct mmsghdr`. */
 const batchEntryBytes = 64;
@@ -137,7 +137,7 @@ export const messageCalls: CallTable = {
   recvmsg: (call, fd, at, flags) =>
     receive(call, socketOf(call, fd), destinationAt(call, at, flags), flags),
   recvmmsg(call, fd, at, count, flags, timeout) {
-    requireKnownFlags(flags, receiveFlags | MSG.WAITFORONE);
+    requireKnownFlags(flags, receiveFlags);
     if (timeout !== 0) unsupported('a timeout');
     const socket = socketOf(call, fd);
     const prepare = (headerAt: number) => {

@@ -21,18 +21,18 @@ import { type ControlMessage, IPPROTO, type Message, type Socket } from './socke
 import { addressAt, addressOutput } from './socket-calls.ts';
 
 export const MSG = {
+  OOB: 1,
   PEEK: 2,
-  DONTROUTE: 4,
   CTRUNC: 8,
+  PROBE: 0x10,
   TRUNC: 0x20,
   DONTWAIT: 0x40,
-  EOR: 0x80,
   WAITALL: 0x100,
-  CONFIRM: 0x800,
   ERRQUEUE: 0x2000,
   NOSIGNAL: 0x4000,
   MORE: 0x8000,
   WAITFORONE: 0x1_0000,
+  FASTOPEN: 0x2000_0000,
   CMSG_CLOEXEC: 0x4000_0000,
 } as const;
 
