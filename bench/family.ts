@@ -11,7 +11,7 @@ import { entriesOf, validateSchedule } from '#nemesis/schedule/validate';
 import { quantileOf } from '#packages/core/metrics/quantile-bounds';
 import { duration } from '#reports/kit/text';
 import { classifyOutcome } from '#src/batch/papers/outcome';
-import { type Simulated, simulate } from '#src/run/execute/simulate';
+import { type Simulated, simulate } from '#src/run/public/simulate';
 import { buildSpec, nodeNames } from '#src/run/spec/build-spec';
 import { systems } from '#src/systems/index';
 

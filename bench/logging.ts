@@ -46,7 +46,7 @@ async function generated(name: string): Promise<TestSpec[]> {
 }
 
 async function observe(spec: TestSpec) {
-  const { run, verdict } = await runInMemory(spec);
+  const { verdict, ...run } = await runInMemory(spec);
   const lines = [...(run.logs?.values() ?? [])].join('').split('\n').length - 1;
   const history = run.history.map(({ time, type, f, value, process }) => [
     time,

@@ -89,7 +89,7 @@ async function speed(subject: HuntSubject, tests: number): Promise<string> {
   const before = ownCpuSeconds();
   let succeeded = 0;
   for (const seed of seeds(tests)) {
-    const { run } = await runInMemory(testOf(subject, seed));
+    const run = await runInMemory(testOf(subject, seed));
     succeeded += run.history.filter(({ type }) => type === 'ok').length;
   }
   const seconds = ownCpuSeconds() - before;
@@ -116,7 +116,7 @@ async function huntSeeds(subject: HuntSubject, tests: number): Promise<string> {
         { ...subject, workload: load.workload, nodes: load.nodes, isNative: true },
         seed,
       );
-      const { run, verdict } = await runInMemory(spec);
+      const { verdict, ...run } = await runInMemory(spec);
       if (verdict.kind !== 'passed')
         console.log(`  seed ${seed}: ${JSON.stringify(verdict).slice(0, 300)}`);
       const again = await hashIn(second, spec);

@@ -17,7 +17,7 @@
 import { Session } from 'node:inspector/promises';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { simulate } from '../src/run/execute/simulate.ts';
+import { simulate } from '../src/run/public/simulate.ts';
 import { buildSpec, type TestRequest } from '../src/run/spec/build-spec.ts';
 import { compare, huntJobs } from './sim/against.ts';
 import type { Job } from './sim/side.ts';

@@ -23,18 +23,9 @@ export { type HuntOptions, hunt, huntReal, type RealHuntOptions } from './batch/
 export {
   describeRealReplay,
   describeReplay,
-  type RealReplayed,
-  type RealReplayOptions,
   type Replayed,
-  replayReal,
-  replayRepro,
 } from './batch/hunt/repro/replay.ts';
 export { type Repro, readRepro, reproSchema, serializeRepro } from './batch/hunt/repro/repro.ts';
-export {
-  runSimulated as judge,
-  type SimulatedOptions as JudgeOptions,
-  type SimulatedOutcome as Judged,
-} from './batch/hunt/run-simulated.ts';
 export {
   type ScriptedTest,
   type ShrinkOptions,
@@ -48,6 +39,13 @@ export {
 } from './batch/hunt/shrink/shrink-simulated.ts';
 export { drawTest } from './batch/hunt/strategies.ts';
 export type { HuntSubject } from './batch/hunt/subject.ts';
+export { type Judged, type JudgeOptions, judge } from './batch/public/judge.ts';
+export {
+  type RealReplayed,
+  type RealReplayOptions,
+  replayReal,
+  replayRepro,
+} from './batch/public/replay.ts';
 export {
   defaultSimOptions,
   type NodeEnd,
@@ -61,4 +59,4 @@ export {
   type Traced,
 } from './builtin/sim/index.ts';
 export { type FoundBy, isSameFailure, type Verdict } from './run/analyze/verdict.ts';
-export { type Simulated, type SimulateOptions, simulate } from './run/execute/simulate.ts';
+export { type Simulated, type SimulateOptions, simulate } from './run/public/simulate.ts';

@@ -8,8 +8,8 @@ import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { campaignsOf, type RoleEvent, roleEventsOf } from '#packages/core/metrics/leaderships';
 import { measure } from '#packages/core/metrics/measure';
 import { lineOf, type Traced } from '#src/builtin/sim/index';
-import { simulate } from '#src/run/execute/simulate';
 import { workloadEndNs } from '#src/run/folder/recorded';
+import { simulate } from '#src/run/public/simulate';
 import type { TestSpec } from '#src/run/spec/spec';
 
 /**

@@ -176,8 +176,7 @@ export async function huntInSimulation(
   mkdirSync(out, { recursive: true });
   return huntFor(wanted, subject, 'sim', limits, async (spec, isWanted, seed) => {
     const before = ownCpuSeconds();
-    const { logs, ...outcome } = await runInMemory(spec, { findsPoints: true, core: 'some' }).then(
-      ({ run, ...checked }) => ({ ...run, ...checked }),
+    const { logs, ...outcome } = await runInMemory(spec, { findsPoints: true, core: 'some' }).catch(
       (error: unknown) => ({ ...inconclusive(error), logs: undefined }),
     );
     const ran = { ...outcome, seconds: ownCpuSeconds() - before };

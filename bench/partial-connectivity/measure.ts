@@ -5,7 +5,7 @@ import { faults } from '#nemesis/index';
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { loadSchedule } from '#nemesis/schedule/validate';
 import { classifyOutcome, type Outcome, type OutcomeKind } from '#src/batch/papers/outcome';
-import { type Simulated, simulate } from '#src/run/execute/simulate';
+import { type Simulated, simulate } from '#src/run/public/simulate';
 import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
 import type { Graph, Subject } from './cells.ts';

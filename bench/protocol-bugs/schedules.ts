@@ -34,7 +34,7 @@ async function failureOf(system: string, bug: string, written: Schedule, seed: n
   const time = Math.max(...schedule.map((one) => one.at + one.for)) / 1000 + 1;
   const load = { nodes: 3, clients: 9, rate: time > 20 ? 8 : 30, time };
   const spec = buildSpec({ system, world: 'sim', systemOptions: { bug }, schedule, ...load }, seed);
-  const { verdict, run } = await runInMemory(spec, { core: 'all' });
+  const { verdict, ...run } = await runInMemory(spec, { core: 'all' });
   if (verdict.kind === 'failed') return `${verdict.by} ${verdict.name}`;
   if (verdict.kind === 'undecided') throw new Error(`${bug}, seed ${seed}: ${verdict.reason}`);
   const last = faultWindowsOf(run.history).find(({ index }) => index === schedule.length - 1);

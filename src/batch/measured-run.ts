@@ -15,8 +15,7 @@ import type { Leadership } from '#packages/core/metrics/types';
 import { shortPath } from '#packages/core/short-path';
 import { gapTexts } from '#reports/kit/claim-text';
 import { plain, plural } from '#reports/kit/text';
-import { findings } from '../run/analyze/findings.ts';
-import { exitCodeOfMany, type Verdict, verdictOf } from '../run/analyze/verdict.ts';
+import { exitCodeOfMany, type Verdict } from '../run/analyze/verdict.ts';
 import { evidenceOf, type Recorded, readRecorded, workloadEndNs } from '../run/folder/recorded.ts';
 import { runInMemory } from '../run/run-in-memory.ts';
 import { type RunOptions, runTest } from '../run/run-test.ts';
@@ -99,7 +98,7 @@ async function inMemory(spec: TestSpec, options: RunOptions): Promise<MeasuredRu
       if (ev === 'becomeLeader') electedNs.push(timeNs);
     },
   };
-  const { run, verdict, claims } = await runInMemory(spec, {
+  const { verdict, claims, ...run } = await runInMemory(spec, {
     ...observing,
     core: 'all',
     allowsStalls: true,
@@ -117,10 +116,9 @@ async function inMemory(spec: TestSpec, options: RunOptions): Promise<MeasuredRu
 }
 
 async function inFolder(spec: TestSpec, options: RunOptions): Promise<MeasuredRun> {
-  const { folder, results } = await runTest(spec, options);
+  const { folder, results, verdict } = await runTest(spec, { ...options, allowsStalls: true });
   const recorded = await readRecorded(folder);
   const measured = await measuredIn(recorded);
-  const verdict = verdictOf(results.checkers, findings(recorded, { allowsStalls: true }));
   if (verdict.kind !== 'failed') rmSync(folder, { recursive: true });
   return { ...measured, check: checkOf(verdict, results.claims, folder) };
 }

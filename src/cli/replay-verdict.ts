@@ -6,7 +6,7 @@ import type { Results } from '#reports/run/results';
 import { type KnownFailure, newSymptoms } from '../batch/hunt/known/match.ts';
 import { outcomeIn } from '../batch/hunt/run-real.ts';
 import type { ReproRuns } from '../batch/replay/repro-runs.ts';
-import type { Analyzed } from '../run/analyze/analyze.ts';
+import type { CheckedFolder } from '../run/analyze/analyze.ts';
 import { exitCodeOf, symptomsIn, type Verdict, validityOf } from '../run/analyze/verdict.ts';
 import { writeWhole } from '../run/folder/folder.ts';
 import { runFiles } from '../run/folder/run-files.ts';
@@ -30,14 +30,13 @@ export function withoutKnown(shell: Shell, results: Results, verdict: Verdict): 
  */
 export async function simulatedVerdict(
   shell: Shell,
-  { folder, results: own }: Analyzed,
+  checked: CheckedFolder,
   runs: ReproRuns | undefined,
   known: readonly KnownFailure[],
 ): Promise<Results> {
+  const { folder, results: own } = checked;
   const results =
-    known.length === 0
-      ? own
-      : withoutKnown(shell, own, (await outcomeIn(folder, own, known)).verdict);
+    known.length === 0 ? own : withoutKnown(shell, own, (await outcomeIn(checked, known)).verdict);
   if (runs === undefined || runs.failed !== undefined || shell.signal.aborted) return results;
   if (results.valid === false) {
     shell.line(`Failed in the complete run: ${results.reasons.join('; ')}`);

@@ -187,9 +187,10 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
   });
   const spec = { ...shown.spec, trace: true };
   const summary = shown.runs?.conclude().exitCode !== exitCodes.valid;
-  const { results, folder } = await (shown.folder === undefined
+  const checked = await (shown.folder === undefined
     ? runTest(spec, { ...options, summary, core: 'some' })
     : finishTest(shown.folder, { ...options, summary }));
+  const { results, folder } = checked;
   if (isDeterministic && !shell.signal.aborted) {
     // The commands that stop at the page's events must repeat this execution.
     const isStored =
@@ -207,9 +208,7 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
     // A hunt ends a run at the first violated invariant, so its hash covers less.
     shell.line(`(the report shows the complete run: trace hash ${results.traceHash})`);
   }
-  return outcomeOf(
-    await simulatedVerdict(shell, { folder, results }, shown.runs, flags.knownFailures),
-  );
+  return outcomeOf(await simulatedVerdict(shell, checked, shown.runs, flags.knownFailures));
 }
 
 async function tryRealRepro(shell: Shell, repro: Repro): Promise<Shown> {

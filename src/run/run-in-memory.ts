@@ -1,45 +1,23 @@
 /** Simulates a test and checks it without a run folder, for commands that run many tests. */
 
 import { assertionsReached } from '#checkers/assertions';
-import type { Claim } from '#packages/core/claim';
-import type { NodeEnd } from '../sim/process.ts';
 import { systems } from '../systems/index.ts';
-import {
-  type Checked,
-  type CheckOptions,
-  checkRun,
-  detectors,
-  type FinishedRun,
-} from './analyze/check.ts';
-import { crashSignature } from './analyze/crash.ts';
-import { failedWith } from './analyze/signature.ts';
-import {
-  type FoundBy,
-  type Symptom,
-  sameCrash,
-  symptomsIn,
-  type Verdict,
-} from './analyze/verdict.ts';
-import { type Simulated, type SimulateOptions, simulate } from './execute/simulate.ts';
+import { type CheckOptions, checkRun, detectors, type FinishedRun } from './analyze/check.ts';
+import type { FoundBy, Symptom } from './analyze/verdict.ts';
+import { type SimulateOptions, simulate } from './execute/simulate.ts';
+import type { SimulatedRun } from './execute/simulated-run.ts';
 import { logsInMemory } from './folder/node-logs.ts';
+import type { SimulatedOutcome } from './outcome.ts';
 import { finalCheckCounters } from './rules/claims.ts';
 import { allNodes } from './spec/spares.ts';
 import type { TestSpec } from './spec/spec.ts';
+import { evidenceIn } from './witness.ts';
 
 export interface InMemoryOptions extends SimulateOptions, Pick<CheckOptions, 'allowsStalls'> {
   /** The detectors to apply; by default all. */
   readonly by?: readonly FoundBy[] | undefined;
   /** Programs: a finished run of the test, which is checked instead of a new one. */
-  readonly finished?: Simulated | undefined;
-}
-
-export interface InMemoryRun {
-  readonly run: Simulated;
-  readonly verdict: Verdict;
-  readonly claims: readonly Claim[];
-  readonly checkers: Checked['checkers'];
-  /** How often each coverage point was reached. */
-  readonly coverage: Readonly<Record<string, number>>;
+  readonly finished?: SimulatedRun | undefined;
 }
 
 /**
@@ -52,7 +30,7 @@ export interface InMemoryRun {
 export async function runInMemory(
   spec: TestSpec,
   options: InMemoryOptions = {},
-): Promise<InMemoryRun> {
+): Promise<SimulatedOutcome> {
   const { by = detectors, signal, allowsStalls } = options;
   const checksInvariants = by.includes('invariant');
   const monitor = systems
@@ -84,31 +62,31 @@ export async function runInMemory(
       },
       signal: signal ? AbortSignal.any([found.signal, signal]) : found.signal,
     }));
-  // The monitor's violation, if any, is added below.
-  const monitored = monitor && { invariants: { valid: true, checked: events } };
-  const finished = { ...finishedRun(spec, run), ...monitored };
-  const checked = await checkRun(finished, { by, allowsStalls, isBrief: true });
-  const { claims, checkers, findings } = checked;
-  const isExcused = findings.some(({ kind }) => kind === 'unsupported-call');
-  const [crash] = by.includes('crash') && !isExcused ? run.brokenNodes : [];
-  const symptoms = symptomsIn(checked.verdict);
-  const violatedNs = run.invariants?.anomalies?.[0]?.events?.at(-1)?.timeNs ?? Infinity;
-  if (crash && violatedNs <= crash.timeNs)
-    violation ??= symptoms.find(({ by }) => by === 'invariant');
-  const first = violation ?? (crash && crashSymptom(crash, symptoms, crashContext));
-  const verdict = first === undefined ? checked.verdict : failedWith(first, symptoms);
+  const crash = run.ends.find(({ cause }) => cause === 'system');
+  const finished: FinishedRun = {
+    ...finishedRun(spec, run),
+    ...(monitor && { invariants: { valid: true, checked: events } }),
+    watched: { violation, crash, crashContext },
+  };
+  const { verdict, claims, checkers } = await checkRun(finished, {
+    by,
+    allowsStalls,
+    isBrief: true,
+  });
+  const evidence = evidenceIn({ checkers }, run.history, 0);
   return {
-    run,
+    ...run,
     verdict,
     claims,
-    checkers,
     coverage: { ...monitor?.coverage(), ...coverageOf(run) },
+    ...(evidence && { evidence }),
+    ...(run.electedNs && { elections: run.electedNs.filter((ns) => ns > 0).length }),
   };
 }
 
 export const finishedRun = (
   given: TestSpec,
-  { spec = given, history, probes, logs, logTimesMs, assertions, invariants }: Simulated,
+  { spec = given, history, probes, logs, logTimesMs, assertions, invariants }: SimulatedRun,
 ): FinishedRun => ({
   spec,
   history,
@@ -118,24 +96,7 @@ export const finishedRun = (
   ...(invariants && { invariants }),
 });
 
-/** Says more than the record in the history. Repro files identify the failure by this name. */
-const crashSymptom = (
-  { node, error, during }: NodeEnd,
-  checked: readonly Symptom[],
-  context: readonly string[] = [],
-): Symptom => ({
-  by: 'crash',
-  signature: crashSignature(error),
-  ...checked.find(({ by }) => by === 'crash'),
-  name: sameCrash(error),
-  explanation: [
-    `${node} ended itself: ${error}`,
-    ...(during === undefined ? [] : [`It was handling ${during}`]),
-    ...context,
-  ].join('\n'),
-});
-
-const coverageOf = ({ assertions, probes, finalChecks = {} }: Simulated) => ({
+const coverageOf = ({ assertions, probes, finalChecks = {} }: SimulatedRun) => ({
   ...(assertions && assertionsReached({ assertions })),
   ...Object.fromEntries(
     Object.entries({ ...finalCheckCounters(probes), ...finalChecks }).map(([name, count]) => [

@@ -17,10 +17,12 @@ import { shortPath } from '#packages/core/short-path';
 import { statusLine } from '#reports/kit/status-line';
 import type { NetworkKind } from '../cluster/network/network.ts';
 import { systems } from '../systems/index.ts';
-import { type Analyzed, analyze } from './analyze/analyze.ts';
+import { analyze, type CheckedFolder } from './analyze/analyze.ts';
+import type { CheckOptions } from './analyze/check.ts';
 import { recordReal } from './execute/record-real.ts';
 import { recordSimulated } from './execute/record-sim.ts';
-import type { Simulated, SimulateOptions } from './execute/simulate.ts';
+import type { SimulateOptions } from './execute/simulate.ts';
+import type { SimulatedRun } from './execute/simulated-run.ts';
 import { createRunFolder, writeWhole } from './folder/folder.ts';
 import { dropLargeData } from './folder/node-data.ts';
 import { runFiles } from './folder/run-files.ts';
@@ -62,6 +64,8 @@ export interface RunOptions {
   readonly summary?: boolean;
 }
 
+type CheckedRunOptions = RunOptions & Pick<CheckOptions, 'allowsStalls'>;
+
 /**
  * Runs a test and analyzes it. Whatever the system under test does is in the results, never an
  * exception.
@@ -69,7 +73,7 @@ export interface RunOptions {
  * Rejects with BadInput for a spec that cannot be run, and with HarnessFailure if the harness
  * itself fails.
  */
-export async function runTest(given: TestSpec, options: RunOptions): Promise<Analyzed> {
+export async function runTest(given: TestSpec, options: CheckedRunOptions): Promise<CheckedFolder> {
   const spec = await prepare(given, options);
   const folder = newFolder(spec, options);
   await record(spec, folder, options);
@@ -80,7 +84,7 @@ export async function runTest(given: TestSpec, options: RunOptions): Promise<Ana
 export async function simulateIntoFolder(
   given: TestSpec,
   options: RunOptions,
-): Promise<{ readonly folder: string; readonly run: Simulated }> {
+): Promise<{ readonly folder: string; readonly run: SimulatedRun }> {
   const spec = await prepare(given, options);
   const folder = newFolder(spec, options);
   return {
@@ -96,9 +100,15 @@ function newFolder({ name, schedule }: TestSpec, { store }: RunOptions): string 
 }
 
 /** The second half of `runTest`. */
-export async function finishTest(folder: string, options: RunOptions): Promise<Analyzed> {
+export async function finishTest(
+  folder: string,
+  options: CheckedRunOptions,
+): Promise<CheckedFolder> {
   const output = options.summary === false ? undefined : options.words;
-  const analyzed = await analyze(folder, output === undefined ? {} : { words: output });
+  const analyzed = await analyze(folder, {
+    allowsStalls: options.allowsStalls,
+    ...(output && { words: output }),
+  });
   if (analyzed.results.exitCode === exitCodes.valid) dropLargeData(folder);
   return analyzed;
 }

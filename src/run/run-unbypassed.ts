@@ -5,7 +5,7 @@
 
 import { BadInput, exitCodes, HarnessFailure } from '#packages/core/errors';
 import { plain } from '#reports/kit/text';
-import type { Analyzed } from './analyze/analyze.ts';
+import type { CheckedFolder } from './analyze/analyze.ts';
 import { type RunOptions, runTest } from './run-test.ts';
 import type { TestSpec } from './spec/spec.ts';
 import { warnOnce } from './warn-once.ts';
@@ -15,7 +15,7 @@ const controlSeconds = 2;
 /** By system and options, once a bypass was seen: whether it works in namespaces. */
 const worksInNamespaces = new Map<string, boolean>();
 
-const isBypassed = ({ results }: Analyzed): boolean =>
+const isBypassed = ({ results }: CheckedFolder): boolean =>
   results.valid === 'unknown' &&
   results.faults.some(
     ({ observation }) => observation?.kind === 'missed' && observation.isBypassed,
@@ -48,7 +48,7 @@ async function whyNotInNamespaces(
 }
 
 /** Like `runTest`. Not for measurements, which must stay on one network. */
-export async function runUnbypassed(spec: TestSpec, options: RunOptions): Promise<Analyzed> {
+export async function runUnbypassed(spec: TestSpec, options: RunOptions): Promise<CheckedFolder> {
   if (options.network !== undefined || spec.world !== 'real') return runTest(spec, options);
   const key = JSON.stringify([spec.systemFile, spec.systemOptions]);
   const moved = { ...options, network: 'namespaces' } as const;

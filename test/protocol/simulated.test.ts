@@ -59,7 +59,7 @@ describe('protocol events in simulation', function () {
   /** A run in which n3 logs two different votes in a term. */
   async function twoVotes(mode: string, schedule: object[], edit?: (text: string) => string) {
     const spec = specOf(await load(edit), mode, schedule);
-    const { run, verdict } = await runInMemory(spec, { by: ['invariant'] });
+    const { verdict, ...run } = await runInMemory(spec, { by: ['invariant'] });
     const log = stripVTControlCharacters(run.logs?.get('n3') ?? '');
     assert.match(log, /voted for n1 in term 2.*voted for n2 in term 2/s);
     return { spec, run, verdict };
@@ -108,7 +108,7 @@ ${leads}`,
       { ...spec, systemOptions: { mode: 'defers' } },
       { by: ['invariant'] },
     );
-    assert.equal(correct.run.invariants?.valid, true);
+    assert.equal(correct.invariants?.valid, true);
   });
 
   it('names a failure by a violation or a crash, whichever came first', async () => {
@@ -117,8 +117,8 @@ ${leads}`,
       [0, 'crash'],
       [run.endNs, 'invariant'],
     ] as const) {
-      const brokenNodes = [{ node: 'n1', error: 'panic', cause: 'system', timeNs }] as never;
-      const { verdict } = await runInMemory(spec, { finished: { ...run, brokenNodes } });
+      const ends = [{ node: 'n1', error: 'panic', cause: 'system', timeNs }] as never;
+      const { verdict } = await runInMemory(spec, { finished: { ...run, ends } });
       assert.equal(Object(verdict).by, by);
     }
   });
@@ -145,8 +145,7 @@ ${leads}`,
     const kill = { at: 500, for: 10, target: 'all', fault: { kind: 'kill' } };
     const pause = { at: 150, for: 200, target: 'all', fault: { kind: 'pause' } };
     const check = async (schedule: object[]) =>
-      (await runInMemory(specOf(system, 'correct', schedule), { by: ['invariant'] })).run
-        .invariants;
+      (await runInMemory(specOf(system, 'correct', schedule), { by: ['invariant'] })).invariants;
     assert.match((await check([kill]))?.anomalies?.[0]?.explanation ?? '', /ran undisturbed/);
     assert.equal((await check([pause, kill]))?.valid, true);
   });
@@ -178,7 +177,7 @@ ${leads}`,
 
   it('isolates a new leader before its first message arrives, without status requests', async () => {
     const spec = specOf(await load((text) => text + leads), 'correct', twoElections);
-    const { run } = await runInMemory(spec, { by: ['invariant'], isVerified: true });
+    const run = await runInMemory(spec, { by: ['invariant'], isVerified: true });
     const lines = (run.events ?? []).filter(
       ({ kind, timeNs }) => kind === 'stderr' && timeNs > 50e6 && timeNs < 1500e6,
     );

@@ -71,7 +71,7 @@ describe('one check for every run', () => {
     const schedule = [{ at: 200, for: 300, fault: { kind: 'disk', mode: 'error' }, target: 'all' }];
     const small = { nodes: 1, clients: 1, rate: 5, time: 1, recoveryTimeoutMs: 1000 };
     const spec = buildSpec({ system, world: 'sim', schedule, ...small }, 1);
-    const { run, verdict } = await runInMemory(spec, { by: ['crash'] });
+    const { verdict, ...run } = await runInMemory(spec, { by: ['crash'] });
     assert.match(run.logs?.get('n1') ?? '', /^fatal error: E/m);
     assert.deepEqual(verdict, { kind: 'passed' });
   });

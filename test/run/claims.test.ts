@@ -28,6 +28,9 @@ const inMemory = fault(missed({ cause: 'in memory', remedy: 'none', isOptional: 
 const skipped = fault(missed({ cause: 'it was down', remedy: 'wait' }), { mayBeChance: true });
 const small = { system: 'raft', world: 'sim', nodes: 3, clients: 4, rate: 40, time: 2 };
 
+const exitCodeOfPass = (checkers, claims) =>
+  outcomeOf({ verdict: { kind: 'passed' }, checkers, findings: [], claims }).exitCode;
+
 describe('claims', () => {
   it('have the same sum in any order and grouping', () => {
     const other = fault(missed({ cause: 'another cause', remedy: 'wait' }));
@@ -58,9 +61,7 @@ describe('claims', () => {
   });
 
   it('make a run inconclusive unless they are optional', () => {
-    const codes = [seen, inMemory, skipped, elsewhere].map(
-      (one) => outcomeOf({}, [], [one]).exitCode,
-    );
+    const codes = [seen, inMemory, skipped, elsewhere].map((one) => exitCodeOfPass({}, [one]));
     assert.deepEqual(codes, [0, 0, 2, 2]);
   });
 
@@ -93,7 +94,7 @@ describe('claims', () => {
   it("need no observation from a user's checker, but respect one", () => {
     const exitCodeWith = (observation) => {
       const own = { valid: true, observation };
-      return outcomeOf({ own }, [], checkerClaims({ name: 'own' }, own, [])).exitCode;
+      return exitCodeOfPass({ own }, checkerClaims({ name: 'own' }, own, []));
     };
     assert.deepEqual([undefined, 'a remark', elsewhere.observation].map(exitCodeWith), [0, 0, 2]);
   });
@@ -111,7 +112,7 @@ describe('claims', () => {
   it('count a fault in a test with a known crash only if its node served again', async () => {
     const schedule = [{ at: 500, for: 200, target: 'n2', fault: { kind: 'kill' } }];
     const spec = buildSpec({ ...small, schedule }, 1);
-    const { run, claims } = await runInMemory(spec);
+    const { claims, ...run } = await runInMemory(spec);
     const verdict = { kind: 'failed', symptoms: [{ by: 'crash', signature: 'x', known: 'k:1' }] };
     const crashOf = (node: string) => {
       const exit = { type: 'info', process: 'nemesis', f: 'node-exit', node, time: 8e8 };

@@ -65,7 +65,7 @@ describe('regions', () => {
       target: 'us:all',
     };
     const spec = specOf({ regions: { ...regions, clients: ['us'] }, schedule: [leaderInUs, slow] });
-    const { run, verdict } = await runInMemory(spec);
+    const { verdict, ...run } = await runInMemory(spec);
     assert.equal(verdict.kind, 'passed');
     const writes = [...attemptsIn(run.history, spec)].filter(({ invoke }) => invoke.f === 'write');
     for (const [second, ms] of [
@@ -86,7 +86,7 @@ describe('regions', () => {
       { at: 5000, for: 1000, fault: { kind: 'pause' }, target: 'eu:followers' },
       { at: 8000, for: 1000, fault: { kind: 'partition' }, target: 'us:all' },
     ];
-    const { run } = await runInMemory(
+    const run = await runInMemory(
       specOf({ nodes: 7, time: 10, schedule: [leaderInUs, ...faults] }),
     );
     assert.deepEqual(

@@ -103,14 +103,16 @@ describe('the verdict on a run', () => {
 
   it('has the worst exit code: violation, then liveness failure, then inconclusive', () => {
     const interrupted = finding('interrupted', 'unknown', 'the run was cut short');
-    const codes = (checkers: Parameters<typeof outcomeOf>[0], ...found: readonly Finding[]) => {
-      const { valid, exitCode, reasons } = outcomeOf(checkers, found, []);
+    const outcome = (checkers, findings) =>
+      outcomeOf({ verdict: verdictOf(checkers, findings), checkers, findings, claims: [] });
+    const codes = (checkers, ...found: readonly Finding[]) => {
+      const { valid, exitCode, reasons } = outcome(checkers, found);
       return [valid, exitCode, reasons.length];
     };
     assert.deepEqual(codes(good), [true, 0, 0]);
     assert.deepEqual(codes(good, interrupted), ['unknown', 2, 1]);
     assert.deepEqual(codes(good, interrupted, notRecovered), [false, 3, 2]);
     assert.deepEqual(codes({ linearizable: stale }, interrupted, notRecovered), [false, 1, 3]);
-    assert.equal(outcomeOf({ linearizable: stale }, [interrupted]).reasons[0], stale.reason);
+    assert.equal(outcome({ linearizable: stale }, [interrupted]).reasons[0], stale.reason);
   });
 });

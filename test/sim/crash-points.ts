@@ -4,9 +4,10 @@
  * right after it and restarting it.
  */
 
-import { runSimulated, type SimulatedOutcome } from '#src/batch/hunt/run-simulated';
+import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { algorithmNamed } from '#src/builtin/consensus/algorithms';
 import type { Verdict } from '#src/run/analyze/verdict';
+import type { SimulatedOutcome } from '#src/run/outcome';
 import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
 

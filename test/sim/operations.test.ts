@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import type { SimCluster } from '#src/builtin/sim/index';
-import { type Simulated, type SimulateOptions, simulate } from '#src/run/execute/simulate';
+import { type Simulated, type SimulateOptions, simulate } from '#src/run/public/simulate';
 import { buildSpec } from '#src/run/spec/build-spec';
 
 type Entry = Pick<ScheduleEntry, 'fault' | 'target'> & Partial<ScheduleEntry>;

@@ -8,7 +8,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { SimEvent, Traced } from '#src/builtin/sim/index';
-import { type Simulated, type SimulateOptions, simulate } from '#src/run/execute/simulate';
+import { type Simulated, type SimulateOptions, simulate } from '#src/run/public/simulate';
 import { runTest } from '#src/run/run-test';
 import { buildSpec, type TestRequest } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';

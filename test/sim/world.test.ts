@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { Unavailable } from '#nemesis/world/world';
 import type { SimCluster, SimEvent, Traced } from '#src/builtin/sim/index';
-import { type Simulated, type SimulateOptions, simulate } from '#src/run/execute/simulate';
+import { type Simulated, type SimulateOptions, simulate } from '#src/run/public/simulate';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { faultSurface } from '#src/sim/world';
 

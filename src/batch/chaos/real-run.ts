@@ -95,7 +95,7 @@ export async function runReal(
     const { results } = made;
     const hasFailed = isFailure(results.exitCode);
     if (run.signal?.aborted === true && !hasFailed) return undefined;
-    const failed = hasFailed && (await outcomeIn(made.folder, results, knownFailures));
+    const failed = hasFailed && (await outcomeIn(made, knownFailures));
     const missed = await missedIn(made.folder, results);
     const byThreshold =
       spec.outageThresholdMs === undefined &&

@@ -3,6 +3,9 @@
 import { join, relative } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
 import { plural } from '#reports/kit/text';
+import type { Results } from '#reports/run/results';
+import { analyze, type CheckedFolder } from '../../run/analyze/analyze.ts';
+import { failedWith } from '../../run/analyze/signature.ts';
 import { readResults, readTest, writeWhole } from '../../run/folder/folder.ts';
 import type { CampaignRun } from '../formats/campaign.ts';
 import { signaturesOf, sumOfCoverage } from '../formats/hunt-coverage.ts';
@@ -41,6 +44,12 @@ export interface ShrinkOptions {
   readonly running: Omit<RealOptions, 'store' | 'words'>;
 }
 
+/** The results of early releases do not list their failures. */
+async function storedFailure(folder: string, results: Results): Promise<CheckedFolder> {
+  const [first, ...others] = results.failures ?? [];
+  return first ? { folder, results, verdict: failedWith(first, others) } : analyze(folder);
+}
+
 /** Runs before a candidate counts as passing. Few, because each takes seconds. */
 const runsPerCandidate = 2;
 
@@ -60,7 +69,7 @@ export async function shrunkRun(
   const whole = readRepro(join(folder, run.repro));
   const failed = {
     spec: whole.spec,
-    outcome: await outcomeIn(own, results, running.knownFailures),
+    outcome: await outcomeIn(await storedFailure(own, results), running.knownFailures),
   };
   const store = join(folder, 'shrunk');
   const all = realCandidates(

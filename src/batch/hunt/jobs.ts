@@ -5,6 +5,7 @@
 
 import type { SourceCoverage } from '#packages/core/source-coverage';
 import type { Verdict } from '../../run/analyze/verdict.ts';
+import type { Outcome, SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Sighting } from '../../run/triggers/observer.ts';
 import type { Feature } from '../../sim/feature.ts';
@@ -12,7 +13,6 @@ import type { KnownFailure } from './known/match.ts';
 import type { ElectionTimeout } from './protocol-depth.ts';
 import type { FailurePage } from './repro/explain.ts';
 import type { Repro } from './repro/repro.ts';
-import type { SimulatedOutcome } from './run-simulated.ts';
 import type { ShrinkJob } from './shrink/pooled.ts';
 import type { HuntSubject } from './subject.ts';
 import type { TestFacts } from './tested.ts';
@@ -60,8 +60,8 @@ export interface Origin {
   readonly spec?: TestSpec | undefined;
 }
 
-/** The result of one test. */
-export interface Attempt {
+/** What a hunt keeps of one test: its outcome without the history, unless it failed. */
+export interface Attempt<O extends Outcome = Outcome> {
   readonly seed: number;
   readonly verdict: Verdict;
   readonly virtualSeconds: number;
@@ -75,8 +75,8 @@ export interface Attempt {
   readonly traceHash?: string | undefined;
   /** Of a new simulated failure: its repro before shrinking and verification. */
   readonly unshrunk?: Repro | undefined;
-  /** Of a new failure of a simulated program, so that shrinking need not repeat its run. */
-  readonly outcome?: SimulatedOutcome;
+  /** Of a failure, if runs are costly, so that shrinking need not repeat its run. */
+  readonly outcome?: O;
   /** Its simulated test, if a server sent a response that made no sense. */
   readonly unexplained?: TestSpec;
   /** With `findsPoints`: the test, and the crash points that it reached. */

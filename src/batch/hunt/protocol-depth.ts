@@ -1,11 +1,12 @@
 /** What a hunt can see of the protocol of an external system: its elections and its invariants. */
 
+import type { Outcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { systems } from '../../systems/index.ts';
 import type { ProtocolDepth } from '../formats/hunt-coverage.ts';
 import { electionTimeoutFor, type HistoryOf } from './election-timeout.ts';
 import { isElectionLayout } from './generate/focus.ts';
-import type { Outcome, Run } from './runner.ts';
+import type { Run } from './runner.ts';
 import type { HuntSubject } from './subject.ts';
 
 const offerFor = ({ system, systemOptions, world }: TestSpec) =>

@@ -18,6 +18,7 @@ import { isUnsafe } from './election-timeout.ts';
 import { omittedKinds } from './generate/declared.ts';
 import { realStrategy } from './generate/real.ts';
 import { isHarnessError, unfinished } from './harness-errors.ts';
+import type { Attempt } from './jobs.ts';
 import { knownFailuresOf } from './known/file.ts';
 import { showing } from './known/match.ts';
 import { logCoverage } from './log-coverage.ts';
@@ -27,7 +28,7 @@ import { briefOf, pageFrom, reproReport } from './repro/explain.ts';
 import { unshrunkRepro } from './repro/repro.ts';
 import { type SaveRequest, saveFailure } from './repro/save-failure.ts';
 import { retryingStart } from './retry-start.ts';
-import type { HuntLimits, HuntWorld, TestedSeed } from './run-hunt.ts';
+import type { HuntLimits, HuntWorld } from './run-hunt.ts';
 import {
   discard,
   type RealOptions,
@@ -84,11 +85,12 @@ export function parallelClusters(subject: HuntSubject, toxiproxy?: string): numb
 }
 
 function saveRun(
-  { spec, outcome }: Run<RealOutcome>,
+  { spec, outcome }: Attempt<RealOutcome>,
   { signature, onRun }: SaveRequest,
   runTest: RunTest<RealOutcome>,
   { out, signal, runsPerCandidate, shrinkBudgetMs: budgetMs }: Options,
 ) {
+  if (!spec || !outcome) throw new TypeError('only a new failure can be saved');
   const failed = { spec, outcome: showing(signature, outcome) ?? outcome };
   const original = unshrunkRepro(failed);
   const brief = outcome.results.failure?.signature === signature && briefOf(outcome.results);
@@ -164,13 +166,10 @@ export async function realHistory(
 function seedTester(
   subject: HuntSubject,
   { network, signal }: Options,
-  test: (spec: TestSpec) => Promise<TestedSeed | undefined>,
+  test: (spec: TestSpec) => Promise<Attempt | undefined>,
 ) {
   let hasRun = false;
-  const save = (): never => {
-    throw new TypeError('only a new failure can be saved');
-  };
-  return async (seed: number, derived?: TestSpec): Promise<TestedSeed | undefined> => {
+  return async (seed: number, derived?: TestSpec): Promise<Attempt | undefined> => {
     const planned = derived ?? realStrategy.generate(subject, seed);
     const spec = { ...planned, seed, ...(network && { network }) };
     try {
@@ -181,7 +180,7 @@ function seedTester(
       // An adapter that has started a cluster is not the likely cause.
       const isFlaky = hasRun && isStartFailure(error) && error instanceof BadInput;
       if (!isFlaky && !isHarnessError(error)) throw error;
-      return signal?.aborted ? undefined : { ...unfinished(seed, spec, subject, error), save };
+      return signal?.aborted ? undefined : unfinished(seed, spec, subject, error);
     }
   };
 }
@@ -204,7 +203,7 @@ export async function openReal(
   let unexplained = 0;
 
   /** An interrupted run has no verdict, unless it had failed by then. */
-  async function testSpec(planned: TestSpec): Promise<TestedSeed | undefined> {
+  async function testSpec(planned: TestSpec): Promise<Attempt | undefined> {
     const earlier = failed.shift();
     const spec = earlier ? { ...earlier.spec, seed: planned.seed } : planned;
     const outcome = earlier?.outcome ?? (await runTest(spec));
@@ -224,8 +223,7 @@ export async function openReal(
       virtualSeconds: 0,
       coverage: { ...coverageOf(outcome, space['faults']), ...logged },
       facts: factsOf({ spec, outcome }, subject),
-      save: (request) => saveRun({ spec, outcome }, request, runTest, options),
-      ...(!isKept && { discard: () => discard(outcome) }),
+      ...(verdict.kind === 'failed' && { outcome }),
     };
   }
 
@@ -242,6 +240,8 @@ export async function openReal(
       const tested = await (points?.attempt(seed, (spec) => test(seed, spec)) ?? test(seed));
       return tested ? [tested] : [];
     },
+    save: (attempt: Attempt<RealOutcome>, request) => saveRun(attempt, request, runTest, options),
+    discard: ({ outcome }: Attempt<RealOutcome>) => outcome && discard(outcome),
     async [Symbol.asyncDispose]() {
       await points?.[Symbol.asyncDispose]();
       // The link may point to a discarded run.

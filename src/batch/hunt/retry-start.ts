@@ -2,7 +2,8 @@
 
 import { Undecided } from '#packages/core/errors';
 import { isStartFailure } from '../../run/execute/start-failure.ts';
-import type { Outcome, RunTest } from './runner.ts';
+import type { Outcome } from '../../run/outcome.ts';
+import type { RunTest } from './runner.ts';
 
 /**
  * Once a test has run, a cluster that does not start gets a second attempt. Before that, the

@@ -35,10 +35,11 @@ import {
 import { ResultsFile } from '../results-file.ts';
 import { type Batch, runBatch, Stopwatch, seedsOf } from '../run-batch.ts';
 import { HarnessErrors } from './harness-errors.ts';
+import type { Attempt } from './jobs.ts';
 import { changesOf, lcovFile } from './source-coverage.ts';
 import { fixedPartsOf, type HuntSubject } from './subject.ts';
 import { countsOf, eachCounted, type SearchSpace } from './tested.ts';
-import { type TestedSeed, Triage } from './triage.ts';
+import { type FailureKeeper, Triage } from './triage.ts';
 
 /** How long a hunt runs, and where its results go. */
 export interface HuntLimits {
@@ -89,10 +90,8 @@ type Options = HuntLimits &
     readonly coverage?: boolean | undefined;
   };
 
-export type { TestedSeed };
-
 /** Runs the tests of seeds. */
-export interface HuntWorld {
+export interface HuntWorld extends FailureKeeper {
   readonly world: 'sim' | 'real';
   readonly workers: number;
   /** Whether a seed has the same verdict every time. */
@@ -100,7 +99,7 @@ export interface HuntWorld {
   /** The size of the next job, given the number of seeds before it. */
   seedsPerJob(before: number): number;
   /** Omits the seeds whose run was interrupted. */
-  attempt(seeds: readonly number[]): Promise<readonly TestedSeed[]>;
+  attempt(seeds: readonly number[]): Promise<readonly Attempt[]>;
   /** What its tests are chosen from. */
   readonly space: SearchSpace;
   /** The events that were observed so far, and the faults that were injected at each. */
@@ -211,6 +210,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     this.#counts = this.#unstored;
     this.#triage = new Triage({
       ...options,
+      world: where,
       workers: where.workers,
       leftSeconds: () => (options.timeBudgetSeconds ?? Infinity) - this.watch.seconds,
       onProgress: (tried) => this.#reportProgress(tried),
@@ -284,7 +284,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     );
   }
 
-  async #count(tried: TestedSeed): Promise<HuntCounts> {
+  async #count(tried: Attempt): Promise<HuntCounts> {
     this.errors.add(tried);
     const before = this.#counts;
     const isListed = before.runs < 2 * seedsListedMax || tried.verdict.kind !== 'passed';
@@ -294,7 +294,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     const found = await this.#triage.take(tried, newSignatures(before));
     if (found === undefined) {
       // The first run of every signature is kept, also of a known one.
-      if (!isFirstOfItsKind) tried.discard?.();
+      if (!isFirstOfItsKind) this.#where.discard?.(tried);
       return counts;
     }
     this.#counts = sumOf(this.#counts, found);

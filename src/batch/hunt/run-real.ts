@@ -1,4 +1,4 @@
-/** Runs a test on real processes, and reads its verdict from the run folder. */
+/** Runs a test on real processes, and checks its run folder. */
 
 import { rmSync } from 'node:fs';
 import { redact } from '#packages/core/credentials';
@@ -6,18 +6,17 @@ import { HarnessFailure, Interrupted } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
 import type { Results } from '#reports/run/results';
 import { catchingUncaught } from '../../adapter/driver-errors.ts';
-import { findings } from '../../run/analyze/findings.ts';
-import { withSymptoms } from '../../run/analyze/signature.ts';
-import { verdictOf } from '../../run/analyze/verdict.ts';
+import type { CheckedFolder } from '../../run/analyze/analyze.ts';
 import { readRecorded } from '../../run/folder/recorded.ts';
+import type { Evidence, Outcome } from '../../run/outcome.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import { runUnbypassed } from '../../run/run-unbypassed.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Sighting } from '../../run/triggers/observer.ts';
+import { evidenceIn } from '../../run/witness.ts';
 import { type KnownFailure, withKnown } from './known/match.ts';
-import type { Evidence, Outcome, RunTest } from './runner.ts';
+import type { RunTest } from './runner.ts';
 import type { Candidates } from './shrink/shrink-failure.ts';
-import { evidenceIn } from './witness.ts';
 
 export interface RealOutcome extends Outcome {
   readonly results: Results;
@@ -59,8 +58,8 @@ export async function runReal(
       ports,
       words,
     });
-    const { results, folder } = await runContained(spec, running);
-    return { ...(await outcomeIn(folder, results, knownFailures)), sightings };
+    const checked = await runContained(spec, running);
+    return { ...(await outcomeIn(checked, knownFailures)), sightings };
   } catch (error) {
     if (error instanceof Interrupted) return undefined;
     throw error;
@@ -87,20 +86,17 @@ async function runContained(spec: TestSpec, options: RunOptions): ReturnType<typ
 
 /** Reads the outcome of a finished run. Rejects with BadInput if the folder is not a run folder. */
 export async function outcomeIn(
-  folder: string,
-  results: Results,
+  { folder, results, verdict: checked }: CheckedFolder,
   known?: readonly KnownFailure[],
 ): Promise<RealOutcome> {
   const recorded = await readRecorded(folder);
   const { history } = recorded;
-  const [{ checkers }, found] = [results, findings(recorded, results)];
-  const checked = await withSymptoms(verdictOf(checkers, found), recorded, checkers, found);
   const verdict = await withKnown(checked, recorded, known);
   const evidence =
     evidenceIn(results, history, recorded.circumstances.originNs) ?? crashIn(results);
   const protocol = withoutUndefined({
     elections: results.leader.changes ?? undefined,
-    invariants: checkers['invariants'],
+    invariants: results.checkers['invariants'],
   });
   const { claims = [] } = results;
   return { verdict, claims, results, history, folder, ...protocol, ...(evidence && { evidence }) };

@@ -1,34 +1,18 @@
 /** Runs a test in deterministic simulation, and returns its verdict. */
 
-import type { FaultRecord } from '#nemesis/schedule/player';
 import { Undecided } from '#packages/core/errors';
-import type { SourceCoverage } from '#packages/core/source-coverage';
 import type { FoundBy } from '../../run/analyze/verdict.ts';
-import type { Simulated } from '../../run/execute/simulate.ts';
+import type { SimulatedRun } from '../../run/execute/simulated-run.ts';
+import type { SimulatedOutcome } from '../../run/outcome.ts';
 import { noteExecution } from '../../run/programs/run-program.ts';
 import { finishedRun, runInMemory } from '../../run/run-in-memory.ts';
 import { simulateIntoFolder } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import type { Feature } from '../../sim/feature.ts';
 import { algorithmOf } from '../../systems/index.ts';
 import { featureCollector } from './builtin/protocol-features.ts';
 import type { SimCluster, SimEvent, Traced } from './builtin/simulator.ts';
 import { type KnownFailure, withKnown } from './known/match.ts';
 import { logCoverage } from './log-coverage.ts';
-import type { Outcome } from './runner.ts';
-import { evidenceIn } from './witness.ts';
-
-export interface SimulatedOutcome extends Outcome {
-  readonly faults: readonly FaultRecord[];
-  /** The virtual time at which the run ended, in ns. A violated invariant ends it early. */
-  readonly endNs: number;
-  /** How often each coverage point was reached. */
-  readonly coverage: Readonly<Record<string, number>>;
-  /** Only with the option `features`. */
-  readonly features?: readonly Feature[];
-  /** Only with the option `coversLines`. */
-  readonly source?: SourceCoverage;
-}
 
 export interface SimulatedOptions {
   /** The detectors to apply. Default: all. Without `checker`, a run ends at its first crash. */
@@ -101,10 +85,10 @@ export async function runForReport(
 async function outcomeOf(
   spec: TestSpec,
   options: SimulatedOptions,
-  ran?: Simulated,
+  ran?: SimulatedRun,
 ): Promise<SimulatedOutcome> {
   const collector = options.features === true ? featureCollector(spec) : undefined;
-  const { run, verdict, claims, checkers, coverage } = await runInMemory(spec, {
+  const outcome = await runInMemory(spec, {
     finished: ran,
     by: options.by,
     ...(options.signal && { signal: options.signal }),
@@ -137,25 +121,14 @@ async function outcomeOf(
     // Even if liveness is not checked, so that the run stays the same.
     core: 'some',
   });
-  const { history, faults, endNs, traceHash, build, host } = run;
-  const features = run.features ?? collector?.features;
-  const evidence = evidenceIn({ checkers }, history, 0);
-  const finished = { ...finishedRun(spec, run), version: build?.version ?? run.version };
+  const { verdict, coverage, build, version, features = collector?.features } = outcome;
+  const finished = { ...finishedRun(spec, outcome), version: build?.version ?? version };
+  // An outcome may be cloned for another thread, and kept there until the hunt ends.
+  const { logs: _logs, logTimesMs: _times, events: _events, captured: _bytes, ...kept } = outcome;
   return {
+    ...kept,
     verdict: await withKnown(verdict, finished, options.knownFailures),
-    history,
-    claims,
-    faults,
-    endNs,
     coverage: { ...coverage, ...(await logCoverage(finished)) },
-    ...(evidence && { evidence }),
-    ...(traceHash && { traceHash }),
-    ...(build && { build }),
-    ...(run.sightings && { sightings: run.sightings }),
-    ...(run.source && { source: run.source }),
-    ...(host && { host }),
-    ...(run.electedNs && { elections: run.electedNs.filter((ns) => ns > 0).length }),
-    ...(run.invariants && { invariants: run.invariants }),
     ...(features && { features }),
   };
 }
@@ -169,7 +142,12 @@ export function inconclusive(error: unknown): SimulatedOutcome {
     history: [],
     claims: [],
     faults: [],
+    probes: [],
+    ended: 'aborted',
     endNs: 0,
+    ends: [],
+    down: [],
+    counters: { messages: 0, delivered: 0, lost: 0, duplicated: 0, bytes: 0, fsyncs: 0, events: 0 },
     coverage: {},
   };
 }

@@ -2,13 +2,13 @@
 
 import { join } from 'node:path';
 import { Interrupted } from '#packages/core/errors';
+import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { Attempt } from './jobs.ts';
 import { newSymptoms, showing } from './known/match.ts';
 import type { FailurePage } from './repro/explain.ts';
 import { type Repro, reproOf } from './repro/repro.ts';
 import { type SavedFailure, type SaveRequest, saveFailure } from './repro/save-failure.ts';
 import type { HuntLimits } from './run-hunt.ts';
-import type { SimulatedOutcome } from './run-simulated.ts';
 import type { Run } from './runner.ts';
 import { pooledCandidates, type ShrinkJob } from './shrink/pooled.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
@@ -45,7 +45,7 @@ function shrinkProgram(
 
 /** The failure is verified in a fresh simulation process. */
 export function saveSimulated(
-  { seed, verdict, unshrunk, outcome }: Attempt,
+  { seed, verdict, unshrunk, outcome }: Attempt<SimulatedOutcome>,
   { signature, onRun }: SaveRequest,
   request: Request,
   limits: Limits,

@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { HarnessFailure, SeedFailure } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
+import type { SimulatedOutcome } from '../../run/outcome.ts';
 import { runTest } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { Pool } from '../pool.ts';
@@ -112,13 +113,10 @@ export async function openSimulated(
     crashPoints: () => points?.coverage() ?? [],
     async attempt(seeds) {
       const attempts = await (searched(seeds) ?? generated(seeds));
-      return (await withFailed(await Promise.all(attempts.map(keep)), failed, runner)).map(
-        (one) => ({
-          ...one,
-          save: (wanted) => saveSimulated(one, wanted, request, options),
-        }),
-      );
+      return withFailed(await Promise.all(attempts.map(keep)), failed, runner);
     },
+    save: (attempt: Attempt<SimulatedOutcome>, wanted) =>
+      saveSimulated(attempt, wanted, request, options),
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
 }

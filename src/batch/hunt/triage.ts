@@ -12,14 +12,16 @@ import type { Attempt } from './jobs.ts';
 import { newSymptoms } from './known/match.ts';
 import type { SavedFailure, SaveRequest } from './repro/save-failure.ts';
 
-export interface TestedSeed extends Attempt {
-  /** Saves one of its failures. */
-  save(request: SaveRequest): SavedFailure;
+/** What the world of a hunt does with its failed tests. */
+export interface FailureKeeper {
+  /** Saves one of the test's failures. */
+  save(attempt: Attempt, request: SaveRequest): SavedFailure;
   /** Deletes the files of its run. */
-  discard?(): void;
+  discard?(attempt: Attempt): void;
 }
 
 export interface TriageOptions {
+  readonly world: FailureKeeper;
   readonly failuresMax: number;
   readonly shrinkBudgetMs: number;
   readonly workers: number;
@@ -97,7 +99,7 @@ export class Triage {
    * has several signatures, so a test is a duplicate if its first fits a saved failure, and its
    * others are among those `seen` before.
    */
-  async take(tried: TestedSeed, seen: readonly string[]): Promise<HuntCounts | undefined> {
+  async take(tried: Attempt, seen: readonly string[]): Promise<HuntCounts | undefined> {
     const [first, ...others] = newSignaturesOf(tried);
     if (first === undefined || this.isFull) return undefined;
     if (isRule(first)) {
@@ -135,14 +137,14 @@ export class Triage {
     return alike.some(mayBeSame) ? 'doubtful' : 'new';
   }
 
-  #keepForLater(tried: TestedSeed, signature: string): HuntCounts | undefined {
+  #keepForLater(tried: Attempt, signature: string): HuntCounts | undefined {
     const kinds = kindsOf(tried);
     const key = [signature, ...kinds].join('\n');
     if (this.#doubtful.has(key) || this.#doubtful.size >= doubtfulMax) return undefined;
     const run = async (): Promise<HuntCounts> => {
       const isNew = !this.isFull && this.#likeness(signature, kinds) === 'new';
       if (isNew) return this.#save(tried, signature, false);
-      tried.discard?.();
+      this.#options.world.discard?.(tried);
       return noCounts;
     };
     this.#doubtful.set(key, { seed: tried.seed, run });
@@ -155,7 +157,7 @@ export class Triage {
     return leftMs > 0 && shrinkBudgetMs > inlineFractionMax * leftMs * workers;
   }
 
-  async #save(tried: TestedSeed, signature: string, isDeferred: boolean): Promise<HuntCounts> {
+  async #save(tried: Attempt, signature: string, isDeferred: boolean): Promise<HuntCounts> {
     const { onFailure, onProgress } = this.#options;
     const signatures = [...new Set([signature, ...newSignaturesOf(tried)])];
     const keep = (saved: HuntFailure): HuntFailure => {
@@ -165,7 +167,7 @@ export class Triage {
       this.#saved.set(tried.seed, failure);
       return failure;
     };
-    const saved = tried.save({ signature, onRun: onProgress });
+    const saved = this.#options.world.save(tried, { signature, onRun: onProgress });
     const unshrunk = keep(saved.unshrunk);
     onFailure?.(unshrunk);
     onProgress();

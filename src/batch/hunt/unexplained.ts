@@ -4,7 +4,7 @@ import { shellWord } from '#packages/core/shell-word';
 import { shortPath } from '#packages/core/short-path';
 import { unexplainedIn } from '../../run/analyze/unexplained-response.ts';
 import type { Verdict } from '../../run/analyze/verdict.ts';
-import type { Outcome } from './runner.ts';
+import type { Outcome } from '../../run/outcome.ts';
 
 /** A gap in the adapter's rules may show in every test. */
 export const unexplainedKeptMax = 3;

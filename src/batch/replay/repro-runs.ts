@@ -4,6 +4,7 @@ import { BadInput, exitCodes, messageOf, Undecided } from '#packages/core/errors
 import { plural } from '#reports/kit/text';
 import type { ReplayedRepro } from '#reports/replay/types';
 import { exitCodeOf, isSameFailure, symptomsIn, type Verdict } from '../../run/analyze/verdict.ts';
+import type { Outcome } from '../../run/outcome.ts';
 import { worldKindOf } from '../../run/spec/worlds.ts';
 import { newSymptoms } from '../hunt/known/match.ts';
 import { strengthText } from '../hunt/repro/calibration.ts';
@@ -16,7 +17,6 @@ import {
   passesNeeded,
   tooRareReason,
 } from '../hunt/repro/reproduction-rate.ts';
-import type { Outcome } from '../hunt/runner.ts';
 
 export interface ReplayRun extends ReplayEvidence {
   readonly verdict: Verdict;

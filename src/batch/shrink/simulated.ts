@@ -4,6 +4,7 @@
 
 import { Interrupted } from '#packages/core/errors';
 import { detectors } from '../../run/analyze/check.ts';
+import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { showing } from '../hunt/known/match.ts';
 import {
@@ -15,7 +16,6 @@ import {
 import { evidenceOf, isFullPass } from '../hunt/repro/evidence.ts';
 import { defaultVariations } from '../hunt/repro/replay.ts';
 import { reproOf } from '../hunt/repro/repro.ts';
-import type { SimulatedOutcome } from '../hunt/run-simulated.ts';
 import type { Run } from '../hunt/runner.ts';
 import { contendersOf, type Fails, generatorOf, measured } from '../hunt/shrink/calibrate.ts';
 import { Lookahead, withUpcoming } from '../hunt/shrink/lookahead.ts';

@@ -4,10 +4,10 @@ import { Undecided } from '#packages/core/errors';
 import { plural } from '#reports/kit/text';
 import { failureTitle } from '#reports/verdict/failure-title';
 import { isSameFailure, symptomsIn } from '../../run/analyze/verdict.ts';
+import type { Outcome } from '../../run/outcome.ts';
 import { type KnownFailure, showing } from '../hunt/known/match.ts';
 import type { Repro } from '../hunt/repro/repro.ts';
 import type { RealOptions } from '../hunt/run-real.ts';
-import type { Outcome } from '../hunt/runner.ts';
 
 export interface ShrinkTask extends Omit<RealOptions, 'words'> {
   readonly signal: AbortSignal;

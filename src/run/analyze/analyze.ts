@@ -21,7 +21,7 @@ import { runFiles } from '../folder/run-files.ts';
 import { evidenceIn } from '../rules/all.ts';
 import { loadParts, loadPartsIfPresent } from '../spec/parts.ts';
 import { subjectName } from '../spec/subjects.ts';
-import { type Checked, checkRun } from './check.ts';
+import { type Checked, type CheckOptions, checkRun } from './check.ts';
 import { type Explained, explainRun } from './evidence.ts';
 import { writeReports } from './render.ts';
 import { silenceText } from './silent-nodes.ts';
@@ -42,12 +42,17 @@ export interface Analyzed {
   readonly results: Results;
 }
 
+export type CheckedFolder = Analyzed & Pick<Checked, 'verdict'>;
+
 /**
  * Checks and measures a run folder, and writes its results and reports.
  *
  * Throws BadInput when it is not a run folder.
  */
-export async function analyze(folder: string, options: AnalyzeOptions = {}): Promise<Analyzed> {
+export async function analyze(
+  folder: string,
+  options: AnalyzeOptions & Pick<CheckOptions, 'allowsStalls'> = {},
+): Promise<CheckedFolder> {
   const recorded = await readRecorded(folder);
   const { spec } = recorded;
   await loadParts({ workloadFile: spec.workloadFile });
@@ -55,6 +60,7 @@ export async function analyze(folder: string, options: AnalyzeOptions = {}): Pro
   const measured = await measureRun(withThreshold(recorded, options.outageThresholdMs));
   const checked = await checkRun(recorded, {
     faults: measured.faults,
+    allowsStalls: options.allowsStalls,
     timeLimitMs: options.checkTimeoutMs,
   });
   const { checkers } = checked;
@@ -73,7 +79,7 @@ export async function analyze(folder: string, options: AnalyzeOptions = {}): Pro
   output?.write(`${consoleSummary(results, { report, replay, figures: lines, stream: output })}\n`);
   // A violation takes precedence over a failure to write the reports.
   if (failure !== undefined && results.valid !== false) throw failure;
-  return { folder, results };
+  return { folder, results, verdict: checked.verdict };
 }
 
 const exemptionLines = (result: CheckResult | undefined): readonly string[] =>
@@ -104,16 +110,13 @@ function writeResults(recorded: Recorded, explained: Explained) {
   }
 }
 
-function resultsOf(
-  recorded: Recorded,
-  { verdict, checkers, findings, claims }: Checked,
-  measured: Measured,
-): Results {
+function resultsOf(recorded: Recorded, checked: Checked, measured: Measured): Results {
   const { spec } = recorded;
   const { traceHash, version, proxy = '' } = recorded.circumstances;
+  const { verdict, checkers, claims } = checked;
   const { resources, harness } = measured;
   return {
-    ...outcomeOf(checkers, findings, claims),
+    ...outcomeOf(checked),
     ...failureIn(verdict),
     system: spec.system,
     ...(version === undefined ? {} : { systemVersion: version }),

@@ -18,7 +18,7 @@ import { checkerClaims, faultClaims } from './claims.ts';
 import { commandCheck } from './command-check.ts';
 import { type Finding, findings } from './findings.ts';
 import { readBackChecker } from './read-back.ts';
-import { withSymptoms } from './signature.ts';
+import { type Watched, withEarliest, withSymptoms } from './signature.ts';
 import { unlessSilent } from './silent-nodes.ts';
 import { unlessUnsupported } from './unsupported-calls.ts';
 import {
@@ -44,6 +44,7 @@ export interface FinishedRun {
   readonly assertions?: CheckResult;
   /** The same for the protocol events of a program. */
   readonly invariants?: CheckResult;
+  readonly watched?: Watched;
   readonly circumstances?: Circumstances;
   /** Why the history may be incomplete. */
   readonly warnings?: readonly string[];
@@ -111,7 +112,9 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
   const found = findings(run, options).filter((finding) => isSelected(finding, by));
   const kept = await unlessUnsupported(run, checkers, found);
   const first = verdictOf(kept.checkers, kept.findings);
-  const verdict = await withSymptoms(first, run, kept.checkers, kept.findings);
+  const named = await withSymptoms(first, run, kept.checkers, kept.findings);
+  const isExcused = kept.findings.some(({ kind }) => kind === 'unsupported-call');
+  const verdict = withEarliest(named, run, by?.includes('crash') !== false && !isExcused);
   return { verdict, ...kept, claims: sumOfClaims(claims) };
 }
 

@@ -15,10 +15,18 @@ import type { Anomaly, CheckResult } from '#checkers/checker';
 import { exitCodes } from '#packages/core/errors';
 import { asLine, stableText } from '#packages/core/stable-text';
 import type { Results } from '#reports/run/results';
+import type { NodeEnd } from '../../sim/process.ts';
 import type { FinishedRun } from './check.ts';
-import { crashesIn } from './crash.ts';
+import { crashesIn, crashSignature } from './crash.ts';
 import type { Finding } from './findings.ts';
-import { type CheckResults, type Symptom, sameCrash, type Verdict, verdictOf } from './verdict.ts';
+import {
+  type CheckResults,
+  type Symptom,
+  sameCrash,
+  symptomsIn,
+  type Verdict,
+  verdictOf,
+} from './verdict.ts';
 
 function signatureOf(checker: string, anomaly: Anomaly): string {
   const { name, signature = name, explanation } = anomaly;
@@ -99,6 +107,47 @@ export async function withSymptoms(
   const hasDoubt = rest.kind === 'undecided' && all.every(({ by }) => by === 'checker');
   return { ...verdict, ...failedWith(first, all), ...(hasDoubt && { doubt: rest.reason }) };
 }
+
+/** The first failures that a simulation saw while it ran. */
+export interface Watched {
+  /** Of a built-in algorithm's invariants. */
+  readonly violation?: Symptom | undefined;
+  readonly crash?: NodeEnd | undefined;
+  /** The protocol events before that crash. */
+  readonly crashContext?: readonly string[] | undefined;
+}
+
+/** A simulation knows which failure came first, and the others may be its effects. */
+export function withEarliest(
+  verdict: Verdict,
+  { watched = {}, invariants }: FinishedRun,
+  blamesCrash: boolean,
+): Verdict {
+  const { violation, crash, crashContext } = watched;
+  const symptoms = symptomsIn(verdict);
+  if (violation !== undefined) return failedWith(violation, symptoms);
+  if (crash === undefined || !blamesCrash) return verdict;
+  const violatedNs = invariants?.anomalies?.[0]?.events?.at(-1)?.timeNs ?? Infinity;
+  const earlier = symptoms.find(({ by }) => by === 'invariant' && violatedNs <= crash.timeNs);
+  return failedWith(earlier ?? crashSymptom(crash, symptoms, crashContext), symptoms);
+}
+
+/** Says more than the record in the history. Repro files identify the failure by this name. */
+const crashSymptom = (
+  { node, error, during }: NodeEnd,
+  checked: readonly Symptom[],
+  context: readonly string[] = [],
+): Symptom => ({
+  by: 'crash',
+  signature: crashSignature(error),
+  ...checked.find(({ by }) => by === 'crash'),
+  name: sameCrash(error),
+  explanation: [
+    `${node} ended itself: ${error}`,
+    ...(during === undefined ? [] : [`It was handling ${during}`]),
+    ...context,
+  ].join('\n'),
+});
 
 /** The verdict of a run that is reported by its failure `first`. */
 export function failedWith(first: Symptom, others: readonly Symptom[] = []) {

@@ -12,13 +12,14 @@ import type { CheckContext, Checker, CheckResult, Valid } from '#checkers/checke
 import { weightOf, worst } from '#checkers/checker';
 import { ofEveryRun } from '#checkers/every-run';
 import { checkers as known } from '#checkers/index';
-import { type Claim, gapsOfRun } from '#packages/core/claim';
+import { gapsOfRun } from '#packages/core/claim';
 import { exitCodes, messageOf } from '#packages/core/errors';
 import { isSameCrash } from '#packages/core/stable-text';
 import { gapTexts } from '#reports/kit/claim-text';
 import type { FoundBy } from '#reports/run/results';
 import type { Workload } from '#workloads/workload';
 import { invariants } from '../../systems/index.ts';
+import type { Checked } from './check.ts';
 import type { Finding } from './findings.ts';
 
 export type { FoundBy };
@@ -188,9 +189,9 @@ export function symptomsIn(verdict: Verdict): readonly Symptom[] {
 }
 
 /** The untested claims that no other reason explains. */
-function untested(claims: readonly Claim[], checkers: CheckResults, found: readonly Finding[]) {
+function untested({ verdict, claims, checkers, findings: found }: Checked) {
   const hasEndedEarly = found.some(({ kind }) => kind === 'interrupted');
-  if (hasEndedEarly || verdictOf(checkers, found).kind === 'failed') return [];
+  if (hasEndedEarly || verdict.kind === 'failed') return [];
   const gaps = gapsOfRun(claims).filter(({ kind, name, observation: { cause } }) =>
     kind === 'checker'
       ? checkers[name]?.valid === true
@@ -200,17 +201,14 @@ function untested(claims: readonly Claim[], checkers: CheckResults, found: reado
 }
 
 /** The verdict as `results.json` has it. A single run must have tested all of its claims. */
-export function outcomeOf(
-  checkers: CheckResults,
-  found: readonly Finding[],
-  claims: readonly Claim[],
-) {
+export function outcomeOf(run: Checked) {
+  const { checkers, findings: found } = run;
   const checked = Object.entries(checkers).map(([name, { valid, reason, anomalies = [] }]) => ({
     valid,
     anomalies,
     reason: reason ?? `${name} is ${String(valid)}`,
   }));
-  const all = [...checked, ...found, ...untested(claims, checkers, found)];
+  const all = [...checked, ...found, ...untested(run)];
   const valid = worst(all.map((one) => one.valid));
   // A test that stops at a violated invariant leaves the other checks without evidence.
   const hasStopped =
@@ -220,7 +218,7 @@ export function outcomeOf(
     .toSorted((a, b) => weightOf(b) - weightOf(a));
   return {
     valid,
-    exitCode: exitCodeOfRun(checkers, found, valid),
+    exitCode: exitCodeOfRun(run, valid),
     reasons: worstFirst.map(({ reason }) => reason),
   };
 }
@@ -228,10 +226,10 @@ export function outcomeOf(
 /**
  * A single run must also show what one test among many may lack: every kind of operation and fault.
  */
-function exitCodeOfRun(checkers: CheckResults, found: readonly Finding[], valid: Valid): number {
+function exitCodeOfRun({ verdict, checkers, findings }: Checked, valid: Valid): number {
   // A crash from which the cluster did not recover has the code of the stall.
-  const stalls = found.filter(({ rule }) => rule !== undefined);
-  const verdict = verdictOf(checkers, stalls.length > 0 ? stalls : found);
+  const hasStalled = findings.some(({ rule }) => rule !== undefined);
+  if (hasStalled && failedChecker(checkers) === undefined) return exitCodes.notRecovered;
   return worstExitCode([exitCodeOf(verdict), valid === true ? exitCodes.valid : exitCodes.unknown]);
 }
 

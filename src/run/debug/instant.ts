@@ -1,6 +1,5 @@
 /** Chooses where a replay stops: at a given time, or at its failure. */
 
-import { judgeAssertions } from '#checkers/assertions';
 import { BadInput } from '#packages/core/errors';
 import { listed } from '#reports/kit/text';
 import type { Crash } from '#reports/run/results';
@@ -66,8 +65,7 @@ export async function findFailure(
   run: ProgramRun,
   signature: string | undefined,
 ): Promise<{ readonly verdict: Verdict; readonly instant: Instant }> {
-  const { spec, history, probes, invariants } = run;
-  const assertions = run.assertions.length > 0 && judgeAssertions(run.assertions, history);
+  const { spec, history, probes, invariants, assertions } = run;
   const logs = logsInMemory(run.logs);
   const finished = { spec, history, probes, invariants, logs, ...(assertions && { assertions }) };
   const { verdict, checkers } = await checkRun(finished, { isBrief: true });

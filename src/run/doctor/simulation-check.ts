@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { SystemKind } from '../../system-kind/system.ts';
 import { findings } from '../analyze/findings.ts';
 import type { Verdict } from '../analyze/verdict.ts';
-import type { Simulated } from '../execute/simulate.ts';
+import type { SimulatedRun } from '../execute/simulated-run.ts';
 import { unstampedLogs } from '../folder/node-logs.ts';
 import { liveFormatOf } from '../programs/message-watch.ts';
 import { simulatedTrial } from '../programs/simulate-program.ts';
@@ -33,7 +33,7 @@ function faultsFor(kind: SystemKind, options: unknown, restarts: boolean, depose
 }
 
 /** `liveness` also passes a run that ended before its probes, as at the work budget. */
-function servingProblem(spec: TestSpec, run: Simulated, liveness: Verdict): string | undefined {
+function servingProblem(spec: TestSpec, run: SimulatedRun, liveness: Verdict): string | undefined {
   if (liveness.kind === 'failed') return liveness.explanation;
   if (liveness.kind === 'undecided') return liveness.reason;
   const hasServed = run.probes?.some((one) => one.kind === 'request' && one.outcome === 'served');
@@ -42,7 +42,7 @@ function servingProblem(spec: TestSpec, run: Simulated, liveness: Verdict): stri
   return findings(finishedRun(spec, run)).find(({ kind }) => kind === 'interrupted')?.reason;
 }
 
-const silenceIn = ({ captured }: Simulated, nodes: number): string[] =>
+const silenceIn = ({ captured }: SimulatedRun, nodes: number): string[] =>
   nodes > 1 && captured?.writes.length === 0
     ? [
         "The nodes sent each other nothing. Check their peers' addresses. If clients must wait for a",
@@ -53,14 +53,14 @@ const silenceIn = ({ captured }: Simulated, nodes: number): string[] =>
 /** A cluster that others join holds its first election only in `deposing`. */
 async function proposedMappings(
   { simulation, file }: SystemKind,
-  run: Simulated,
-  deposing: () => Promise<Simulated>,
+  run: SimulatedRun,
+  deposing: () => Promise<SimulatedRun>,
 ): Promise<AdapterCheck[]> {
   if (file === undefined || simulation?.runs !== 'in-worker') return [];
   const { proposalFor } = await import('../messages/propose/propose.ts');
   // An adapter in code may have a `proto` that cannot be loaded, and then gRPC stays undecoded.
   const format = await liveFormatOf(simulation).catch(() => ({}));
-  const propose = ({ captured }: Simulated) => proposalFor(captured?.writes ?? [], format);
+  const propose = ({ captured }: SimulatedRun) => proposalFor(captured?.writes ?? [], format);
   const first = propose(run);
   const lacksElection = first.mappings.appendEntries && !first.mappings.requestVote;
   return proposalChecks(lacksElection ? propose(await deposing()) : first);
@@ -85,17 +85,11 @@ export async function checkSimulation(
   const specOf = (deposes: boolean) =>
     buildSpec({ ...base, nodes, ...faultsFor(kind, options, restarts, deposes) }, 1);
   const spec = specOf(Boolean(offer?.declared.length));
-  const deposing = async (): Promise<Simulated> =>
-    (
-      await runInMemory(specOf(true), {
-        by: [],
-        files: { folder: join(folder, 'election') },
-        signal,
-      })
-    ).run;
+  const deposing = (): Promise<SimulatedRun> =>
+    runInMemory(specOf(true), { by: [], files: { folder: join(folder, 'election') }, signal });
   const { isNative, supported } = await simulatedTrial(spec, signal);
   const workloads = supported?.workloads ?? declared;
-  const { verdict, run } = await runInMemory(spec, {
+  const { verdict, ...run } = await runInMemory(spec, {
     by: ['crash', 'liveness'],
     core: 'all',
     isVerified: true,

@@ -14,10 +14,11 @@ import { append, BufferedFiles, writeHistory } from '../folder/write-files.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { warnOnce } from '../warn-once.ts';
 import { clusterInWords, progressOn, type RunInFolder } from './run-in-folder.ts';
-import { type Simulated, simulate } from './simulate.ts';
+import { simulate } from './simulate.ts';
+import type { SimulatedRun } from './simulated-run.ts';
 
 /** Rejects as `simulate` does. */
-export async function recordSimulated(run: RunInFolder, isVerified = true): Promise<Simulated> {
+export async function recordSimulated(run: RunInFolder, isVerified = true): Promise<SimulatedRun> {
   const { folder, status, core, signal, inspectPort } = run;
   const startedAt = new Date().toISOString();
   // Virtual time starts at 0, in histories as in traces.
@@ -60,7 +61,7 @@ export async function recordSimulated(run: RunInFolder, isVerified = true): Prom
   return simulated;
 }
 
-async function decodedLog({ spec, signal }: RunInFolder, { events, captured }: Simulated) {
+async function decodedLog({ spec, signal }: RunInFolder, { events, captured }: SimulatedRun) {
   const simulator = systems.get(spec.system)?.simulation;
   if (!events || !captured?.writes.length || simulator?.runs !== 'in-worker')
     return { events, notes: [] };

@@ -15,7 +15,8 @@ import { spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { RunControl } from './control.ts';
 import { execute } from './execute.ts';
-import type { Simulated, SimulateOptions } from './simulate.ts';
+import type { SimulateOptions } from './simulate.ts';
+import type { SimulatedRun } from './simulated-run.ts';
 
 /**
  * Virtual time for healing, pending operations and the liveness checks, besides the recovery
@@ -32,7 +33,7 @@ export async function simulateInProcess(
   simulator: InProcessSimulator,
   spec: TestSpec,
   given: SimulateOptions,
-): Promise<Omit<Simulated, 'brokenNodes'>> {
+): Promise<SimulatedRun> {
   const files = new BufferedFiles();
   const options = { ...given, ...(given.files && writingTo(given.files.folder, files, spec)) };
   const { log, onSamples, onProgress } = options;

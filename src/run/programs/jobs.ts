@@ -3,25 +3,11 @@
  * programs run under virtual time.
  */
 
-import type { PassedAssertion } from '#checkers/assertions';
-import type { CheckResult } from '#checkers/checker';
-import type { FaultRecord } from '#nemesis/schedule/player';
-import type { History } from '#packages/core/history/operation';
-import type { SourceCoverage } from '#packages/core/source-coverage';
-import type { LoggedEvent } from '#reports/trace/event-log';
-import type { Feature } from '../../sim/feature.ts';
-import type { NodeEnd } from '../../sim/process.ts';
-import type { Removal } from '../../sim/runtime/fs/removals.ts';
-import type { Captured } from '../../sim/runtime/net/capture.ts';
-import type { PatternMatches } from '../../system-kind/protocol.ts';
-import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system.ts';
-import type { DebugResults, DebugTask } from '../debug/tasks.ts';
+import type { DebugTask } from '../debug/tasks.ts';
 import type { OnProgress } from '../execute/perform.ts';
 import type { SentError } from '../execute/sent-error.ts';
-import type { ProbeRecord } from '../rules/probes.ts';
-import type { Supported } from '../spec/abilities.ts';
+import type { ProgramFields, SimulatedRun } from '../execute/simulated-run.ts';
 import type { TestSpec } from '../spec/spec.ts';
-import type { Sighting } from '../triggers/observer.ts';
 import type { SlowTest } from './slow-tests.ts';
 
 export interface ProgramJob {
@@ -42,8 +28,6 @@ export interface ProgramJob {
   readonly debug?: DebugTask;
   /** Only starts the cluster, and fits the test to its clients. */
   readonly isTrial?: boolean;
-  /** With `findsPoints`: the crash points that the nodes reached. */
-  readonly sightings?: readonly Sighting[];
   /**
    * With `isTrial`: also reports the supported workloads, after trying other values than integers
    * or without.
@@ -51,58 +35,7 @@ export interface ProgramJob {
   readonly values?: 'tried' | 'integers';
 }
 
-export interface ProgramRun extends DebugResults {
-  /** With workload options that fit the adapter's clients. */
-  readonly spec: TestSpec;
-  readonly history: History;
-  readonly faults: readonly FaultRecord[];
-  readonly probes: readonly ProbeRecord[];
-  readonly ended: 'exhausted' | 'aborted';
-  /** Time 0 of the history on the simulation's timeline. */
-  readonly originNs: number;
-  readonly endNs: number;
-  readonly traceHash: string;
-  readonly build?: ModuleBuild;
-  /** Of an installed server. */
-  readonly version?: string;
-  /** If any native program ran. */
-  readonly host?: HostInputs;
-  /** Whether a node is a native program. */
-  readonly isNative: boolean;
-  readonly counts: Readonly<Record<'messages' | 'bytes' | 'fsyncs' | 'events', number>>;
-  readonly ends: readonly NodeEnd[];
-  /** When nodes became leaders, on the clock of the history. */
-  readonly electedNs: readonly number[];
-  /** The result of checking the protocol events, with their `eventCounts`. */
-  readonly invariants: CheckResult;
-  /** What the patterns of `events` matched, by event. */
-  readonly matches: ReadonlyMap<string, PatternMatches> | undefined;
-  readonly down: readonly string[];
-  /**
-   * The directories that existed before the workload and are gone at the end, on the clock of the
-   * history.
-   */
-  readonly removed: readonly (Removal & { readonly node: string })[];
-  /**
-   * On the clock of the history, so the start of the cluster has negative times. Empty without
-   * `logsEvents`.
-   */
-  readonly events: readonly LoggedEvent[];
-  /** With `files`: the bytes of the messages between nodes. */
-  readonly captured?: Captured | undefined;
-  /** What each node printed. */
-  readonly logs: ReadonlyMap<string, string>;
-  /** When each of those lines began. */
-  readonly logTimesMs: ReadonlyMap<string, readonly number[]>;
-  /** The first line about each outcome of each assertion on each node. */
-  readonly assertions: readonly PassedAssertion[];
-  /** With `findsFeatures`: what the nodes reached during the workload. */
-  readonly features?: readonly Feature[];
-  /** With `coversLines`: what this test and the worker's earlier ones have reached. */
-  readonly source?: SourceCoverage;
-  /** With `values`. */
-  readonly supported?: Supported;
-}
+export type ProgramRun = SimulatedRun & ProgramFields;
 
 export type Request = { readonly job: ProgramJob } | 'abort' | 'interrupt' | 'heap';
 

@@ -3,6 +3,7 @@
  * schedule, in virtual time.
  */
 
+import { judgeAssertions } from '#checkers/assertions';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import { sparesSetUp } from '#nemesis/power-loss';
 import type { Clock } from '#nemesis/schedule/clock';
@@ -387,6 +388,7 @@ function summary(
   history: History,
 ) {
   const { timeline, hash } = simulation;
+  const traffic = system.traffic();
   const fsyncs = system.nodes.reduce((sum, { disk }) => sum + disk.fsyncs, 0);
   // Without error texts, which may contain paths, and without the remarks that older repros lack.
   hash.json(
@@ -398,7 +400,14 @@ function summary(
     originNs: test.originNs,
     endNs: test.endNs,
     traceHash: hash.digest(),
-    counts: { ...system.traffic(), fsyncs, events: timeline.events },
+    counters: {
+      ...traffic,
+      delivered: traffic.messages,
+      lost: 0,
+      duplicated: 0,
+      fsyncs,
+      events: timeline.events,
+    },
     isNative: system.nodes.some(({ machine }) => simulation.nativeMachines.has(machine)),
     ...(system.build && { build: system.build }),
     ...(system.version && { version: system.version }),
@@ -489,12 +498,14 @@ async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCal
   test.features?.addBlocks(
     takeCoverage(),
     Math.min(time * 1e3, run.endNs / 1e6) / 2,
-    run.counts.events / 2,
+    run.counters.events / 2,
   );
   const inputs = hostInputsOf(simulation);
   const features = test.features?.found.toSorted((a, b) => a.ms - b.ms);
+  const { assertions, ...rest } = run;
   return {
-    ...run,
+    ...rest,
+    ...(assertions.length > 0 && { assertions: judgeAssertions(assertions, run.history) }),
     events,
     captured: simulation.network.capture,
     logs: logsOf(system, (log) => log.text()),

@@ -1,11 +1,11 @@
 /** `simulate` for users' programs. */
 
-import { judgeAssertions } from '#checkers/assertions';
 import { BadInput, Undecided } from '#packages/core/errors';
 import { simulatesBuild } from '../../adapter/go/server.ts';
 import type { Options } from '../../adapter/system.ts';
 import { adapterOf, systems } from '../../systems/index.ts';
-import type { Simulated, SimulateOptions } from '../execute/simulate.ts';
+import type { SimulateOptions } from '../execute/simulate.ts';
+import type { SimulatedRun } from '../execute/simulated-run.ts';
 import { migrated } from '../spec/migrate.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { ProgramRun } from './jobs.ts';
@@ -14,7 +14,7 @@ import { runProgram, runProgramTwice } from './run-program.ts';
 export async function simulateProgram(
   spec: TestSpec,
   options: SimulateOptions,
-): Promise<Omit<Simulated, 'brokenNodes'>> {
+): Promise<SimulatedRun> {
   const { core, files, isVerified, features, findsPoints } = options;
   const job = {
     spec: migrated(spec),
@@ -25,19 +25,7 @@ export async function simulateProgram(
     coversLines: options.coversLines,
     findsPoints,
   };
-  const {
-    counts,
-    assertions,
-    supported: _,
-    ...run
-  } = await (isVerified ? runProgramTwice : runProgram)(job, options);
-  return {
-    ...run,
-    counters: { ...counts, delivered: counts.messages, lost: 0, duplicated: 0 },
-    ...(assertions.length > 0 && { assertions: judgeAssertions(assertions, run.history) }),
-    behind: [],
-    owing: [],
-  };
+  return (isVerified ? runProgramTwice : runProgram)(job, options);
 }
 
 /**

@@ -17,6 +17,14 @@ import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
 import { campaign, run } from './support.ts';
 
+const stale = {
+  kind: 'failed',
+  by: 'checker',
+  name: 'register',
+  explanation: 'stale',
+  signature: 'checker register: stale',
+} as const;
+
 describe('campaign: repro of a run', () => {
   const store = mkdtempSync(join(tmpdir(), 'dissent-campaign-'));
   after(() => rmSync(store, { recursive: true, force: true }));
@@ -24,19 +32,17 @@ describe('campaign: repro of a run', () => {
   it('contains the spec, the scripted operations and the failure', async () => {
     const request = { system: 'raft', world: 'sim', nodes: 3, clients: 3, rate: 50, time: 3 };
     const spec = buildSpec({ ...request, nemesis: ['kill'] }, 5);
-    const { folder, results } = await runTest(spec, { store });
-    assert.equal(reproOfRun(await outcomeIn(folder, results)), undefined);
+    const ran = await runTest(spec, { store });
+    assert.equal(reproOfRun(await outcomeIn(ran)), undefined);
 
-    const found = { valid: false, reason: 'stale', anomalies: [] } as const;
-    const stale: Results = { ...results, valid: false, exitCode: 1, checkers: { register: found } };
-    const repro = reproOfRun(await outcomeIn(folder, stale));
+    const repro = reproOfRun(await outcomeIn({ ...ran, verdict: stale }));
     assert.deepEqual(repro?.failure, {
       by: 'checker',
       name: 'register',
       explanation: 'stale',
       signature: 'checker register: stale',
     });
-    const { history } = await readRecorded(folder);
+    const { history } = await readRecorded(ran.folder);
     const invocations = history.filter(
       ({ type, process, time }) => type === 'invoke' && process !== 'nemesis' && time < 3e9,
     );
@@ -65,10 +71,9 @@ describe('campaign: repro of a run', () => {
       const request = { system: 'raft', world: 'sim', nodes: 3, clients: 3, rate: 20, time: 3 };
       const spec = buildSpec({ ...request, nemesis: ['kill'] }, 5);
       const ran = await runTest(spec, { store: join(folder, 'real') });
-      const found = { valid: false, reason: 'stale', anomalies: [] } as const;
-      const results: Results = { ...ran.results, exitCode: 1, checkers: { register: found } };
+      const results: Results = { ...ran.results, exitCode: 1, failures: [stale] };
       writeFileSync(join(ran.folder, runFiles.results), JSON.stringify(results));
-      const repro = reproOfRun(await outcomeIn(ran.folder, results));
+      const repro = reproOfRun(await outcomeIn({ ...ran, verdict: stale }));
       assert.ok(repro !== undefined);
       const path = join(ran.folder, reproFile);
       const inRealWorld = { ...repro.spec, world: 'real', sim: undefined };
@@ -80,14 +85,6 @@ describe('campaign: repro of a run', () => {
       });
       return { folder, one, results };
     }
-
-    const stale = {
-      kind: 'failed',
-      by: 'checker',
-      name: 'register',
-      explanation: 'stale',
-      signature: 'checker register: stale',
-    } as const;
 
     /** A fake runner that creates a folder per run and echoes the scripted operations. */
     const fakeRunner = ({ folder, results }: Failed, fails: (test: TestSpec) => boolean) => {

@@ -5,12 +5,8 @@ import { join } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
 import { huntSummary } from '#reports/hunt/console';
 import { type HuntResult, huntExitCode, merge } from '#src/batch/formats/hunt-result';
-import {
-  type HuntLimits,
-  type HuntWorld,
-  runHunt,
-  type TestedSeed,
-} from '#src/batch/hunt/run-hunt';
+import type { Attempt } from '#src/batch/hunt/jobs';
+import { type HuntLimits, type HuntWorld, runHunt } from '#src/batch/hunt/run-hunt';
 import { unfinishedHunt } from '#src/batch/hunt/stored';
 import type { Verdict } from '#src/run/analyze/verdict';
 
@@ -25,7 +21,7 @@ function world(
   const tried: number[] = [];
   const faultsOf = (seed: number) =>
     verdicts[seed]?.faults ?? { [seed === 5 ? 'pause' : 'kill']: 2 };
-  const one = (seed: number): TestedSeed => ({
+  const one = (seed: number): Attempt => ({
     seed,
     verdict: verdicts[seed] ?? { kind: 'passed' },
     virtualSeconds: 2,
@@ -45,7 +41,23 @@ function world(
       triggered: 0,
       sequences: [],
     },
-    save() {
+  });
+  return {
+    tried,
+    world: 'sim',
+    workers: 1,
+    repeats: true,
+    space: { faults: ['kill', 'pause', 'partition'], workloads: ['register', 'bank'] },
+    crashPoints: () => [
+      {
+        name: 'sync',
+        seen: 1,
+        faults: ['kill', 'disk'],
+        covered: tried.includes(3) ? ['kill'] : [],
+      },
+    ],
+    seedsPerJob: () => 2,
+    save({ seed }) {
       const failure = {
         seed,
         by: 'checker',
@@ -66,22 +78,6 @@ function world(
         }),
       };
     },
-  });
-  return {
-    tried,
-    world: 'sim',
-    workers: 1,
-    repeats: true,
-    space: { faults: ['kill', 'pause', 'partition'], workloads: ['register', 'bank'] },
-    crashPoints: () => [
-      {
-        name: 'sync',
-        seen: 1,
-        faults: ['kill', 'disk'],
-        covered: tried.includes(3) ? ['kill'] : [],
-      },
-    ],
-    seedsPerJob: () => 2,
     attempt: async (seeds) => {
       if (brokenAt !== undefined && seeds.includes(brokenAt)) throw new HarnessFailure('no disk');
       tried.push(...seeds);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { CheckResult } from '#checkers/checker';
 import type { Operation } from '#packages/core/history/operation';
 import type { Results } from '#reports/run/results';
-import { evidenceIn } from '#src/batch/hunt/witness';
+import { evidenceIn } from '#src/run/witness';
 
 const results = (checkers: Readonly<Record<string, CheckResult>>): Results => ({
   valid: true,

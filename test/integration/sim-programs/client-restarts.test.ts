@@ -37,7 +37,7 @@ describe('costly client programs', function () {
   async function timeoutsWith(sim: object): Promise<number> {
     const schedule = [{ at: 1000, for: 3000, target: 'n1', fault: { kind: 'pause' } }];
     const size = { nodes: 1, clients: 3, rate: 30, time: 5, opTimeoutMs: 200 };
-    const { run, verdict } = await runInMemory(
+    const { verdict, ...run } = await runInMemory(
       buildSpec({ system, world: 'sim', ...size, schedule, sim }, 1),
     );
     assert.deepEqual(verdict, { kind: 'passed' });

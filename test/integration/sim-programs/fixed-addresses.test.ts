@@ -16,7 +16,7 @@ describe('fixed addresses in simulation', () => {
 
   for (const [name, layout] of Object.entries(layouts)) {
     it(`applies faults to ${name}, also after a redirect`, async () => {
-      const { run } = await runInMemory(
+      const run = await runInMemory(
         buildSpec({ ...request, system: await load(layout), schedule }, 1),
       );
       const written = pairs(run.history).filter(

@@ -25,11 +25,11 @@ describe('the work budget of a simulated program', function () {
 
   it('ends a message storm as a liveness failure, at the same point whatever is observed', async () => {
     const spec = await specOf('storm', 0.1, { recoveryTimeoutMs: 60_000 });
-    const { verdict, run } = await runInMemory(spec);
+    const { verdict, ...run } = await runInMemory(spec);
     assert.deepEqual(signaturesOf(verdict), [storm]);
     assert.match(JSON.stringify(verdict), /message storm: .* \(busiest: n[12] \d+ %, n[12] /);
     assert.ok(run.endNs < 8e9);
-    assert.equal((await runInMemory(spec, { findsPoints: true })).run.traceHash, run.traceHash);
+    assert.equal((await runInMemory(spec, { findsPoints: true })).traceHash, run.traceHash);
   });
 
   it('lets a test of an earlier release run to its recorded end', async () => {
@@ -45,7 +45,7 @@ describe('the work budget of a simulated program', function () {
   it('ends messages that multiply, also if they begin under a fault', async () => {
     const cut = { at: 500, for: 2400, target: 'n3', fault: { kind: 'pause' } };
     for (const schedule of [[kill(500)], [cut, kill(500)]]) {
-      const { verdict, run: ran } = await run('multiplying', 0.03, { schedule });
+      const { verdict, ...ran } = await run('multiplying', 0.03, { schedule });
       assert.deepEqual(signaturesOf(verdict), [storm]);
       assert.ok(ran.endNs < 2e9);
     }
@@ -61,7 +61,7 @@ describe('the work budget of a simulated program', function () {
     const long = { time: 8, schedule: [kill(6000)] };
     const busy = await run('busy-in-fault', 0.1, long);
     assert.deepEqual(busy.verdict, { kind: 'passed' });
-    assert.ok(busy.run.counters.messages > 10_000);
+    assert.ok(busy.counters.messages > 10_000);
     assert.deepEqual((await run('chatty', 0.1, { time: 6 })).verdict, { kind: 'passed' });
     const { verdict } = await run('busy-in-fault', 0.01, long);
     assert.match(JSON.stringify(verdict), /"undecided".*exceeded its work budget/);
@@ -80,7 +80,7 @@ describe('the work budget of a simulated program', function () {
     const long = { time: 60, rate: 10 };
     const [tight, ample] = [await run('quiet', 0.002, long), await run('quiet', 100, long)];
     assert.deepEqual(tight.verdict, { kind: 'passed' });
-    assert.equal(tight.run.traceHash, ample.run.traceHash);
+    assert.equal(tight.traceHash, ample.traceHash);
   });
 
   it('covers the start of the cluster, which an interruption also ends', async () => {

@@ -7,8 +7,8 @@ import { faultWords } from '#reports/trace/fault-words';
 import type { AlgorithmKind } from '#src/builtin/consensus/algorithm-kind';
 import { eventWords, messageWords } from '#src/builtin/consensus/words';
 import type { SimEvent, Traced } from '../../../builtin/sim/index.ts';
+import type { SimulatedOutcome } from '../../../run/outcome.ts';
 import { algorithmOf } from '../../../systems/index.ts';
-import type { SimulatedOutcome } from '../run-simulated.ts';
 
 export interface Happened {
   readonly ms: number;

@@ -3,7 +3,7 @@
 import { gapsOfRun } from '#packages/core/claim';
 import { gapTexts } from '#reports/kit/claim-text';
 import { whyUnchecked } from '../../../run/analyze/claims.ts';
-import type { Outcome } from '../runner.ts';
+import type { Outcome } from '../../../run/outcome.ts';
 import { claimsOfTest } from '../test-claims.ts';
 import type { Repro } from './repro.ts';
 

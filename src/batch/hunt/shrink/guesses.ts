@@ -5,7 +5,7 @@
 
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
-import type { Evidence } from '../runner.ts';
+import type { Evidence } from '../../../run/outcome.ts';
 import type { ScriptedTest } from './shrink.ts';
 
 /** Time for the response to the last operation of the witness. */

@@ -1,14 +1,10 @@
 /** The simulations of a shrinker whose search runs in the main thread. */
 
 import type { FoundBy } from '../../../run/analyze/verdict.ts';
+import type { SimulatedOutcome } from '../../../run/outcome.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { KnownFailure } from '../known/match.ts';
-import {
-  inconclusive,
-  recordSimulated,
-  runSimulated,
-  type SimulatedOutcome,
-} from '../run-simulated.ts';
+import { inconclusive, recordSimulated, runSimulated } from '../run-simulated.ts';
 import type { Run } from '../runner.ts';
 import { Lookahead } from './lookahead.ts';
 import type { Candidates } from './shrink-failure.ts';

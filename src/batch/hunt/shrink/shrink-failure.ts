@@ -9,6 +9,7 @@
 
 import { Interrupted } from '#packages/core/errors';
 import { symptomsIn } from '../../../run/analyze/verdict.ts';
+import type { Outcome } from '../../../run/outcome.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { showing } from '../known/match.ts';
 import {
@@ -20,7 +21,7 @@ import {
   scripted,
 } from '../repro/repro.ts';
 import type { Rate } from '../repro/reproduction-rate.ts';
-import type { Outcome, Run } from '../runner.ts';
+import type { Run } from '../runner.ts';
 import { amplifications } from './amplify.ts';
 import { guesses } from './guesses.ts';
 import {

@@ -3,6 +3,7 @@
 import { BadInput, SeedFailure, Undecided } from '#packages/core/errors';
 import { type FoundBy, symptomsIn } from '../../../run/analyze/verdict.ts';
 import { phaseStartNs } from '../../../run/execute/phase-marks.ts';
+import type { SimulatedOutcome } from '../../../run/outcome.ts';
 import { notDeterministic } from '../../../run/programs/run-program.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { electionTimeoutOf } from '../generate/space.ts';
@@ -15,7 +16,6 @@ import {
   recordSimulated,
   runSimulated,
   type SimulatedOptions,
-  type SimulatedOutcome,
 } from '../run-simulated.ts';
 import type { Run } from '../runner.ts';
 import { drawTest, strategyOf } from '../strategies.ts';

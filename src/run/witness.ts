@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import type { History, Operation } from '#packages/core/history/operation';
 import type { Results } from '#reports/run/results';
-import { failedChecker } from '../../run/analyze/verdict.ts';
-import type { Evidence } from './runner.ts';
+import { failedChecker } from './analyze/verdict.ts';
+import type { Evidence } from './outcome.ts';
 
 /** Violations of invariants: only their times are read. */
 const violationsSchema = z
