@@ -13,7 +13,7 @@ import { rescheduleTimers } from './globals/timers.ts';
 import { crashIn } from './go/traces.ts';
 import type { Machine } from './kernel/machine.ts';
 import type { Exit, VirtualProcess } from './kernel/process.ts';
-import { outside } from './kernel/running.ts';
+import { outside, running } from './kernel/running.ts';
 import type { Simulation } from './kernel/simulation.ts';
 import { startDateAdvice } from './kernel/start-date.ts';
 import { type Command, launch, pipeNs } from './launch.ts';
@@ -83,7 +83,14 @@ export class ProgramNode implements SimProcess {
     this.clock = this.machine.clock;
     this.disk = this.machine.volume;
     const { record } = simulation;
-    this.disk.record = record && ((kind, text) => record(id, kind, text));
+    this.disk.record =
+      record &&
+      ((kind, text) => {
+        const commit = () => record(id, kind, text);
+        // A process may be ahead of the timeline, and a kill then undoes its operations.
+        if (running.process?.machine === this.machine) running.process.effect({ commit });
+        else commit();
+      });
   }
 
   get isDown(): boolean {

@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { runReal } from '#src/batch/hunt/run-real';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { buildSpec, loadSystemFile } from '#src/index';
+import { runProgram } from '#src/run/programs/run-program';
 import { hunt, readRepro, replayRepro } from '#src/sim-api';
 import { temporaryFolder } from '../../safety/support/counting-cluster.ts';
 import { needsMounts } from '../../safety/support/disk-user.ts';
@@ -47,6 +48,16 @@ describe('crash points', function () {
     assert.equal(await verdictAt('remove snapshot'), 'passed');
     assert.equal(await verdictAt('rename snapshot'), 'failed');
     assert.equal(await verdictAt('fsync .'), 'passed');
+  });
+
+  it('the event log omits the calls that a kill has undone', async () => {
+    const spec = testOf('window', [at(window, { kind: 'kill' }, { at: 1000 })]);
+    const { events } = await runProgram({ spec, stopsAtCrash: true, logsEvents: true });
+    const before = events.slice(
+      0,
+      events.findIndex(({ text }) => text.startsWith('killed')),
+    );
+    assert.equal(before.findLast(({ kind }) => kind === 'disk').text, 'removal of snapshot');
   });
 
   it('a kill interrupts a recovery, and observing changes nothing', async () => {

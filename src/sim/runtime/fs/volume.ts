@@ -193,6 +193,8 @@ export class Volume implements ProcessDisk {
   beginSync(inode: Inode, call: SyncCall): Sync {
     const early = this.#failEarly('sync', call, this.#announce('fsync', this.#nameOf(inode)));
     this.record?.('disk', `${call} of ${this.#nameOf(inode)}`);
+    // A record waits for the timeline as a change does. A run without records needs the same event.
+    this.onChange(() => undefined);
     const sync = this.#model.beginSync(inode, inode instanceof File ? call : 'directory');
     const delays = this.#troubles.map((one) => (one.kind === 'slow' ? one.fsyncMs : 0));
     const slowMs = Math.max(0, ...delays);
