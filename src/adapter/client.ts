@@ -48,6 +48,11 @@ export interface Dialler<Request> {
    * neither latency nor a timeout.
    */
   readonly needsStart?: ((node: string) => boolean) | undefined;
+  /**
+   * Set it if a client may refuse every request because its own socket is dead. Clients are then
+   * replaced when no node has served one for a while, and that call has this outcome.
+   */
+  readonly whenStuck?: 'fail' | 'unknown' | undefined;
 }
 
 type Attempt =
@@ -56,6 +61,8 @@ type Attempt =
   | { readonly kind: 'refused'; readonly error: string; readonly next: string | undefined };
 
 const shortestAttemptMs = 100;
+
+const stuckMs = 2000;
 
 const longestTimerMs = 2 ** 31 - 1;
 
@@ -85,6 +92,8 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
   #wanted: Set<string> | undefined;
   /** Why the latest start of a client process for a node failed. */
   readonly #startErrors = new Map<string, string>();
+  /** Since when every attempt has been refused. */
+  #refusedSinceMs: number | undefined;
 
   constructor(home: string, dialler: Dialler<Request>) {
     this.#home = home;
@@ -117,10 +126,12 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
       }
       const attempt = await this.#attempt(node, call, deadlineMs - performance.now());
       if (attempt.kind !== 'refused') {
+        this.#refusedSinceMs = undefined;
         const refusal = refusals.get(this.#home);
         return node === this.#home ? attempt : { ...attempt, node, ...(refusal && { refusal }) };
       }
       const { error, next } = attempt;
+      this.#refusedSinceMs ??= performance.now();
       tried.add(node);
       refusals.set(node, error);
       const other = this.#nextNode(tried, node, next);
@@ -131,9 +142,20 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
       }
       node = other ?? this.#preferredNode;
       if (deadlineMs - performance.now() < shortestAttemptMs) {
-        return { kind: 'fail', error: summarizeRefusals(refusals) };
+        return { kind: this.#replaceStuckClients() ?? 'fail', error: summarizeRefusals(refusals) };
       }
     }
+  }
+
+  #replaceStuckClients(): Dialler<Request>['whenStuck'] {
+    const { whenStuck } = this.#dialler;
+    if (!whenStuck || performance.now() - (this.#refusedSinceMs ?? Infinity) < stuckMs)
+      return undefined;
+    const stuck = [...this.#clients.keys()].filter((node) => this.#dialler.isUp(node));
+    if (stuck.length === 0) return undefined;
+    this.#refusedSinceMs = undefined;
+    for (const node of stuck) this.#disconnect(node);
+    return whenStuck;
   }
 
   /** The home node, as long as it is a member. */

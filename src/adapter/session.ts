@@ -69,9 +69,14 @@ export const runOf = (target: Target, workload: NativeWorkload | undefined): Run
   address: (node) => target.address(node),
 });
 
+/** Other clients refuse only after a response, or are replaced by their own rules. */
+const hasCustomClient = ({ file, system }: Target): boolean =>
+  /\.[cm]?[jt]s$/.test(file) && system.clientProgram === undefined;
+
 const diallerOf = <Request extends { readonly f: string }>(
   target: Target,
   connect: Dialler<Request>['connect'],
+  whenStuck: Dialler<Request>['whenStuck'] = 'fail',
 ): Dialler<Request> => ({
   get nodes() {
     return target.nodes();
@@ -80,6 +85,7 @@ const diallerOf = <Request extends { readonly f: string }>(
   connect: leaderOnly(target, connect),
   retryPauseMs: target.retryPauseMs,
   needsStart: target.needsStart,
+  whenStuck: hasCustomClient(target) ? whenStuck : undefined,
   onUnexplained(what, isSuspect) {
     const { context, file } = target;
     if (isSuspect && context.onSuspectResponse?.(what)) return;
@@ -222,7 +228,8 @@ export async function nativeSession(
     const client = await open(node);
     return replicas.observed(checked(client, workload), client, node);
   };
-  const dialler = diallerOf(target, dial);
+  // It may hold locks or positions, whose loss checkers expect only after an indeterminate outcome.
+  const dialler = diallerOf(target, dial, 'unknown');
   return {
     dial,
     marker,

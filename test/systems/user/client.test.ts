@@ -52,6 +52,23 @@ describe("an adapter's client", () => {
     assert.deepEqual(outcome, { kind: 'fail', error: 'attempt 1' });
   });
 
+  it('replaces a client that refuses everything for 2 s, which helps no failed server', async () => {
+    const outcomes = async (isServing: boolean) => {
+      let sockets = 0;
+      const connect = async () => {
+        const works = ++sockets > 1 && isServing;
+        return { invoke: () => (works ? Promise.resolve(1) : Promise.reject(refused('closed'))) };
+      };
+      const dialler = { nodes: ['n1'], isUp: () => true, connect, whenStuck: 'unknown' };
+      const connection = connectUser('n1', dialler);
+      return [(await connection.call(write, 2500)).kind, (await connection.call(write, 200)).kind];
+    };
+    assert.deepEqual(await Promise.all([true, false].map(outcomes)), [
+      ['unknown', 'ok'],
+      ['unknown', 'fail'],
+    ]);
+  });
+
   it('emulates all operations with `update`, recomputing after a conflict', async () => {
     const store = new Map<string, unknown>([['k', [1]]]);
     let tries = 0;
