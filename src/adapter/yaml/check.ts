@@ -7,6 +7,7 @@ import { shown } from '#packages/core/shape';
 import { filters, placeholdersIn } from '../template.ts';
 import { programNames } from './client-program.ts';
 import { addressNames, commandWords, fallbackNames, nodeNames, portsOf } from './placeholders.ts';
+import { requestIdNames } from './request-ids.ts';
 import {
   type Command,
   type Described,
@@ -155,6 +156,7 @@ function inClient(client: Described['client'], options: readonly string[]): Prob
       'key',
       ...own,
       ...options,
+      ...requestIdNames,
     ]);
   return [
     ...inRequest('read', read),

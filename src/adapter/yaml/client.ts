@@ -8,8 +8,9 @@ import { hasPadding } from '#workloads/value-size';
 import { Mistake, UnexplainedResponse } from '../mistakes.ts';
 import type { Address, At, Client } from '../system.ts';
 import { filters } from '../template.ts';
-import { Exchange, typeOf } from './exchange.ts';
+import { Exchange, type Reply, typeOf } from './exchange.ts';
 import { Observations, unexplained } from './observations.ts';
+import { RequestIds } from './request-ids.ts';
 import type { Dial } from './requests.ts';
 import { excerpt, type Response } from './responses.ts';
 import { type ClientRequest, type DescribedClient, resultFields } from './schema.ts';
@@ -71,7 +72,17 @@ class DescribedConnection {
 
   async read(key: string): Promise<unknown> {
     const seen = this.#seen;
-    const { response, value, assumed } = await this.#exchange.read(key);
+    let reply: Reply;
+    try {
+      reply = await this.#exchange.read(key);
+    } catch (error) {
+      const rule = this.#exchange.overlap?.rule;
+      // A follower's refusal may also say `found: false`.
+      if (rule && !seen.hasReadMissing && (rule !== 'refused' || this.last))
+        await this.#verifyOverlap(key).catch(ignoreTransient);
+      throw error;
+    }
+    const { response, value, assumed } = reply;
     if (value === undefined) {
       if (!seen.hasReadMissing) await this.#verifyError(key).catch(ignoreTransient);
       throw new Error(excerpt(response));
@@ -147,6 +158,20 @@ class DescribedConnection {
     }
   }
 
+  /** A rule that matches every missing key would make a correct server look unavailable. */
+  async #verifyOverlap(beside: string): Promise<void> {
+    for (; ; this.#seen.missingErrors += 1) {
+      if ((await this.#roundTrip(beside)).value === undefined) return;
+      await this.#exchange.read(this.#seen.probeKey(beside)).catch(ignoreTransient);
+      const { overlap } = this.#exchange;
+      if (overlap === undefined || this.#seen.hasReadMissing) return;
+      if (this.#seen.missingErrors < missingRounds) continue;
+      const problem = `of a missing key matches \`missing\`, but also \`${overlap.rule}\`, which takes precedence`;
+      const next = `exclude it from \`${overlap.rule}\`, as in \`{ has: Error, lacks: not found }\``;
+      throw unexplained('read', overlap.response, problem, next);
+    }
+  }
+
   /** A value of a type that no client wrote is either corrupt, or still in its envelope. */
   async #verifyEncoding(beside: string): Promise<void> {
     const { response, value } = await this.#roundTrip(beside);
@@ -190,10 +215,11 @@ export function connectorOf(
   dial: Dial,
 ): (address: Address, at: At) => Promise<Client> {
   const seen = new Observations();
+  const ids = new RequestIds();
   const { cas } = described;
   return async (address, at) => {
     const channel = await dial(address, described.read, !at.isSimulated);
-    const exchange = new Exchange(described, channel, at, seen);
+    const exchange = new Exchange(described, channel, at, seen, ids.open(at));
     const connection = new DescribedConnection(described, exchange, seen);
     return {
       read: (key) => connection.read(key),

@@ -8,7 +8,14 @@ import { classify, hintedLeader, type Kind } from './classify.ts';
 import { type Observations, type Operation, unexplained } from './observations.ts';
 import { optionValues, valuesIn } from './placeholders.ts';
 import type { Channel } from './requests.ts';
-import { excerpt, fieldIn, parseJson, type Response } from './responses.ts';
+import {
+  conditionsOf,
+  excerpt,
+  fieldIn,
+  parseJson,
+  type Response,
+  satisfies,
+} from './responses.ts';
 import type { ClientRequest, DescribedClient } from './schema.ts';
 import {
   errorCondition,
@@ -18,7 +25,7 @@ import {
   saysTooLarge,
 } from './suspicion.ts';
 
-interface Reply {
+export interface Reply {
   readonly response: Response;
   /** The result; undefined for an error that no rule matches. */
   readonly value: unknown;
@@ -74,12 +81,22 @@ function throwIfTooLarge(response: Response, kind: Kind): void {
 }
 
 export class Exchange {
+  /** The latest response, if it matched `missing` but this other rule took precedence. */
+  overlap: { readonly rule: Kind; readonly response: Response } | undefined;
   readonly #client: DescribedClient;
   readonly #channel: Channel;
   readonly #at: At;
   readonly #seen: Observations;
+  readonly #nextIds: () => Values;
 
-  constructor(client: DescribedClient, channel: Channel, at: At, seen: Observations) {
+  constructor(
+    client: DescribedClient,
+    channel: Channel,
+    at: At,
+    seen: Observations,
+    nextIds: () => Values,
+  ) {
+    this.#nextIds = nextIds;
     this.#client = client;
     this.#channel = channel;
     this.#at = at;
@@ -178,7 +195,11 @@ export class Exchange {
   }
 
   #values(own: Readonly<Record<string, string>>): Values {
-    return valuesIn(own, optionValues(this.#at));
+    const [options, ids] = [optionValues(this.#at), this.#nextIds()];
+    return valuesIn(
+      own,
+      (name, mayBeVariable) => options(name) ?? (mayBeVariable ? undefined : ids(name)),
+    );
   }
 
   /**
@@ -210,8 +231,15 @@ export class Exchange {
     const isPadded =
       f !== 'read' && ['value', 'from', 'to'].some((name) => hasPadding(values(name) ?? ''));
     this.#seen.hasSentPadding ||= isPadded;
+    this.overlap = undefined;
     const response = await this.#channel.send(request, values);
     const kind = classify(response, request, this.#client, values);
+    if (kind === 'indeterminate' || kind === 'refused') {
+      const isMissing = conditionsOf(request.missing).some((one) =>
+        satisfies(response, one, values),
+      );
+      if (isMissing) this.overlap = { rule: kind, response };
+    }
     if (kind === 'indeterminate') throw new Error(excerpt(response));
     if (isPadded) throwIfTooLarge(response, kind);
     if (kind === 'error') this.#refusePersistent(f, response);

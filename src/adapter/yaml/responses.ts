@@ -87,13 +87,14 @@ const contains = (text: string, part: string): boolean =>
 /** `accepts` tests a `field` that has no `is`. */
 export function satisfies(
   response: Response,
-  { status, has, field, is }: Condition,
+  { status, has, lacks, field, is }: Condition,
   values: Values,
   accepts: (found: unknown) => boolean = isSet,
 ): boolean {
   if (status !== undefined && !hasStatus(response, status)) return false;
   const text = response.text ?? `${response.code}`;
   if (has !== undefined && !contains(text, filled(String(has), values))) return false;
+  if (lacks !== undefined && contains(text, filled(String(lacks), values))) return false;
   if (field === undefined) return true;
   const found = fieldIn(response, field, values);
   if (is === undefined) return accepts(found);

@@ -35,6 +35,7 @@ export interface Request extends Partial<Readonly<Record<(typeof methods)[number
 export interface Condition {
   readonly status?: Code | readonly Code[];
   readonly has?: Scalar;
+  readonly lacks?: Scalar;
   readonly field?: string;
   readonly is?: Scalar | null;
 }
@@ -218,6 +219,10 @@ export const conditionFields = {
   has: allowed(
     scalar.refine((one) => one !== ''),
     'text that the response contains',
+  ),
+  lacks: allowed(
+    scalar.refine((one) => one !== ''),
+    'text that the response does not contain',
   ),
   field,
   is: value.nullable(),

@@ -63,6 +63,41 @@ describe('the responses to a YAML client', () => {
     assert.equal(await (await store({})).read('k'), null);
   });
 
+  for (const rule of ['indeterminate', 'refused']) {
+    it(`are unexplained if \`${rule}\` hides every missing key, until it has \`lacks\``, async () => {
+      const read = { missing: { has: 'no rows' } };
+      const open = async (condition, text = 'Error: no rows') => {
+        const client = await store({ read, [rule]: condition }, { missing: [200, text] });
+        await client.write('other', 1);
+        return client;
+      };
+      const error = rule === 'refused' ? { name: 'Refused' } : indeterminate;
+      await assert.rejects(
+        (await open({ has: 'Error' })).read('k'),
+        unexplained(/but also.*lacks/s),
+      );
+      const transient = await open({ has: 'Error' }, 'no rows');
+      await assert.rejects(transient.next(200, 'Error: busy, no rows').read('k'), error);
+      const narrowed = await open({ has: 'Error', lacks: 'no rows' });
+      assert.equal(await narrowed.read('k'), null);
+      await assert.rejects(narrowed.next(200, 'Error: busy').read('k'), error);
+    });
+  }
+
+  it('follow requests with the ID of their client and an increasing number', async () => {
+    const sent = [];
+    const address = await http((_, body) => sent.push(JSON.parse(body)) && [200]);
+    const system = adapter({ write: { body: ['{clientId}', '{requestNumber|number}'] } });
+    const connect = () => system.connect(address, atOf('n1', { isSimulated: true }));
+    const [a, b] = [await connect(), await connect()];
+    for (const client of [a, b, a]) await client.write('k', 0);
+    assert.deepEqual(sent, [
+      ['1', 1],
+      ['2', 2],
+      ['1', 3],
+    ]);
+  });
+
   it('are classified by a field', async () => {
     const client = await store(
       { read: { field: 'Ok' }, ok: { field: 'Ok' }, refused: { field: 'Err', is: 'busy' } },
