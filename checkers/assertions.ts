@@ -4,7 +4,9 @@
  * records an evaluation.
  *
  *     always, unreachable    one counterexample is a violation
- *     sometimes, reachable   those that no node reached are listed, and are no violation
+ *     sometimes, reachable   never a violation
+ *
+ * Those that must be reached, and that no node reached, are listed.
  */
 
 import fs from 'node:fs';
@@ -12,7 +14,7 @@ import { basename, dirname, join } from 'node:path';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 // A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
-import { type Observation, observed } from '#packages/core/observation';
+import { missed, type Observation, observed } from '#packages/core/observation';
 import type { Anomaly, CheckResult, ShippedChecker } from './checker.ts';
 
 interface Assertion {
@@ -41,10 +43,10 @@ export interface Growth {
 
 /**
  * Relative to the run folder. Each start of a node has its own file, because the SDKs truncate the
- * one that they open.
+ * one that they open. A program without an SDK appends to `sdk.jsonl`.
  */
 export const assertionFiles = (folder: string): readonly string[] =>
-  fs.globSync('nodes/*/assertions-*.jsonl', { cwd: folder }).toSorted();
+  fs.globSync('nodes/*/{assertions-*,sdk}.jsonl', { cwd: folder }).toSorted();
 
 export const hasAssertions = (folder: string): boolean => assertionFiles(folder).length > 0;
 
@@ -72,12 +74,17 @@ function jsonIn(line: string): unknown {
   }
 }
 
+const newline = 0x0a;
+
 const linesIn = (path: string): readonly string[] =>
   fs.existsSync(path) ? fs.readFileSync(path, 'utf8').split('\n') : [];
 
+/** The Go SDK fails this one in every static build. It concerns only the Antithesis platform. */
+const platformProperty = 'Go application under test compiled with CGO enabled';
+
 export function assertionIn(line: string): Assertion | undefined {
   const found = (jsonIn(line) as { antithesis_assert?: Assertion } | undefined)?.antithesis_assert;
-  return typeof found?.id === 'string' ? found : undefined;
+  return typeof found?.id === 'string' && found.id !== platformProperty ? found : undefined;
 }
 
 const isBroken = ({ assert_type: type, must_hit: must, hit, condition }: Assertion): boolean =>
@@ -241,19 +248,28 @@ export const assertionOutcomes = (
   (checkers['assertions']?.['outcomes'] as readonly AssertionOutcome[] | undefined) ?? [];
 
 /** For each assertion that must be reached in some run: 1 if this run reached it, otherwise 0. */
-export const assertionsReached = (
+export function assertionsReached(
   checkers: Readonly<Record<string, CheckResult>>,
-): Readonly<Record<string, number>> =>
-  Object.fromEntries(
+): Readonly<Record<string, number>> {
+  // It omits `AlwaysOrUnreachable`.
+  const missing = new Set(checkers['assertions']?.['notReached'] as readonly string[] | undefined);
+  return Object.fromEntries(
     assertionOutcomes(checkers)
-      .filter(({ claim }) => claim === 'sometimes' || claim === 'reachable')
-      .map(({ message, claim, outcome }) => [
-        `${claim}: ${message}`,
-        outcome === 'reached' ? 1 : 0,
-      ]),
+      .filter(({ claim, outcome, message }) =>
+        outcome === 'never' ? missing.has(message) : claim !== 'unreachable',
+      )
+      .map(({ message, claim, outcome }) => [`${claim}: ${message}`, outcome === 'never' ? 0 : 1]),
   );
+}
 
 function observationIn(result: CheckResult): Observation {
+  const { unflushed } = result;
+  if (Array.isArray(unflushed))
+    return missed({
+      cause: `${unflushed[0]} is empty or ends within a line, so assertions may be lost`,
+      remedy: 'with the C++ SDK, call fflush(NULL) regularly, or use --world sim',
+      isOptional: true,
+    });
   const reached = assertionOutcomes({ assertions: result }).filter(
     ({ outcome }) => outcome !== 'never',
   );
@@ -261,6 +277,16 @@ function observationIn(result: CheckResult): Observation {
     { 'assertions evaluated': reached.length },
     { cause: 'no assertion was reached', remedy: 'run more or longer tests', isOptional: true },
   );
+}
+
+function checkFolder(folder: string, history: History): CheckResult {
+  const result = judgeAssertions(passedIn(folder), history);
+  const unflushed = assertionFiles(folder).filter((file) => {
+    const last = fs.readFileSync(join(folder, file)).at(-1);
+    // One process may have been killed before its first assertion.
+    return last === undefined ? result['assertions'] === 0 : last !== newline;
+  });
+  return result.valid && unflushed.length > 0 ? { ...result, unflushed } : result;
 }
 
 /** Checks the Antithesis-style assertions of the nodes. Needs the run folder. */
@@ -272,5 +298,5 @@ export const assertions = (): ShippedChecker => ({
   check: ({ folder, history }) =>
     folder === undefined
       ? { valid: 'unknown', reason: 'there is no run folder' }
-      : judgeAssertions(passedIn(folder), history),
+      : checkFolder(folder, history),
 });

@@ -340,6 +340,7 @@ class Nodes implements UserProgram, OperatorHooks {
       logs: this.#logSources(at, cwd),
       env: {
         ANTITHESIS_SDK_LOCAL_OUTPUT: assertions,
+        ANTITHESIS_OUTPUT_DIR: resolve(assertions, '..'),
         ...(hostname !== undefined && { HOSTNAME: hostname }),
         ...this.#temporary.get(plan.node),
         ...this.#httpLinks?.environment(plan.node),

@@ -153,9 +153,28 @@ describe('assertions of the program under test', () => {
       'sometimes "log truncated": first reached at 2.5 s on n1',
     ]);
     assert.deepEqual(assertionsReached({ assertions: result }), {
+      'always: one leader': 1,
       'reachable: snapshot sent': 0,
       'sometimes: log truncated': 1,
     });
+  });
+
+  it("list an Always that was not evaluated, and omit the Go SDK's own", async () => {
+    const text = [
+      line('always', true, true, false, 'Go application under test compiled with CGO enabled'),
+      line('always', true, false, false, 'required'),
+      line('always', false, false, false, 'or unreachable'),
+    ].join('');
+    const result = await check(write('fallback', 'n1', 'sdk.jsonl', text));
+    assert.equal(result.valid, true);
+    assert.deepEqual(assertionsReached({ assertions: result }), { 'always: required': 0 });
+  });
+
+  it('are not called tested if their file was not flushed', async () => {
+    for (const text of ['', `${line('always', true, true, true, 'one leader')}{"anti`]) {
+      const result = await check(write('buffered', 'n1', 'assertions-1.jsonl', text));
+      assert.match(assertions().observationIn(result).cause, /assertions may be lost/);
+    }
   });
 
   it('fail on a single violation on any node', async () => {

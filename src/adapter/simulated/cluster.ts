@@ -10,7 +10,7 @@ import type { World } from '#nemesis/world/world';
 import { limits } from '../../cluster/limits.ts';
 import type { NodePlan } from '../../cluster/plan.ts';
 import { leadersIn } from '../../cluster/real-world.ts';
-import { assertionsPath } from '../../sim/runtime/assertions.ts';
+import { assertionsFolder, assertionsPath } from '../../sim/runtime/assertions.ts';
 import { outside } from '../../sim/runtime/kernel/running.ts';
 import { ProgramNode } from '../../sim/runtime/node.ts';
 import { programFaults } from '../../sim/runtime/program-faults.ts';
@@ -160,6 +160,7 @@ export class AdapterCluster {
             ),
           ),
           ANTITHESIS_SDK_LOCAL_OUTPUT: assertionsPath,
+          ANTITHESIS_OUTPUT_DIR: assertionsFolder,
         };
         return {
           words: [file, ...args],

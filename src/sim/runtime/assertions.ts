@@ -8,8 +8,11 @@ import { splitLines } from '#packages/core/lines';
 import { perProcess } from './kernel/running.ts';
 import type { Simulation } from './kernel/simulation.ts';
 
-/** The value of ANTITHESIS_SDK_LOCAL_OUTPUT. */
-export const assertionsPath = '/dissent-sim/assertions.jsonl';
+/** The value of ANTITHESIS_OUTPUT_DIR. */
+export const assertionsFolder = '/dissent-sim';
+
+/** The value of ANTITHESIS_SDK_LOCAL_OUTPUT, under the name that programs without an SDK use. */
+export const assertionsPath = `${assertionsFolder}/sdk.jsonl`;
 
 /**
  * The first line about each outcome of each assertion on each node. `atMs` is on the simulation's

@@ -80,7 +80,10 @@ describe('triggers in simulated programs', function () {
 
   it('a false assertion fails the test, and one that is reached counts as coverage', async () => {
     const calm = await runSimulated(await probeTest(undefined, 'asserting'));
-    assert.deepEqual([calm.verdict.kind, calm.coverage], ['passed', { 'sometimes: compacts': 1 }]);
+    assert.deepEqual(
+      [calm.verdict.kind, calm.coverage],
+      ['passed', { 'always: starts empty': 1, 'sometimes: compacts': 1 }],
+    );
     const { verdict } = await runSimulated(await probeTest({ kind: 'kill' }, 'asserting'));
     assert.match(verdict.explanation, /"starts empty" was not true on n1 at 2\.0 s/);
   });

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -58,10 +59,10 @@ static void *serve(void *stream) {
 
 static void report_start(void) {
   FILE *output = fopen(getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), "w");
-  require(output != NULL, "assertions");
+  require(output != NULL && fchmod(fileno(output), 0644) == 0, "assertions");
   fputs("{\"antithesis_assert\":{\"id\":\"started\",\"message\":\"started\",\"assert_type\":\"reachability\","
         "\"display_type\":\"Reachable\",\"hit\":true,\"must_hit\":true,\"condition\":true}}\n", output);
-  fclose(output);
+  // Like the C++ SDK, it neither flushes nor closes the file.
 }
 
 int main(int count, char **args) {

@@ -44,13 +44,14 @@ export class OpenDevice extends Description {
   }
 }
 
-const nullDevice = (): Device => new Device(0x103, () => noBytes);
+/** glibc flushes each line to a device with this number. The C++ SDK itself never flushes. */
+const pseudoterminal = 0x8800;
 
 export class AssertionOutput extends OpenDevice {
   readonly #decoder = new StringDecoder();
 
   constructor(flags: number) {
-    super(nullDevice(), flags);
+    super(new Device(pseudoterminal, () => noBytes), flags);
   }
 
   override write(bytes: Buffer, { process }: Call): number {
@@ -66,7 +67,7 @@ export const randomBytes: Source = (size, { process }) => {
 };
 
 export const devTree = (): Tree => ({
-  null: nullDevice(),
+  null: new Device(0x103, () => noBytes),
   zero: new Device(0x105, (size) => Buffer.alloc(size)),
   random: new Device(0x108, randomBytes),
   urandom: new Device(0x109, randomBytes),
