@@ -20,7 +20,7 @@ jobs:
         with:
           # The simulator supports only the releases that its overlay was tested with. The nightly workflow tries the newest.
           go-version: '1.26'
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # Ubuntu restricts user namespaces, which --network namespaces needs.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       # Some tests run as the user nobody, who must be able to reach the checkout.

@@ -17,7 +17,7 @@ jobs:
         with:
           # Pinned as in ci.yml.
           go-version: '1.26'
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # Ubuntu restricts user namespaces, which --network namespaces needs.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci --no-audit --no-fund

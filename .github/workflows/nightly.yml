@@ -110,7 +110,7 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version: stable
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: npm ci --no-audit --no-fund
       # Power loss and corruption need root.
       - run: |
