@@ -8,7 +8,7 @@ import { logsInFolder } from '#checkers/log-pattern';
 import { BadInput, exitCodes, HarnessFailure, Undecided } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
 import { namespacesAdvice } from '../adapter/user-system.ts';
-import { exampleFile } from '../batch/example-file.ts';
+import { exampleFile, withPages } from '../batch/example-file.ts';
 import { worldOf } from '../batch/world.ts';
 import type { NetworkKind } from '../cluster/network/network.ts';
 import { type AdapterCheck, checkAdapter } from '../run/doctor/adapter-check.ts';
@@ -23,6 +23,7 @@ import { isExcluded } from '../run/spec/possible-faults.ts';
 import { systemNamed } from '../run/spec/system-files.ts';
 import { worldKindOf } from '../run/spec/worlds.ts';
 import { adapterOf, type RunningSystem, type SystemKind, systems } from '../systems/index.ts';
+import { nextStep } from './adapter-advice.ts';
 import { newCommand } from './command.ts';
 import { jsonObject, number } from './options.ts';
 import { applyDeclaredWorld, enterProject } from './project.ts';
@@ -42,6 +43,10 @@ interface Flags {
   readonly systemOptions?: Record<string, unknown>;
   readonly simOptions?: Record<string, unknown>;
 }
+
+type Checked = Outcome & {
+  readonly result: { readonly checks: readonly AdapterCheck[]; readonly [field: string]: unknown };
+};
 
 async function linkProblem(system: RunningSystem): Promise<string | undefined> {
   try {
@@ -146,6 +151,8 @@ async function run(
   let keepsLogs = true;
   try {
     const outcome = await check(shell, kind, { ...flags, nodes }, folder);
+    const next = nextStep(outcome.result.checks);
+    if (next !== undefined) shell.line(withPages(next));
     keepsLogs = flags.out !== undefined || outcome.exitCode === exitCodes.violation;
     return outcome;
   } finally {
@@ -184,7 +191,7 @@ async function checkSimulated(
   kind: SystemKind,
   flags: Flags,
   folder: string,
-): Promise<Outcome> {
+): Promise<Checked> {
   const { nodes, systemOptions, simOptions: sim } = flags;
   const request = withoutUndefined({ nodes, systemOptions, sim });
   const { checks: basic, workloads } = await checkSimulation(kind, request, shell.signal, folder);
@@ -231,7 +238,7 @@ async function checkReal(
   kind: SystemKind,
   flags: Flags,
   folder: string,
-): Promise<Outcome> {
+): Promise<Checked> {
   const start = starter(shell, kind, flags, folder);
   const { system, broken } = await startOrDiagnose(start, flags, shell);
   await using running = new AsyncDisposableStack();

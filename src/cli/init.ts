@@ -24,7 +24,7 @@ import { exampleFile, withPages } from '../batch/example-file.ts';
 import { eventKinds } from '../system-kind/events/events.ts';
 import { newCommand } from './command.ts';
 import { inspectProject, type Project } from './draft/inspect.ts';
-import { projectLines } from './draft/text.ts';
+import { clusterList, projectLines } from './draft/text.ts';
 import {
   type ClientTemplate,
   clientBuildIn,
@@ -93,6 +93,7 @@ const clients: Readonly<Record<string, (path: string) => readonly string[]>> = {
     '  #   If the server stores strings, also add: decode: json',
     `  write: { PUT: ${quoted(path)}, body: "{value}" }`,
     `  # cas: { POST: ${quoted(path)}, body: '{"from":{from},"to":{to}}', no: 409 }`,
+    '  #   If the server deduplicates requests, send {clientId} and {requestNumber}.',
     '  refused: []     # responses that guarantee that the request was not executed, such as [421, { has: not the leader }]; never a timeout',
   ],
   redis: () => [
@@ -128,6 +129,7 @@ const answerLines = ({ name, command, peers }: Answers): readonly string[] => [
   ...(command.includes('{peers}')
     ? [`peers: ${quoted(peers)}     # in place of {peers}, once for each of the others`]
     : []),
+  ...(command.includes('{cluster}') ? [clusterList] : []),
 ];
 
 function textOf(head: readonly string[], { protocol, path }: Answers, project?: Project): string {
@@ -191,26 +193,31 @@ function writeExample(file: string): string {
 /** Beside the adapter, because the path of Dissent's installation differs between machines. */
 const schemaFile = 'dissent.schema.json';
 
-function writeSchema(file: string): void {
+function writeIfNew(file: string, text: string, purpose: string): void {
   if (isTaken(file)) return;
-  writeFileSync(file, `${JSON.stringify(adapterJsonSchema())}\n`);
-  console.log(`wrote ${file}, for completion in editors`);
+  writeFileSync(file, text);
+  console.log(`wrote ${file}, for ${purpose}`);
 }
+
+const exampleAdapter = 'kv.yaml';
 
 /** The other forms write the same files with or without a manifest, since scripts rely on them. */
 function projectFor(given: string | undefined, flags: Flags): Project | undefined {
+  const name = basename(given ?? '');
   const isDraft =
-    given === undefined ? flags.command === undefined : projectFiles.includes(basename(given));
+    projectFiles.includes(name) || (flags.command === undefined && name !== exampleAdapter);
   if (!isDraft || flags.example) return undefined;
   const folder = dirname(given ?? projectFile);
   const project = inspectProject(folder);
-  if (project)
-    for (const name of projectFiles)
-      refuseToReplace(join(folder, name), 'edit it, or remove it for a new draft');
+  if (project && (given === undefined || projectFiles.includes(name)))
+    for (const one of projectFiles)
+      refuseToReplace(join(folder, one), 'edit it, or remove it for a new draft');
   return project;
 }
 
-function printProject({ manifest, server, others }: Project): void {
+function printProject({ manifest, server, others, isUnknown }: Project): void {
+  if (isUnknown)
+    return console.log(plain(`found ${manifest}, but cannot tell how to start its server`));
   const choice = others.length === 0 ? '' : `, the likeliest of ${others.length + 1} programs`;
   const found =
     server.source === undefined
@@ -271,7 +278,8 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
     process.stdin.isTTY && flags.command === undefined && !project && !flags.example;
   const answers = isTalking ? await asked(flags) : { ...usual, ...flags };
   const isExample = answers.command === '' && !project;
-  const file = given ?? (project ? projectFile : isExample ? 'kv.yaml' : `${answers.name}.yaml`);
+  const file =
+    given ?? (project ? projectFile : isExample ? exampleAdapter : `${answers.name}.yaml`);
   if (!/\.ya?ml$/i.test(file)) throw new BadInput(`${file}: allowed are names that end with .yaml`);
   refuseToReplace(file);
   const folder = dirname(file);
@@ -288,11 +296,17 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
   if (project) printProject(project);
   writeFileSync(file, `# yaml-language-server: $schema=./${schemaFile}\n${text}`);
   console.log(`wrote ${file}`);
-  writeSchema(join(folder, schemaFile));
+  writeIfNew(
+    join(folder, schemaFile),
+    `${JSON.stringify(adapterJsonSchema())}\n`,
+    'completion in editors',
+  );
+  for (const [name, content] of Object.entries(project?.server.files ?? {}))
+    writeIfNew(join(folder, name), content, 'the build');
   if (client !== undefined) writeClient(join(folder, clientFolder), client);
   if (isExample && !flags.example && given === undefined) {
     console.log(
-      'for your own server, run `init` beside its Cargo.toml, go.mod, pom.xml or pyproject.toml, or `init dissent.yaml --command ...`',
+      'for your own server, run `init` at the root of its project, or `init dissent.yaml --command ...`',
     );
   }
   const edit = text.includes('# TODO') ? `edit the lines marked TODO in ${file}, then run: ` : '';

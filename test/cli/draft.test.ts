@@ -7,9 +7,11 @@ import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import { buildToolAdvice } from '#src/adapter/build-tools';
 import { wordsOf } from '#src/adapter/template';
+import { nextStep } from '#src/cli/adapter-advice';
 import { inspectProject } from '#src/cli/draft/inspect';
 import { projectLines } from '#src/cli/draft/text';
 import { clientTemplate } from '#src/cli/init-client';
+import { resultsFolder } from '#src/cli/results-folder';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -36,13 +38,20 @@ const modules: Files = {
   'app/src/test/java/a/build/Server.java': javaMain,
 };
 
+const uvWorkspace: Files = {
+  'pyproject.toml': '[tool.uv.workspace]\nmembers = ["packages/*"]\n',
+  'packages/kv/pyproject.toml': '[project]\nname = "kv"\nscripts.kv = "kv:main"\n',
+  'packages/kv/src/kv/__init__.py': '',
+};
+const callsMain = "-c 'import sys, kv as m; sys.exit(m.main())'";
+
 const cases: readonly (readonly [title: string, Files, expected: object, folder?: string])[] = [
   [
     'a Cargo workspace',
     workspace,
     {
       build:
-        'cargo build --bin appd --manifest-path crates/app/Cargo.toml --features net --target-dir target',
+        'rm -f target/debug/appd && cargo build --bin appd --manifest-path crates/app/Cargo.toml --features net --target-dir target',
       program: 'target/debug/appd',
       preset: 'openraft-standard',
       others: 1,
@@ -114,6 +123,100 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
     { program: 'python3 -m kv' },
   ],
   [
+    'a crate with a configured target',
+    {
+      'Cargo.toml': 'package.name = "kv"',
+      '.cargo/config.toml': 'build.target = ["a-b-c"]',
+      'src/main.rs': '',
+    },
+    {
+      program: 'target/a-b-c/debug/kv',
+      build:
+        'rm -f target/a-b-c/debug/kv && cargo build --bin kv --target a-b-c --target-dir target',
+    },
+  ],
+  [
+    'a Go module that cannot run as WebAssembly',
+    {
+      'go.mod': 'module kv\nrequire github.com/dgraph-io/badger/v4 v4.7.0\n',
+      'cmd/kv/main.go': goMain,
+    },
+    { go: undefined, program: 'build/dissent/kv' },
+  ],
+  [
+    'a uv workspace',
+    uvWorkspace,
+    { build: 'uv sync --inexact --package kv', program: `.venv/bin/python ${callsMain}` },
+  ],
+  [
+    'its member',
+    uvWorkspace,
+    {
+      build: 'uv sync --inexact --project ../.. --package kv',
+      program: `../../.venv/bin/python ${callsMain}`,
+    },
+    'packages/kv',
+  ],
+  [
+    "Poetry's source folder",
+    {
+      'pyproject.toml':
+        '[tool.poetry]\npackages = [{ include = "kv", from = "lib" }]\nscripts.kv = "kv:main"\n',
+      'lib/kv.py': '',
+    },
+    { program: `.venv/bin/python ${callsMain}`, env: { PYTHONPATH: '{home}/lib' } },
+  ],
+  [
+    'a Gradle subproject in Kotlin',
+    {
+      'settings.gradle.kts': 'rootProject.name = "kv"',
+      'app/src/main/kotlin/server.kt': 'package a\nfun main() {}\n',
+    },
+    {
+      name: 'kv',
+      build: 'gradle -q -I "$PWD"/dissent.gradle -p app dissent',
+      program:
+        "java -XX:TieredStopAtLevel=1 -cp 'app/build/dissent/classes:app/build/dissent/*' a.ServerKt",
+    },
+  ],
+  [
+    'a CMake project',
+    {
+      'CMakeLists.txt':
+        'PROJECT(ledger CXX)\n# add_executable(server a.cc)\nadd_executable(client a.cc)\n',
+      'src/CMakeLists.txt': `add_executable(\n  \${PROJECT_NAME}_node b.cc)\nset_target_properties(ledger_node PROPERTIES OUTPUT_NAME "ld")`,
+      'third_party/x/CMakeLists.txt': 'add_executable(kv_server a.cc)',
+    },
+    { name: 'ledger', program: 'build/dissent/bin/ld', others: 1 },
+  ],
+  [
+    'a TypeScript package',
+    {
+      'package.json':
+        '{"name": "@a/kv", "scripts": {"build": "tsc", "start": "node ./out/app.js"}}',
+      'tsconfig.json': '{"compilerOptions": {\n// "outDir": "./",\n"outDir": "./out"}}',
+      'src/app.ts': '',
+      'src/server.ts': '',
+      'out/app.js': '',
+    },
+    {
+      name: 'kv',
+      program: 'node out/app.js',
+      build: '(test -d node_modules || npm install) && npm run build',
+      others: 0,
+    },
+  ],
+  [
+    'one without a build script',
+    { 'package.json': '{}', 'tsconfig.json': '{}', 'src/app.ts': 'process.argv' },
+    { program: 'node build/dissent/src/app.js' },
+  ],
+  [
+    'another build system',
+    { Makefile: '', 'package.json': '{}' },
+    { program: './server', build: 'make' },
+  ],
+  [
     'odd file names',
     { 'setup.py': '', 'a: #b/main.py': '', 'c\nbuild: x/main.py': '' },
     { program: "python3 'a: #b/main.py'", build: undefined },
@@ -174,12 +277,38 @@ describe('a drafted adapter', () => {
     });
   }
 
+  it('defines {cluster} for a command that has it', () => {
+    const lines = projectLines(inspectProject(written({ 'kv.c': '' })), {
+      command: 'kv {cluster}',
+    });
+    assert.deepEqual(Object.keys(parse(lines.join('\n')).lists), ['cluster']);
+  });
+
+  it("keeps its results out of the project's own `store`", () => {
+    const files = ['store', 'store/store.go', 'store/bolt/db.go', 'store/hunt/1.repro.json'];
+    const isMoved = (file: string) =>
+      resultsFolder(written({ [file]: '' })).endsWith('dissent-store');
+    assert.deepEqual(files.map(isMoved), [true, true, true, false]);
+  });
+
   it('needs a manifest that can be parsed', () => {
-    assert.equal(inspectProject(written({ 'main.go': goMain })), undefined);
+    assert.equal(
+      inspectProject(written({ 'package.json': '{}', 'kv.ts': "import 'dissent/system';" })),
+      undefined,
+    );
     assert.throws(
       () => inspectProject(written({ 'Cargo.toml': '[package]\nname = kv\n' })),
       /cannot read the manifest .*Cargo.toml.*2: +name = kv/s,
     );
+  });
+});
+
+describe('a failed adapter check', () => {
+  it('has exactly one next step', () => {
+    const step = (problem?: string) => nextStep([{ name: 'a' }, { name: 'b', problem }]);
+    assert.match(step('n2, n3 did not serve any client within 9 s'), /leaderOnly/);
+    assert.match(step('wrong'), /^next: /);
+    assert.deepEqual([step(), step('wrong\nnext: this')], [undefined, undefined]);
   });
 });
 

@@ -56,6 +56,9 @@ async function form(system: System, file: string, cluster: AdapterCluster): Prom
   await callAdapter(file, 'form', () => Promise.race([system.form?.(all), timeout]));
 }
 
+const nativeGo =
+  'a library does not work as WebAssembly; simulate the native program: replace `go` by `build: go build -o build/server PACKAGE`, and begin `command` with build/server';
+
 async function startFailure(
   error: unknown,
   file: string,
@@ -73,7 +76,8 @@ async function startFailure(
   const failure = `${file}: the simulated cluster did not start (seed ${seed}): ${(error as Error).message}${log}`;
   // Last, since the tool's own advice may mislead: rustup asks for a default toolchain.
   if (toolAdvice !== undefined) return new BadInput(`${failure}\n${toolAdvice}`);
-  const advice = startDateAdvice([failure, ...nodes.map(({ tail }) => tail)].join('\n'));
+  const output = [failure, ...nodes.map(({ tail }) => tail)].join('\n');
+  const advice = startDateAdvice(output) ?? (/ on wasip1\b/.test(output) ? nativeGo : undefined);
   const hasExited = shown?.end !== undefined;
   // A node that has no fixed address may exit before the others listen.
   if (hasExited) await delay(listenGraceMs);

@@ -1,6 +1,7 @@
 /** The binaries and examples of a Cargo package or workspace. */
 
 import fs, { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { basename, dirname, join, normalize, relative, resolve } from 'node:path';
 import { upToShared } from '#packages/core/ancestors';
 import { shellWord } from '#packages/core/shell-word';
@@ -99,35 +100,53 @@ function targetsOf(folder: string, crate: Table, kind: Target['kind']): readonly
   return [...declared, ...discovered.filter(isNew)];
 }
 
+/** With a configured platform, Cargo writes to a folder of that name. */
+function platformOf(root: string): string | undefined {
+  const { CARGO_BUILD_TARGET, CARGO_HOME = join(homedir(), '.cargo') } = process.env;
+  const configured = [...upToShared(resolve(root)).map((one) => join(one, '.cargo')), CARGO_HOME]
+    .flatMap((folder) => [join(folder, 'config'), join(folder, 'config.toml')])
+    .filter((file) => existsSync(file))
+    .flatMap((file) => tableAt(readToml(file), 'build')['target']);
+  return CARGO_BUILD_TARGET || configured.find((one) => typeof one === 'string');
+}
+
 function candidatesOf(crates: Crates, root: string, file: string): readonly Candidate[] {
   const folder = resolve(root, dirname(file));
   const crate = crates.at(folder);
   const targets = [...targetsOf(folder, crate, 'bin'), ...targetsOf(folder, crate, 'example')];
   if (!('package' in crate) || targets.length === 0) return [];
   const preset = presetOf(crates.usedBy(folder));
-  // Explicit, because CARGO_TARGET_DIR would otherwise leave a stale binary at this path.
+  // Explicit, because CARGO_TARGET_DIR would otherwise move the binary.
   const output = relative(root, join(crates.workspaceOf(resolve(root)), 'target'));
-  return targets.map(({ kind, name, path, features }) => ({
-    source: join(dirname(file), path),
-    words: [join(output, 'debug', kind === 'bin' ? '' : 'examples', name)],
-    build: [
+  const platform = platformOf(root);
+  const profile = join(output, basename(platform ?? '', '.json'), 'debug');
+  return targets.map(({ kind, name, path, features }) => {
+    const binary = join(profile, kind === 'bin' ? '' : 'examples', name);
+    const build = [
       ['cargo', 'build', `--${kind}`, name],
       file === manifest ? [] : ['--manifest-path', file],
       features ? ['--features', features] : [],
+      platform ? ['--target', platform] : [],
       ['--target-dir', output],
-    ]
-      .flat()
-      .map(shellWord)
-      .join(' '),
-    preset,
-    ...(preset && { env: { RUST_LOG: 'info' } }),
-    isDeclared: tableAt(crate, 'package')['default-run'] === name,
-  }));
+    ];
+    return {
+      source: join(dirname(file), path),
+      words: [binary],
+      // If a later setting moves the binary, the old one must not pass for it.
+      build: `rm -f ${shellWord(binary)} && ${build.flat().map(shellWord).join(' ')}`,
+      preset,
+      ...(preset && { env: { RUST_LOG: 'info' } }),
+      isDeclared: tableAt(crate, 'package')['default-run'] === name,
+    };
+  });
 }
 
 export const cargo: Toolchain = {
   manifests: [manifest],
-  placeholder: { words: ['target/debug/server'], build: 'cargo build --target-dir target' },
+  placeholder: {
+    words: ['target/debug/server'],
+    build: 'rm -f target/debug/server && cargo build --target-dir target',
+  },
   inspect({ root, files }) {
     const crates = new Crates();
     return {

@@ -2,7 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type Candidate, sourceText, type Toolchain, type Tree } from './toolchain.ts';
+import { shellWord } from '#packages/core/shell-word';
+import { type Candidate, output, sourceText, type Toolchain, type Tree } from './toolchain.ts';
 
 /** The text of the go.mod that governs a folder. */
 function moduleOf(tree: Tree, folder: string): string {
@@ -22,6 +23,19 @@ const isMain = (text: string): boolean =>
   /^func main\(/m.test(text) &&
   !/^\/\/(?:go:build| \+build) (?:ignore|tools)\b/m.test(text);
 
+/** Badger compiles for WebAssembly, but cannot open its files there. */
+const nativeOnly = /github\.com\/dgraph-io\/badger\b/;
+
+function programOf(tree: Tree, folder: string): Omit<Candidate, 'source'> {
+  const [path, name] = [folder === '.' ? '.' : `./${folder}`, basename(resolve(tree.root, folder))];
+  if (!nativeOnly.test(moduleOf(tree, folder))) return { go: path, words: [name] };
+  const binary = join(output, name);
+  return {
+    words: [binary],
+    build: `go build -C ${shellWord(path)} -o "$PWD"/${shellWord(binary)}`,
+  };
+}
+
 export const go: Toolchain = {
   manifests: ['go.mod', 'go.work'],
   placeholder: { words: ['server'], go: './cmd/server' },
@@ -35,8 +49,7 @@ export const go: Toolchain = {
       name: path && basename(path.replace(/\/v\d+$/, '')),
       candidates: [...byPackage].map(([folder, source]) => ({
         source,
-        go: folder === '.' ? '.' : `./${folder}`,
-        words: [basename(resolve(tree.root, folder))],
+        ...programOf(tree, folder),
         preset: presetOf(moduleOf(tree, folder)),
       })),
     };

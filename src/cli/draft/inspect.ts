@@ -1,18 +1,23 @@
 /** Finds a project's programs, and guesses which of them is the server. */
 
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { systems } from '../../systems/index.ts';
 import { cargo } from './cargo.ts';
+import { cmake } from './cmake.ts';
 import { go } from './go.ts';
+import { gradle } from './gradle.ts';
 import { maven } from './maven.ts';
+import { npm } from './npm.ts';
 import { python } from './python.ts';
 import { type Candidate, sourceText, type Tree } from './toolchain.ts';
 
-const toolchains = [cargo, go, maven, python];
+const toolchains = [cargo, go, maven, gradle, cmake, python, npm];
 
 export interface Project {
   readonly manifest: string;
+  /** Its build system is not supported, so its programs are not known. */
+  readonly isUnknown?: true;
   /** Valid as the name of a system. */
   readonly name: string;
   /** Without a source if the project has no program. */
@@ -58,8 +63,10 @@ const hints: readonly (readonly [RegExp, number])[] = [
   [/example|demo/, -3],
 ];
 
-function scoreOf({ source, isDeclared }: Candidate, project: string): number {
-  const path = source.replace(/(?<=[a-z])(?=[A-Z])|_/g, '-').toLowerCase();
+function scoreOf({ source, isDeclared, name: program }: Candidate, project: string): number {
+  const path = (program ? join(dirname(source), program) : source)
+    .replace(/(?<=[a-z])(?=[A-Z])|_/g, '-')
+    .toLowerCase();
   const name = basename(path.replace(/(?:\/main)?\.\w+$/, ''));
   const isMain = isDeclared || [project, 'src', 'main'].includes(name);
   const own = name === `${project}d` ? 4 : isMain ? 2.5 : 0;
@@ -80,7 +87,22 @@ const servicesIn = (tree: Tree): string[] =>
     (file) => file.endsWith('.proto') && /^[ \t]*service\s/m.test(sourceText(tree, file)),
   );
 
-/** Undefined if the folder has no manifest. Throws BadInput for one that cannot be parsed. */
+/** The manifests of other build systems, and sources in languages other than the example's. */
+const projectMarker =
+  /^(?:src|(?:GNUm|M|m)akefile|meson\.build|rebar\.config|build\.xml|Gemfile|dune-project|deps\.edn|deno\.json)$|\.(?:bazel|sbt|sln|[cf]sproj|cabal|c|cc|cpp|clj|cs|erl|exs?|go|hs|java|kt|ml|py|rb|rs|scala|swift|zig)$/;
+
+function unknownProject(root: string): Project | undefined {
+  const names = isReadable(root) ? readdirSync(root).sort() : [];
+  const manifest = names.find((one) => projectMarker.test(one));
+  if (manifest === undefined) return undefined;
+  const build = names.some((one) => /makefile$/i.test(one)) ? 'make' : undefined;
+  const name = systemName(basename(resolve(root)));
+  return { manifest, isUnknown: true, name, server: { words: ['./server'], build }, others: [] };
+}
+
+/**
+ * Undefined if the folder holds no project. Throws BadInput for a manifest that cannot be parsed.
+ */
 export function inspectProject(root: string): Project | undefined {
   let files: readonly string[] | undefined;
   let library: Project | undefined;
@@ -88,6 +110,7 @@ export function inspectProject(root: string): Project | undefined {
     const manifest = toolchain.manifests.find((one) => existsSync(join(root, one)));
     if (manifest === undefined) continue;
     files ??= filesIn(root);
+    if (toolchain.isProject?.({ root, files }) === false) continue;
     const found = toolchain.inspect({ root, files });
     const name = systemName(typeof found.name === 'string' ? found.name : basename(resolve(root)));
     const [server, ...others] = found.candidates.toSorted(
@@ -100,5 +123,5 @@ export function inspectProject(root: string): Project | undefined {
       return { manifest, name, server, others, protos: servicesIn({ root, files }) };
     library ??= { manifest, name, server: toolchain.placeholder, others };
   }
-  return library;
+  return library ?? unknownProject(root);
 }

@@ -1,9 +1,10 @@
 /** The main classes of a Maven project or of its modules. */
 
 import { existsSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { isExecutable } from '#packages/core/executable';
 import { shellWord } from '#packages/core/shell-word';
+import { javaCommand, mainClasses } from './jvm.ts';
 import { type Candidate, sourceText, type Toolchain, type Tree } from './toolchain.ts';
 
 const manifest = 'pom.xml';
@@ -47,39 +48,29 @@ function buildOf(tree: Tree, module: string): string {
   return `${clean} && ${words.flat().map(shellWord).join(' ')}`;
 }
 
-const javaCommand = (module: string, mainClass: string): readonly string[] => [
-  'java',
-  '-XX:TieredStopAtLevel=1',
-  '-cp',
-  `${join(module, 'target/classes')}:${join(module, 'target/dependency/*')}`,
-  mainClass,
-];
+const classPathOf = (module: string): readonly string[] =>
+  ['target/classes', 'target/dependency/*'].map((one) => join(module, one));
 
-function candidatesIn(tree: Tree, source: string): readonly Candidate[] {
-  const text = sourceText(tree, source);
-  if (!/^[^/*\n]*\bvoid\s+main\s*\(/m.test(text)) return [];
-  const scope = /^[ \t]*package\s+([^\s;]+)\s*;/m.exec(text)?.[1];
-  const mainClass = `${scope === undefined ? '' : `${scope}.`}${basename(source, '.java')}`;
+function candidateOf(tree: Tree, source: string, mainClass: string): Candidate {
   const module = moduleOf(tree, dirname(source));
   const isDeclared = valuesOf(pomOf(tree, module), '(?:exec\\.)?mainClass').includes(mainClass);
-  return [
-    { source, words: javaCommand(module, mainClass), build: buildOf(tree, module), isDeclared },
-  ];
+  const words = javaCommand(classPathOf(module), mainClass);
+  return { source, words, build: buildOf(tree, module), isDeclared };
 }
 
 export const maven: Toolchain = {
   manifests: [manifest],
   placeholder: {
-    words: javaCommand('.', 'Server'),
+    words: javaCommand(classPathOf('.'), 'Server'),
     build: 'mvn -q compile dependency:copy-dependencies',
   },
   inspect(tree) {
     const own = pomOf(tree, '.').replace(/<(parent|dependencies|build)>.*?<\/\1>/gs, '');
     return {
       name: valuesOf(own, 'artifactId')[0]?.replace(/-parent$/, ''),
-      candidates: tree.files
-        .filter((file) => file.endsWith('.java'))
-        .flatMap((file) => candidatesIn(tree, file)),
+      candidates: mainClasses(tree).map(({ source, mainClass }) =>
+        candidateOf(tree, source, mainClass),
+      ),
     };
   },
 };

@@ -1,30 +1,52 @@
 /** The entry points and scripts of a Python project. */
 
-import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { environmentOf, manifest, manifestIn } from './python-environment.ts';
 import {
   type Candidate,
+  has,
+  listOf,
   readToml,
   sourceText,
+  type Table,
   type Toolchain,
   type Tree,
   tableAt,
 } from './toolchain.ts';
 
-const has = ({ root }: Tree, file: string): boolean => existsSync(join(root, file));
+const projectOf = (tree: Tree, folder: string): string =>
+  folder === '.' || has(tree, join(folder, manifest)) ? folder : projectOf(tree, dirname(folder));
+
+const metadataOf = (fields: Table): Table => ({
+  ...tableAt(fields, 'tool', 'poetry'),
+  ...tableAt(fields, 'project'),
+});
+
+/** The folders of top-level packages, as each build backend declares them, and the usual ones. */
+function sourceFolders(fields: Table): readonly string[] {
+  const at = (...path: readonly string[]): Table => tableAt(fields, 'tool', ...path);
+  const declared = [
+    ...listOf(at('poetry')['packages']).map((one) => tableAt(one)['from']),
+    ...Object.entries(at('setuptools', 'package-dir')).map(([name, folder]) =>
+      name === '' ? folder : dirname(String(folder)),
+    ),
+    ...listOf(at('setuptools', 'packages', 'find')['where']),
+    ...listOf(at('hatch', 'build', 'targets', 'wheel')['packages']).map((one) =>
+      dirname(String(one)),
+    ),
+    at('uv', 'build-backend')['module-root'],
+  ];
+  return [...declared.filter((one) => typeof one === 'string'), '.', 'src'];
+}
 
 /** `base`: the folder of its top-level package. */
 function launched(tree: Tree, source: string, base: string, args: readonly string[]): Candidate {
-  const usesUv = has(tree, 'uv.lock');
-  const environment = usesUv
-    ? '.venv'
-    : ['.venv', 'venv'].find((one) => has(tree, `${one}/pyvenv.cfg`));
-  const interpreter = environment === undefined ? 'python3' : `${environment}/bin/python`;
+  const { interpreter, build } = environmentOf(tree, projectOf(tree, dirname(source)));
   return {
     source,
     words: [interpreter, ...args],
     python: ['env', `PYTHONPATH=${base}`, interpreter],
-    build: usesUv ? 'uv sync --inexact' : undefined,
+    build,
     // The sources take precedence over an installed copy, which may be stale.
     env: { PYTHONPATH: base === '.' ? '{home}' : `{home}/${base}` },
   };
@@ -44,16 +66,28 @@ function scriptAt(tree: Tree, source: string): Candidate {
 }
 
 /** `reference`: such as `kv.server:main`. */
-function entryPoint(tree: Tree, reference: unknown): readonly Candidate[] {
+function entryPoint(
+  tree: Tree,
+  bases: readonly string[],
+  reference: unknown,
+): readonly Candidate[] {
   const [, module, name] = /^([\w.]+) *: *([\w.]+)/.exec(String(reference)) ?? [];
   if (module === undefined) return [];
   const path = module.replaceAll('.', '/');
   const code = `import sys, ${module} as m; sys.exit(m.${name}())`;
-  return ['.', 'src'].flatMap((base) =>
+  return bases.flatMap((base) =>
     [join(base, `${path}.py`), join(base, path, '__init__.py')]
       .filter((source) => has(tree, source))
       .map((source) => ({ ...launched(tree, source, base, ['-c', code]), isDeclared: true })),
   );
+}
+
+function entryPoints(tree: Tree, project: string): readonly Candidate[] {
+  const fields = manifestIn(join(tree.root, project));
+  const bases = [...new Set(sourceFolders(fields).map((one) => join(project, one, '.')))];
+  return Object.values(tableAt(metadataOf(fields), 'scripts'))
+    .filter((one) => typeof one === 'string')
+    .flatMap((one) => entryPoint(tree, bases, one));
 }
 
 const isScript = (tree: Tree, file: string): boolean =>
@@ -62,14 +96,13 @@ const isScript = (tree: Tree, file: string): boolean =>
     /^if\b.*['"]__main__['"]|^\w.*(?:sys\.argv|parse_args\()/m.test(sourceText(tree, file)));
 
 export const python: Toolchain = {
-  manifests: ['pyproject.toml', 'setup.py', 'requirements.txt'],
+  manifests: [manifest, 'setup.py', 'requirements.txt'],
   placeholder: { words: ['python3', 'server.py'] },
   inspect(tree) {
-    const manifest = has(tree, 'pyproject.toml') ? readToml(join(tree.root, 'pyproject.toml')) : {};
-    const project = { ...tableAt(manifest, 'tool', 'poetry'), ...tableAt(manifest, 'project') };
-    const declared = Object.values(tableAt(project, 'scripts'))
-      .filter((one) => typeof one === 'string')
-      .flatMap((one) => entryPoint(tree, one));
+    const project = metadataOf(has(tree, manifest) ? readToml(join(tree.root, manifest)) : {});
+    const declared = tree.files
+      .filter((file) => basename(file) === manifest)
+      .flatMap((file) => entryPoints(tree, dirname(file)));
     const scripts = tree.files
       .filter((file) => isScript(tree, file) && !declared.some(({ source }) => source === file))
       .map((file) => scriptAt(tree, file));

@@ -37,6 +37,9 @@ const protoLines = ({ protos = [] }: Project): readonly string[] =>
         "#   read: { rpc: Get, body: { key: '{key}' }, field: value, decode: json }",
       ];
 
+export const clusterList =
+  "lists: { cluster: { each: '{number}={host}:{port}' } }     # {cluster}: all nodes in one word, with commas";
+
 export interface Choices {
   readonly name?: string;
   readonly command?: string;
@@ -58,6 +61,9 @@ export function projectLines(project: Project, given: Choices): readonly string[
     '# known: known-failures.txt',
     '',
     ...(builds.length > 0 ? [fields({ build: builds.join(' && ') })] : []),
+    ...(project.isUnknown && builds.length === 0
+      ? ['# build: ./build.sh     # so that no stale program is tested']
+      : []),
     ...(go
       ? [`${fields({ go })}     # built and run in place of the first word of \`command\``]
       : []),
@@ -66,13 +72,14 @@ export function projectLines(project: Project, given: Choices): readonly string[
     ...(command.includes('{peers}')
       ? [fields({ peers: given.peers ?? '{number}={host}:{port}' })]
       : []),
-    "# lists: { cluster: { each: '{number}={host}:{port}' } }     # {cluster}: all nodes in one word, with commas",
+    command.includes('{cluster}') ? clusterList : `# ${clusterList}`,
     '# join: --join {first.client}     # for the first start of all nodes but n1; appended, or in place of {join}',
     "# config: { node.conf: 'id = {number}' }     # files to write into {dir}",
     '# form: { POST: /init }     # requests that form the cluster',
     "# cwd: '{dir}'     # if it writes to its working directory",
     '# listen: [127.0.0.1:8001, 127.0.0.1:8002, 127.0.0.1:8003]     # if its addresses are fixed',
     '# excludeFaults: [kill]     # if it keeps its state only in memory; then also remove `hunt`',
+    '# tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down',
     '# electionTimeoutMs: 5000     # if elections take seconds',
     ...protoLines(project),
     ...otherPrograms(project),

@@ -1,6 +1,6 @@
 /** What `init` learns from a project's files. It only reads them, and runs no build tool. */
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'smol-toml';
 import { BadInput, messageOf } from '#packages/core/errors';
@@ -20,6 +20,8 @@ export interface Candidate {
   /** The start of its command. */
   readonly words: readonly string[];
   readonly build?: string | undefined;
+  /** Further files that `build` needs, by name. */
+  readonly files?: Readonly<Record<string, string>>;
   readonly go?: string;
   readonly env?: Readonly<Record<string, string>>;
   /** For Python: the command that runs a script which imports the project. */
@@ -27,14 +29,23 @@ export interface Candidate {
   readonly preset?: PresetName | undefined;
   /** Whether the manifest names it as the program to run. */
   readonly isDeclared?: boolean;
+  /** The executable's name, if the path of its source does not tell it. */
+  readonly name?: string;
 }
 
 export interface Toolchain {
   readonly manifests: readonly string[];
   /** The draft's program if the project has none. */
   readonly placeholder: Omit<Candidate, 'source'>;
+  /** Default: a manifest always marks a project. */
+  isProject?(tree: Tree): boolean;
   inspect(tree: Tree): { readonly name: unknown; readonly candidates: readonly Candidate[] };
 }
+
+/** For builds that must leave the user's own alone. */
+export const output = 'build/dissent';
+
+export const has = ({ root }: Tree, file: string): boolean => existsSync(join(root, file));
 
 /** For searching only, so bytes of a legacy encoding do not matter. */
 export function sourceText({ root }: Tree, file: string): string {

@@ -1,0 +1,57 @@
+/** The main classes of a Gradle project or of its subprojects. */
+
+import { dirname, join } from 'node:path';
+import { shellWord } from '#packages/core/shell-word';
+import { javaCommand, mainClasses } from './jvm.ts';
+import { type Candidate, has, output, sourceText, type Toolchain, type Tree } from './toolchain.ts';
+
+/** An init script, since only some plugins have a task that collects the class path. */
+const script = `allprojects { p -> p.plugins.withId("java") { p.tasks.register("dissent", Sync) {
+  into p.file("${output}"); duplicatesStrategy = "exclude"
+  from(p.sourceSets.main.output) { into "classes" }; from p.configurations.runtimeClasspath
+} } }
+`;
+
+const scriptFile = 'dissent.gradle';
+
+const textOf = (tree: Tree, file: string): string =>
+  [file, `${file}.kts`].map((one) => (has(tree, one) ? sourceText(tree, one) : '')).join('');
+
+/** A subproject needs no build file of its own. */
+function moduleOf(tree: Tree, folder: string): string {
+  const isModule =
+    has(tree, join(folder, 'src/main')) || textOf(tree, join(folder, 'build.gradle'));
+  return folder === '.' || isModule ? folder : moduleOf(tree, dirname(folder));
+}
+
+const programOf = (tool: string, module: string, mainClass: string): Omit<Candidate, 'source'> => ({
+  words: javaCommand([join(module, output, 'classes'), join(module, output, '*')], mainClass),
+  build: `${tool} -q -I "$PWD"/${scriptFile}${module === '.' ? '' : ` -p ${shellWord(module)}`} dissent`,
+  files: {
+    [scriptFile]: `// Copies the class path to ${output}, for Dissent's \`build\`.\n${script}`,
+  },
+});
+
+export const gradle: Toolchain = {
+  manifests: ['build.gradle', 'build.gradle.kts', 'settings.gradle', 'settings.gradle.kts'],
+  placeholder: programOf('gradle', '.', 'Server'),
+  inspect(tree) {
+    const wrapper = ['.', '..'].find((one) =>
+      ['gradlew', 'gradle/wrapper/gradle-wrapper.jar'].every((file) => has(tree, join(one, file))),
+    );
+    // The wrapper often lacks its executable bit.
+    const tool = wrapper === undefined ? 'gradle' : `bash ${join(wrapper, 'gradlew')}`;
+    return {
+      name: /rootProject\.name *= *['"]([^'"]+)/.exec(textOf(tree, 'settings.gradle'))?.[1],
+      candidates: mainClasses(tree).map(({ source, mainClass }) => {
+        const module = moduleOf(tree, dirname(source));
+        const strings = textOf(tree, join(module, 'build.gradle')).split(/['"]/);
+        return {
+          source,
+          ...programOf(tool, module, mainClass),
+          isDeclared: strings.includes(mainClass),
+        };
+      }),
+    };
+  },
+};

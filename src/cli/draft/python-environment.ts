@@ -1,0 +1,64 @@
+/** The interpreter of a Python project, and the command that installs its dependencies. */
+
+import { existsSync } from 'node:fs';
+// A default import, because early releases of Node 20 lack matchesGlob.
+import path, { join, relative, resolve } from 'node:path';
+import { upToShared } from '#packages/core/ancestors';
+import { shellWord } from '#packages/core/shell-word';
+import { has, listOf, readToml, type Table, type Tree, tableAt } from './toolchain.ts';
+
+export const manifest = 'pyproject.toml';
+
+/** Empty if there is none, or if it is unreadable, as a template is. */
+export function manifestIn(folder: string): Table {
+  try {
+    return readToml(join(folder, manifest));
+  } catch {
+    return {};
+  }
+}
+
+/** A uv workspace has one lockfile and one environment, at its root. */
+function uvRootOf(folder: string): string | undefined {
+  const workspace = upToShared(folder).find((root) => {
+    const { members, exclude } = tableAt(manifestIn(root), 'tool', 'uv', 'workspace');
+    const isIn = (globs: unknown): boolean =>
+      listOf(globs).some((glob) =>
+        path.matchesGlob(relative(root, folder), relative(root, resolve(root, String(glob)))),
+      );
+    return root === folder ? members !== undefined : isIn(members) && !isIn(exclude);
+  });
+  return workspace ?? (existsSync(join(folder, 'uv.lock')) ? folder : undefined);
+}
+
+/** Poetry would otherwise use an environment in its cache, whose path differs between machines. */
+const poetryInstall =
+  '(test -d .venv || python3 -m venv .venv) && VIRTUAL_ENV="$PWD"/.venv poetry install --no-root';
+
+/** `project`: the folder of a manifest, relative to the root. */
+export function environmentOf(
+  tree: Tree,
+  project: string,
+): { interpreter: string; build?: string } {
+  const folder = resolve(tree.root, project);
+  const uvRoot = uvRootOf(folder);
+  if (uvRoot !== undefined) {
+    const place = relative(tree.root, uvRoot);
+    const { name } = tableAt(manifestIn(folder), 'project');
+    const words = [
+      ['uv', 'sync', '--inexact'],
+      place === '' ? [] : ['--project', place],
+      uvRoot !== folder && typeof name === 'string' ? ['--package', name] : [],
+    ];
+    return {
+      interpreter: join(place, '.venv/bin/python'),
+      build: words.flat().map(shellWord).join(' '),
+    };
+  }
+  if (project !== '.') return environmentOf(tree, '.');
+  const existing = ['.venv', 'venv'].find((one) => has(tree, `${one}/pyvenv.cfg`));
+  const usesPoetry =
+    has(tree, 'poetry.lock') || (!existing && 'poetry' in tableAt(manifestIn(folder), 'tool'));
+  if (usesPoetry) return { interpreter: '.venv/bin/python', build: poetryInstall };
+  return { interpreter: existing === undefined ? 'python3' : `${existing}/bin/python` };
+}
