@@ -21,7 +21,7 @@ import { foldersOf } from '../store/entries.ts';
 import { newCommand } from './command.ts';
 import { type SearchFlags, searchOptions, shardOf, withSearchOptions } from './hunt-options.ts';
 import { list, minutes, seconds } from './options.ts';
-import { applyDeclaredWorld } from './project.ts';
+import { applyDeclaredWorld, enterProject, findProjectFile } from './project.ts';
 import {
   outageThresholdOption,
   type RunFlags,
@@ -43,10 +43,14 @@ interface Flags
 
 async function run(
   shell: Shell,
-  given: readonly string[],
+  named: readonly string[],
   flags: Flags,
   command: Command,
 ): Promise<Outcome> {
+  // The command line of a resumed campaign has the file that was found.
+  const isProject = named.length === 0 && flags.resume === undefined && findProjectFile();
+  const found = isProject ? [enterProject(command)] : [];
+  const given = [...named, ...found];
   applyDeclaredWorld(command, await systemsGiven(given, flags.machine));
   const { world, keep, minutes, groups, machine, shrinkBudget: shrinkBudgetSeconds } = flags;
   requireIntegers(0, { seed: flags.seed });
@@ -64,7 +68,7 @@ async function run(
   let status = huntStatus(shell.stream);
   const { folder, campaign } = await campaignOf(input, {
     ...options,
-    ...resumeOptions(flags, chosen),
+    ...resumeOptions(flags, [...chosen, ...found]),
     // Without a terminal, one line for each finished run is enough.
     ...(shell.stream.isTTY && { words: shell.stream }),
     onLine: (line) => {
@@ -135,7 +139,10 @@ export function chaosCommand(): Command {
     'dissent chaos ./mine.ts --minutes 15',
     'dissent chaos merge shards/* --out merged',
   )
-    .argument('[systems...]', 'system names or adapter files (default: raft paxos)')
+    .argument(
+      '[systems...]',
+      'system names or adapter files (default: the nearest dissent.yaml, or else raft paxos)',
+    )
     .option('--minutes <m>', 'total time budget', minutes, chaosDefaults.minutes)
     .option(
       '--world <world>',

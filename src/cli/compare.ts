@@ -18,6 +18,7 @@ import { subjectOf } from '../run/spec/subjects.ts';
 import { systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { machineOption, milliseconds, number } from './options.ts';
+import { enterProject, findProjectFile } from './project.ts';
 import { resumeOption, resumeOptions, runOptions } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 import { showPlan, type TestFlags, testRequest, withTestOptions } from './test-options.ts';
@@ -43,8 +44,22 @@ function areStored(names: readonly string[], { out: store }: Flags): boolean {
   );
 }
 
-async function run(shell: Shell, given: readonly string[], flags: Flags): Promise<Outcome> {
-  const names = await systemsGiven(given, flags.machine);
+/** The project's system comes first if the command line names too few. */
+async function namesOf(given: readonly string[], flags: Flags, command: Command) {
+  const named = await systemsGiven(given, flags.machine);
+  const needsSecond =
+    named.length === 1 && !flags.capacity && !flags.vary && !areStored(named, flags);
+  if (named.length > 0 && !(needsSecond && findProjectFile())) return named;
+  return [...(await systemsGiven([enterProject(command)], flags.machine)), ...named];
+}
+
+async function run(
+  shell: Shell,
+  given: readonly string[],
+  flags: Flags,
+  command: Command,
+): Promise<Outcome> {
+  const names = await namesOf(given, flags, command);
   const { capacity, maxP99: maxP99Ms } = flags;
   const vary = flags.vary === undefined ? undefined : parseDimension(flags.vary);
   if (maxP99Ms !== undefined && !capacity) {
@@ -108,8 +123,8 @@ export const compareCommand = (): Command =>
       'dissent compare raft paxos --vary nodes=3,5,7',
       'dissent compare store/raft-register/2026-01-31T12-00-00.000 latest',
     ).argument(
-      '<systems...>',
-      'two or more systems (see `dissent list`; one is enough for --capacity and --vary), with options as in raft:preVote=false, or adapter files; or stored runs: folders, latest, names in the store',
+      '[systems...]',
+      'systems (see `dissent list`) as in raft:preVote=false, adapter files, or stored runs: folders, latest, names. --capacity and --vary need only one. A missing one is the nearest dissent.yaml',
     ),
   )
     .option(

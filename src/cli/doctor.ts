@@ -1,12 +1,14 @@
 /** `dissent doctor`: which systems, drivers and faults work on this machine. */
 
 import type { Command } from 'commander';
-import { exitCodes } from '#packages/core/errors';
+import { exitCodes, messageOf } from '#packages/core/errors';
 import { systemsGiven } from '../batch/system-argument.ts';
 import { type Diagnosis, diagnose } from '../run/doctor/diagnosis.ts';
 import { known } from '../run/spec/known.ts';
+import { registerSystemFile } from '../run/spec/system-files.ts';
 import { systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
+import { findProjectFile } from './project.ts';
 import { jsonOption } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 
@@ -24,6 +26,11 @@ function linesOf(diagnoses: readonly Diagnosis[]): readonly string[] {
 }
 
 async function run(shell: Shell, given: readonly string[]): Promise<Outcome> {
+  const project = given.length === 0 && findProjectFile();
+  if (project)
+    await registerSystemFile(project).catch((error: unknown) =>
+      shell.line(`✗ ${messageOf(error)}`),
+    );
   const named = (await systemsGiven(given)).map((name) => known(systems, 'system', name));
   const report = await diagnose(given.length > 0 ? named : [...systems.values()]);
   for (const [title, diagnoses] of Object.entries(report)) {
@@ -37,7 +44,7 @@ export const doctorCommand = (): Command =>
   newCommand('doctor', 'dissent doctor', 'dissent doctor etcd ./mine.yaml')
     .argument(
       '[systems...]',
-      'names or adapter files; exits with 255 if one cannot run (default: all)',
+      'names or adapter files; exits with 255 if one cannot run (default: all, and the nearest dissent.yaml)',
     )
     .addOption(jsonOption())
     .action(inShell(run));

@@ -13,6 +13,7 @@ import {
 import { wayNames } from '../batch/failover/ways.ts';
 import { newCommand } from './command.ts';
 import { list, milliseconds, number } from './options.ts';
+import { enterProject } from './project.ts';
 import {
   diskProfileOption,
   nodeCpuOption,
@@ -33,7 +34,13 @@ interface Flags extends RunFlags, Omit<FailoverInput, 'systems' | 'opTimeoutMs'>
   readonly outageThreshold?: number;
 }
 
-async function run(shell: Shell, systems: readonly string[], flags: Flags): Promise<Outcome> {
+async function run(
+  shell: Shell,
+  named: readonly string[],
+  flags: Flags,
+  command: Command,
+): Promise<Outcome> {
+  const systems = named.length > 0 ? named : [enterProject(command)];
   const { expect = [], budget, seed = randomInt(2 ** 31) } = flags;
   const given = pickFields(flags, [
     'times',
@@ -79,8 +86,8 @@ export const failoverCommand = (): Command =>
     ),
   )
     .argument(
-      '<systems...>',
-      'one or more systems (see `dissent list`), with options as in raft:preVote=false, or adapter files',
+      '[systems...]',
+      'one or more systems (see `dissent list`), with options as in raft:preVote=false, or adapter files (default: the nearest dissent.yaml)',
     )
     .option(
       '--times <n>',

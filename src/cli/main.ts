@@ -1,7 +1,7 @@
 /** The command line: one file per command, exit codes in one place. */
 
 import { inspect } from 'node:util';
-import { CommanderError } from 'commander';
+import { type Command, CommanderError } from 'commander';
 import { maskText } from '#packages/core/credentials';
 import {
   BadInput,
@@ -17,6 +17,7 @@ import { withPages } from '../batch/example-file.ts';
 import { ShortHelpCommand } from './command.ts';
 import { commandsFor } from './commands.ts';
 import { commandGroups, grouped } from './help-groups.ts';
+import { placeResults } from './results-folder.ts';
 
 const program = new ShortHelpCommand('dissent')
   .description('Fault injection and consistency checking for replicated systems.')
@@ -36,6 +37,10 @@ for (const command of await commandsFor(process.argv.slice(2))) program.addComma
 program.hook('preSubcommand', async (_, command) => {
   if (command.name() !== 'test') return;
   await (await import('./test.ts')).adaptToSystem(command, program.args[1]);
+});
+
+program.hook('preAction', (_, command) => {
+  for (let one: Command | null = command; one !== null; one = one.parent) placeResults(one);
 });
 
 // Usage errors must be thrown, so that they get their own exit code.

@@ -6,6 +6,7 @@ import { BadInput, messageOf } from '#packages/core/errors';
 import { findRepros } from '../batch/replay/find-repros.ts';
 import { besideAdapter, registerSystemFile } from '../run/spec/system-files.ts';
 import { adapterOf } from '../systems/index.ts';
+import { resultsFolder } from './results-folder.ts';
 
 /** Throws BadInput if it has no repros, because an empty suite must not pass. */
 export async function reproFolderOf(adapter: string): Promise<string> {
@@ -13,7 +14,7 @@ export async function reproFolderOf(adapter: string): Promise<string> {
   const declared = adapterOf(system)?.repros;
   const folder = besideAdapter(system, declared ?? 'repros');
   if (findRepros(folder).length > 0) return folder;
-  const store = join(dirname(adapter), 'store');
+  const store = resultsFolder(dirname(adapter));
   const how =
     declared === undefined
       ? `copy the *.repro.json files of ${store}/hunt there`

@@ -8,6 +8,7 @@ import { BadInput } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
 import { readUserText } from '#packages/core/user-files/text';
 import { adapterOf } from '../systems/index.ts';
+import { placeResults } from './results-folder.ts';
 
 export const projectFile = 'dissent.yaml';
 export const projectFiles: readonly string[] = [projectFile, 'dissent.yml'];
@@ -48,9 +49,7 @@ export function enterProject(command: Command, example = otherAdapter() ?? 'raft
     );
   }
   warnOfDraft(file);
-  if (command.getOptionValueSource('out') === 'default') {
-    command.setOptionValue('out', join(dirname(file), String(command.getOptionValue('out'))));
-  }
+  placeResults(command, dirname(file));
   return file;
 }
 

@@ -8,6 +8,7 @@ import { StoreIndex } from '../store/store-index.ts';
 import { StoreServer } from '../store/store-server.ts';
 import { newCommand } from './command.ts';
 import { number, size } from './options.ts';
+import { resultsFolder } from './results-folder.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 
 interface Flags {
@@ -61,7 +62,7 @@ export const serveCommand = (): Command =>
     'dissent serve store --port 8080',
     'dissent serve --export public',
   )
-    .argument('[store]', 'results directory', 'store')
+    .argument('[store]', 'results directory', resultsFolder())
     .option('--port <n>', 'the port, on 127.0.0.1 only; 0 picks a free one', number, 7357)
     .option('--export <dir>', 'export the site as static files instead, for CI')
     .option(

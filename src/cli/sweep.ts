@@ -8,6 +8,7 @@ import { sweepSummary } from '#reports/sweep/text';
 import { type SweepInput, sweep, sweepDefaults as usual } from '../batch/sweep/sweep.ts';
 import { newCommand } from './command.ts';
 import { number } from './options.ts';
+import { enterProject } from './project.ts';
 import {
   diskProfileOption,
   nodeCpuOption,
@@ -24,7 +25,13 @@ import { inShell, type Outcome, type Shell } from './shell.ts';
 
 type Flags = RunFlags & Omit<SweepInput, 'system'> & { readonly outageThreshold?: number };
 
-async function run(shell: Shell, system: string, flags: Flags): Promise<Outcome> {
+async function run(
+  shell: Shell,
+  named: string | undefined,
+  flags: Flags,
+  command: Command,
+): Promise<Outcome> {
+  const system = named ?? enterProject(command);
   const { runs, seed = randomInt(2 ** 31) } = flags;
   const given = pickFields(flags, [
     'fault',
@@ -62,8 +69,8 @@ export const sweepCommand = (): Command =>
     ),
   )
     .argument(
-      '<system>',
-      'a system (see `dissent list`), with options as in raft:preVote=false, or an adapter file',
+      '[system]',
+      'a system (see `dissent list`), with options as in raft:preVote=false, or an adapter file (default: the nearest dissent.yaml)',
     )
     .requiredOption('--fault <kind>', 'a fault with an intensity, such as slow-link or loss')
     .requiredOption('--from <amount>', 'the lowest intensity, such as 1ms or 1%')

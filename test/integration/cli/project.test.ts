@@ -139,6 +139,19 @@ describe('a project', () => {
     );
   });
 
+  it('is found by the commands that measure, whose results avoid its own `store`', async () => {
+    mkdirSync(at('store'));
+    writeFileSync(at('store/store.go'), '');
+    writeFileSync(at('dissent.yaml'), adapter.replace('echo finished', 'exit 7'));
+    for (const line of [
+      'failover',
+      'compare raft',
+      'chaos',
+      'sweep --fault loss --from 1% --to 2%',
+    ])
+      assert.match((await dissent(line)).stderr, /in \.\.\/dissent-store.*exit code 7/s, line);
+  });
+
   it('is not looked for in a shared folder, and the message names init', async () => {
     chmodSync(root, 0o1777);
     const { exitCode, stderr } = await dissent('hunt');
