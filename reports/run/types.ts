@@ -8,6 +8,7 @@ import type { AnomalyCycle, Valid } from '#checkers/checker';
 import type { Throughput } from '#packages/core/metrics/throughput';
 import type { Leadership } from '#packages/core/metrics/types';
 import type { TraceEvent } from '#packages/core/trace';
+import type { NodeStates } from '../state/types.ts';
 import type { Results } from './results.ts';
 
 export type { AnomalyCycle } from '#checkers/checker';
@@ -141,6 +142,8 @@ export interface RunEvents {
   readonly isPartial: boolean;
   /** Whether the list has every message between nodes. */
   readonly hasEveryMessage?: boolean;
+  /** Only of a failed run. */
+  readonly states?: NodeStates;
 }
 
 /** The context of an anomaly. */

@@ -3,6 +3,8 @@
  * evidence.
  */
 
+import { partitionPoint } from '#packages/core/search';
+import type { RunEvent } from '../run/types.ts';
 import type { Step } from './steps.ts';
 
 export interface Row {
@@ -34,6 +36,8 @@ function isBroadcast({ kind, steps }: Row, { event, fate, isSplit, timeMs }: Ste
 export class SequenceLayout {
   readonly #steps: readonly Step[];
   readonly #open = new Set<Step>();
+  /** Open only while the cursor is near. */
+  #visited = new Set<Step>();
 
   /** `failureMs`: when the failure showed. Without it and without evidence, shows the start. */
   constructor(steps: readonly Step[], failureMs = Number.NEGATIVE_INFINITY) {
@@ -63,13 +67,31 @@ export class SequenceLayout {
     return shown[0];
   }
 
+  isOpen(step: Step): boolean {
+    return this.#open.has(step) || this.#visited.has(step);
+  }
+
+  /** The step of this event at this time, or else the last one until then. */
+  stepAt(timeMs: number, event?: RunEvent): Step | undefined {
+    const steps = this.#steps;
+    const end = partitionPoint(steps.length, (i) => (steps[i] as Step).timeMs <= timeMs + 1e-6);
+    const own = steps.slice(Math.max(0, end - context.whole), end);
+    return own.findLast((step) => step.event === event) ?? own.at(-1) ?? steps[0];
+  }
+
+  /** Shows a step and its neighbours, in place of those of the previous visit. */
+  visit(step: Step): void {
+    const at = this.#steps.indexOf(step);
+    this.#visited = new Set(this.#steps.slice(Math.max(0, at - foldMin), at + foldMin));
+  }
+
   /** Every step is in exactly one row. */
   rows(): Row[] {
     const rows: Row[] = [];
     let folded: Step[] = [];
     for (const step of this.#steps) {
       const last = rows.at(-1);
-      if (this.#open.has(step)) {
+      if (this.isOpen(step)) {
         const isTurn = step.fate === undefined && step.event.kind !== 'operation';
         if (last !== undefined && isBroadcast(last, step)) last.steps.push(step);
         else {

@@ -73,7 +73,7 @@ function messageSteps(
     const fate = fateOf(event);
     const isNews = (fate === 'lost' || fate === 'delayed') && previous.get(linkOf(event)) !== fate;
     previous.set(linkOf(event), fate);
-    const isFolded = event.isHeartbeat === true && !isNews;
+    const isFolded = event.isHeartbeat === true && !isNews && !keys.includes(event);
     const isSplit = fate === 'delayed' || keys.some((key) => isOvertakenBy(event, key));
     const sent = {
       timeMs: event.timeMs,
@@ -82,21 +82,27 @@ function messageSteps(
       isSplit,
       isEnd: false,
       isFolded,
-      isKey: event.isWitness === true,
+      isKey: event.isWitness === true || keys.includes(event),
     };
     return isSplit ? [sent, { ...sent, timeMs: event.endMs ?? 0, isEnd: true }] : [sent];
   };
 }
+
+/** A step quotes at least this much of a long text. */
+export const quotedMin = 100;
 
 /** A step may quote one of several lines with the same time. */
 function eventOf(step: EvidenceStep, events: readonly RunEvent[]): RunEvent | undefined {
   const { timeMs, kind, node = '', text } = step;
   if (kind === 'message' || kind === 'operation') return undefined;
   const found = events.filter(
-    (one) => one.timeMs === timeMs && one.kind === kind && one.node === node,
+    (one) =>
+      one.timeMs === timeMs && (one.kind === kind || kind === 'liveness') && one.node === node,
   );
   return (
-    found.find((one) => one.isWitness) ?? found.find((one) => text.includes(one.text)) ?? found[0]
+    found.find((one) => one.isWitness) ??
+    found.find((one) => text.includes(one.text.slice(0, quotedMin))) ??
+    found[0]
   );
 }
 

@@ -33,6 +33,8 @@ export interface LoggedEvent {
   readonly bytes?: string;
   /** Numbers the TCP connections between nodes. */
   readonly connection?: number;
+  /** The end that accepted the connection wrote it. */
+  readonly isResponse?: true;
   /** The messages that end in this write. Empty if it has only framing, or part of a message. */
   readonly decoded?: readonly DecodedMessage[];
 }

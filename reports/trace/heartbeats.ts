@@ -10,6 +10,9 @@ const volatileField =
 const heartbeatLabel = /heartbeat|keep_?alive|^p[io]ng(?:$|[ _])/i;
 const counterField = /"(?:id|round|seq\w*|time|ts|now)":[\d.]+/gi;
 
+/** A snapshot that is sent again is news. */
+const snapshotLabel = /snap/i;
+
 export class Heartbeats {
   /** By type, and by link or by direction of a connection. */
   readonly #previous = new Map<string, string>();
@@ -24,7 +27,9 @@ export class Heartbeats {
     const keys = [`${from} ${to} ${label}`, `${connection} ${from} ${to} ${label}`];
     // Shortened messages may differ in what was cut.
     const isRepeat =
-      !content.includes('…') && keys.some((key) => this.#previous.get(key) === content);
+      !content.includes('…') &&
+      !snapshotLabel.test(label) &&
+      keys.some((key) => this.#previous.get(key) === content);
     for (const key of keys) this.#previous.set(key, content);
     const { msg_id: id, in_reply_to: requestId } = Object(fields) as Record<
       string,

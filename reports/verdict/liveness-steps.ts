@@ -2,6 +2,8 @@
 
 import { duration, grouped, listed, plain, plural, shorten } from '../kit/text.ts';
 import type { EvidenceStep, LivenessEvidence, NodeService, RepeatedLine } from '../run/results.ts';
+import type { RunEvents } from '../run/types.ts';
+import { stallMessageSteps } from './stall-messages.ts';
 import { logText } from './steps.ts';
 
 /** Nodes whose links are listed. `results.json` has all. */
@@ -61,15 +63,19 @@ function repeatedStep({ counts, isNew, text, ...place }: RepeatedLine): Evidence
   };
 }
 
-export function livenessSteps(evidence: LivenessEvidence): EvidenceStep[] {
+export function livenessSteps(evidence: LivenessEvidence, events?: RunEvents): EvidenceStep[] {
   const { fromMs, toMs: timeMs, isHealed, nodes, repeated } = evidence;
   const groups = Map.groupBy(nodes, ({ requests, served, redirected, error }) =>
     JSON.stringify([requests > 0, served > redirected, served > 0 || error]),
   );
   const service = `Since ${isHealed ? 'the heal at ' : ''}${duration(fromMs)}, ${[...groups.values()].map(serviceText).join('; ')}.`;
+  const exchanges = events ? stallMessageSteps(evidence, events) : [];
+  // The messages themselves say more than their volume.
+  const traffic = exchanges.length > 0 ? [] : trafficTexts(evidence);
   return [
+    ...exchanges,
     ...repeated.map(repeatedStep),
-    ...[...(nodes.length > 0 ? [{ text: service }] : []), ...trafficTexts(evidence)].map(
+    ...[...(nodes.length > 0 ? [{ text: service }] : []), ...traffic].map(
       (step): EvidenceStep => ({ kind: 'liveness', timeMs, ...step, text: plain(step.text) }),
     ),
   ];

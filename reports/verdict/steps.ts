@@ -204,6 +204,10 @@ function rankOf({ kind, text, isNotable }: RunEvent): number {
   return rank === -1 ? severities.length : rank;
 }
 
+/** The same loss on several disks differs in its amounts and ages. */
+const shapeIn = ({ kind, text }: RunEvent): string =>
+  kind === 'disk' ? text.replace(/[\d.]+ (?:m?s old|writes?|bytes?)/g, '') : shapeOf(text);
+
 /**
  * The most severe events, one of each shape, preferring the nodes of the witness and then the
  * earliest.
@@ -219,18 +223,18 @@ function chosen(
   const byShape = new Map<string, RunEvent>();
   for (const { event } of ranked) {
     if (byShape.size === count) break;
-    const shape = event.kind === 'log' ? shapeOf(event.text) : event.node;
-    const isRepeated =
-      event.kind === 'disk' && [...byShape.values()].some(({ text }) => text === event.text);
-    if (!byShape.has(shape) && !isRepeated) byShape.set(shape, event);
+    const shape = event.kind === 'process' ? event.node : shapeIn(event);
+    if (!byShape.has(shape)) byShape.set(shape, event);
   }
   return [...byShape.values()];
 }
 
 /** The unusual events; for divergent replicas, the log lines are those of the nodes that differ. */
-function isCandidate({ kind, node, text, isNotable }: RunEvent, { replicas }: Harm): boolean {
+function isCandidate({ kind, node, text, isNotable }: RunEvent, harm: Harm): boolean {
+  const { replicas, observed } = harm;
   // That a power loss discarded nothing shows that a missing write had not even reached the file.
-  if (kind === 'disk' && text === nothingDiscarded) return true;
+  if (kind === 'disk' && text === nothingDiscarded)
+    return harm.kind !== 'unavailability' && observed !== undefined;
   if (kind !== 'log' || replicas === undefined) return isNotable === true;
   return replicas.differing.includes(node) && (isNotable ?? catchUp.test(text));
 }
@@ -255,6 +259,14 @@ function crashSteps({ crash }: Harm): EvidenceStep[] {
   return [{ kind: 'log', timeMs, node, line, text: plain(`${node} logged: ${logText(message)}`) }];
 }
 
+function diskText(event: RunEvent, events: readonly RunEvent[]): string {
+  const alike = events.filter((one) => one.kind === 'disk' && shapeIn(one) === shapeIn(event));
+  const same = new Set(alike.flatMap(({ node, text }) => (text === event.text ? node : [])));
+  const others = new Set(alike.flatMap(({ node }) => (same.has(node) ? [] : node)));
+  const more = others.size > 0 ? ` Likewise ${listed([...others].sort())}.` : '';
+  return `Disk of ${listed([...same].sort())}: ${event.text}.${more}`;
+}
+
 function eventSteps(
   events: readonly RunEvent[],
   [fromMs, toMs]: Interval,
@@ -272,8 +284,6 @@ function eventSteps(
     harm.observed?.node,
     ...(harm.replicas?.differing ?? []),
   ]);
-  const nodesWith = (text: string): string[] =>
-    [...new Set(near.flatMap((one) => (one.text === text ? one.node : [])))].sort();
   const steps = (
     kind: 'disk' | 'process' | 'log',
     count: number,
@@ -288,7 +298,7 @@ function eventSteps(
       return { kind, timeMs, node, text: told(event), ...(line !== undefined && { line }) };
     });
   return [
-    ...steps('disk', most.disk, ({ text }) => `Disk of ${listed(nodesWith(text))}: ${text}.`),
+    ...steps('disk', most.disk, (event) => diskText(event, near)),
     ...steps('process', most.exits, ({ node, text }) => `${node} ${shorten(text, textMax)}`),
     // Other lines would distract from two that contradict each other.
     ...steps(

@@ -24,6 +24,7 @@ import { eventNames } from './consensus/words.ts';
 import { cornerFigures, machineFigures } from './corner-figures.ts';
 import { monitorOf } from './harness/monitor.ts';
 import { simulatorOf } from './harness/simulator.ts';
+import { stateOf } from './harness/state.ts';
 import { timelineEvents } from './harness/timeline.ts';
 import type { Machine } from './machine/machine.ts';
 import { connect, connectToAll } from './node/client.ts';
@@ -253,6 +254,7 @@ export function ownSystem(algorithm: AlgorithmKind, own?: FromFile): SystemKind 
       monitor: (spec, nodes, { checksInvariants }) =>
         monitorOf(algorithm, spec, nodes, checksInvariants),
       timeline: (run, focus) => timelineEvents(algorithm, run, focus),
+      stateOf,
     },
     ...(own && replicated(algorithm.name, own)),
   };

@@ -7,7 +7,9 @@ import type { Matched } from '#checkers/invariants/log-event';
 import type { History } from '#packages/core/history/operation';
 import type { TraceEvent } from '#packages/core/trace';
 import type { RunEvents } from '#reports/run/types';
+import type { Observation } from '#reports/state/types';
 import type { ProtocolEvent } from '../sim/protocol-event.ts';
+import type { Mapped } from './messages/mapping.ts';
 import type { TestSpec } from './spec.ts';
 
 export interface Protocol {
@@ -26,6 +28,8 @@ export interface Protocol {
   ): Monitor | undefined;
   /** The protocol events, messages and disk operations in a run folder, in any order. */
   timeline(run: TracedRun, focus: TraceFocus): Promise<RunEvents>;
+  /** What an event shows of its node's state. */
+  stateOf(event: TraceEvent): Observation | undefined;
 }
 
 /**
@@ -68,6 +72,7 @@ export interface EventOffer {
   readonly names: readonly string[];
   /** Whether it maps messages, and the world shows them. */
   readonly readsMessages?: boolean;
+  readonly mapped?: readonly Mapped[];
   /** Whether its log or its messages tell who leads. */
   readonly logsLeaders: boolean;
   /** Whether only status requests reveal a new leader. */

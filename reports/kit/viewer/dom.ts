@@ -74,3 +74,9 @@ export function table(
     ),
   );
 }
+
+/** Scrolls to an element, and selects the tab that holds it. */
+export function reveal(element: Element | null, block: ScrollLogicalPosition = 'start'): void {
+  element?.dispatchEvent(new Event('reveal', { bubbles: true }));
+  element?.scrollIntoView({ block });
+}

@@ -1,7 +1,7 @@
 /** The top of the page: verdict, reasons, headline metrics and run details. */
 
 import { hadEffect } from '#packages/core/metrics/coverage';
-import type { Cause, ReportData, VerdictKind } from '../../run/types.ts';
+import type { ReportData, VerdictKind } from '../../run/types.ts';
 import { downtimeText, loadText, readsAndWrites, runThresholdText } from '../availability-text.ts';
 import { hasLeaders } from '../leaders.ts';
 import { outcomeCounts } from '../outcomes.ts';
@@ -9,7 +9,6 @@ import { worldInWords } from '../setup-text.ts';
 import { duration, grouped, percent } from '../text.ts';
 import { copyable } from './copyable.ts';
 import { type Child, h, s } from './dom.ts';
-import { evidenceSteps, type ShowStep } from './events/evidence-steps.ts';
 
 /** Shapes as well as colours. */
 const signs: Readonly<Record<VerdictKind, string>> = {
@@ -20,19 +19,19 @@ const signs: Readonly<Record<VerdictKind, string>> = {
 };
 
 /** The symptom, the evidence, the circumstances and the replay command. */
-function causeList(
-  kind: VerdictKind,
-  { seen, under, also }: Cause,
-  command: string | undefined,
-  steps: HTMLElement | undefined,
+export function causeList(
+  { verdict: { kind, why }, cause, test: { command } }: ReportData,
+  steps?: HTMLElement,
 ): HTMLElement {
+  if (cause === undefined) return h('ul', { class: 'why' }, ...why.map((one) => h('li', {}, one)));
+  const { seen, under, also } = cause;
   const line = (name: string, ...words: readonly Child[]): HTMLElement =>
     h('div', {}, h('dt', {}, name), h('dd', {}, ...words));
   return h(
     'dl',
     { class: 'cause' },
     line(kind === 'violation' ? 'Seen' : 'Why', seen),
-    steps === undefined ? null : line('Evidence', steps),
+    steps ? h('dd', {}, steps) : null,
     under === '' ? null : line('Meanwhile', under),
     command === undefined ? null : line('Next', 'Run it again: ', copyable(command)),
     also.length === 0 ? null : line('Also', ...also.map((one) => h('p', {}, one))),
@@ -40,11 +39,16 @@ function causeList(
 }
 
 /** The verdict, with its cause or its supporting evidence. */
-export function verdict(
-  { verdict: { kind, word, sentence, why }, test, cause, results: { evidence } }: ReportData,
-  show?: ShowStep,
+export function verdict(data: ReportData): HTMLElement {
+  const { claim } = data.test;
+  const guarantee = claim === undefined ? null : h('p', { class: 'claim' }, 'Guarantee: ', claim);
+  return banner(data, guarantee, causeList(data));
+}
+
+export function banner(
+  { verdict: { kind, word, sentence }, test }: ReportData,
+  ...more: readonly Child[]
 ): HTMLElement {
-  const steps = show && evidence?.steps.length ? evidenceSteps(evidence.steps, show) : undefined;
   const sign = s(
     'svg',
     { viewBox: '-10 -10 20 20', class: 'sign', 'aria-hidden': 'true' },
@@ -60,10 +64,7 @@ export function verdict(
       {},
       h('h1', {}, h('span', { class: 'word' }, `${word}:`), ' ', sentence),
       test.warning === undefined ? null : h('p', { class: 'warning', role: 'alert' }, test.warning),
-      test.claim === undefined ? null : h('p', { class: 'claim' }, 'Guarantee: ', test.claim),
-      cause === undefined
-        ? h('ul', { class: 'why' }, ...why.map((line) => h('li', {}, line)))
-        : causeList(kind, cause, test.command, steps),
+      ...more,
     ),
   );
 }
@@ -71,15 +72,13 @@ export function verdict(
 const figure = (value: string, label: string, title: string): HTMLElement =>
   h('div', { class: 'figure', title }, h('b', {}, value), h('span', {}, label));
 
-function figures({ results }: ReportData): HTMLElement {
-  const { availability, leader, faults } = results;
-  const installed = faults.filter(hadEffect).length;
-  return h(
-    'div',
-    { class: 'figures' },
-    ...outcomeCounts(results).map(({ count, name, meaning }) =>
-      figure(grouped(count), name, meaning),
-    ),
+/** Availability is measured during the workload, so it would deny a stall that outlasts it. */
+function availabilityFigures({ results, workloadEndMs }: ReportData): HTMLElement[] {
+  const { availability, evidence: { harm, liveness } = {} } = results;
+  const [fromMs, toMs] = harm?.betweenMs ?? [liveness?.fromMs ?? 0, liveness?.toMs ?? 0];
+  if (results.failure?.by === 'liveness' && toMs > Math.max(fromMs, workloadEndMs))
+    return [figure(`≥ ${duration(toMs - fromMs)}`, 'stalled', 'until the test gave up')];
+  return [
     figure(
       percent(availability.fraction),
       'available',
@@ -97,6 +96,20 @@ function figures({ results }: ReportData): HTMLElement {
         `availability and longest outage of ${name} alone`,
       ),
     ),
+  ];
+}
+
+export function figures(data: ReportData): HTMLElement {
+  const { results } = data;
+  const { leader, faults } = results;
+  const installed = faults.filter(hadEffect).length;
+  return h(
+    'div',
+    { class: 'figures' },
+    ...outcomeCounts(results).map(({ count, name, meaning }) =>
+      figure(grouped(count), name, meaning),
+    ),
+    ...availabilityFigures(data),
     figure(
       installed === faults.length ? String(installed) : `${installed} of ${faults.length}`,
       faults.length === 1 ? 'fault took effect' : 'faults took effect',
@@ -115,13 +128,14 @@ function figures({ results }: ReportData): HTMLElement {
 export const fact = (name: string, value: Child): HTMLElement =>
   h('div', {}, h('dt', {}, name), h('dd', {}, value));
 
-function facts({ results, test, durationMs, cause }: ReportData): HTMLElement {
+export function facts({ results, test, durationMs, cause }: ReportData): HTMLElement {
   const rate = test.rate === undefined ? '' : `, ${grouped(test.rate)} operations/s offered`;
   const list = h(
     'dl',
     { class: 'facts' },
     fact('system', results.system),
     fact('workload', results.workload),
+    results.evidence && test.claim ? fact('guarantee', test.claim) : null,
     fact('nodes', `${test.nodes.length} (${test.nodes.join(', ')})`),
     fact('clients', `${grouped(test.clients)}${rate}`),
     ...(results.load === undefined ? [] : [fact('throughput', loadText(results.load))]),
@@ -143,12 +157,12 @@ function facts({ results, test, durationMs, cause }: ReportData): HTMLElement {
   return list;
 }
 
-export const summary = (data: ReportData, show: ShowStep): HTMLElement =>
+export const summary = (data: ReportData): HTMLElement =>
   h(
     'header',
     {},
     h('p', { class: 'brand' }, h('b', {}, 'Dissent'), ' ', data.test.name),
-    verdict(data, show),
+    verdict(data),
     figures(data),
     facts(data),
   );

@@ -6,6 +6,8 @@ export interface TimeView {
   readonly toMs: number;
   /** Where the pointer is, on any chart. */
   readonly cursorMs: number | null;
+  /** Where the page's time cursor is, if it has one. */
+  markMs: number | null;
   readonly zoomed: boolean;
   /** Shows [from, to], clamped to the run and to a minimum width. */
   show(fromMs: number, toMs: number): void;
@@ -15,6 +17,7 @@ export interface TimeView {
   pan(share: number): void;
   readonly reset: () => void;
   point(atMs: number | null): void;
+  mark(atMs: number): void;
   /**
    * Called at most once per frame. `range` is true if the range changed, and false if only the
    * pointer moved.
@@ -43,6 +46,7 @@ export function timeView(durationMs: number): TimeView {
   };
   const view: TimeView = {
     durationMs,
+    markMs: null,
     get fromMs() {
       return fromMs;
     },
@@ -72,6 +76,10 @@ export function timeView(durationMs: number): TimeView {
     point(at) {
       if (at === cursorMs) return;
       cursorMs = at;
+      changed('cursor');
+    },
+    mark(at) {
+      view.markMs = at;
       changed('cursor');
     },
     onChange: (listener) => listeners.push(listener),

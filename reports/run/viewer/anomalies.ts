@@ -1,7 +1,7 @@
 /** The anomalies: for each its explanation, and its operations as intervals and as a table. */
 
 import { plural } from '../../kit/text.ts';
-import { h, table } from '../../kit/viewer/dom.ts';
+import { h, reveal, table } from '../../kit/viewer/dom.ts';
 import { intervals } from '../../kit/viewer/intervals.ts';
 import type { TimeView } from '../../kit/viewer/time-view.ts';
 import { groupsOf } from '../../verdict/anomaly-groups.ts';
@@ -15,7 +15,10 @@ import { folded } from './folded.ts';
 const margin = 0.6;
 
 /** The current width of the page's content, px. A wider diagram scrolls. */
-const roomForDiagram = (): number => Math.min(1290, Math.max(280, innerWidth - 120));
+function roomForDiagram(): number {
+  const share = getComputedStyle(document.body).getPropertyValue('--content-share');
+  return Math.min(1290, Math.max(280, innerWidth * Number(share || 1) - 120));
+}
 
 function timelineButton(
   { operations, events = [], scene }: ReportAnomaly,
@@ -32,7 +35,7 @@ function timelineButton(
   const button = h('button', { type: 'button', class: 'quiet' }, 'Show on the timeline');
   button.addEventListener('click', () => {
     view.show(from - around, to + around);
-    document.getElementById('timeline')?.scrollIntoView({ block: 'start' });
+    reveal(document.getElementById('timeline'));
   });
   return [button];
 }

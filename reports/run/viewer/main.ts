@@ -15,6 +15,7 @@ import { tooltip } from '../../kit/viewer/tooltip.ts';
 import type { ReportData } from '../types.ts';
 import { anomaliesSection } from './anomalies.ts';
 import { clientsSection } from './clients.ts';
+import { failurePage } from './failure/page.ts';
 import { resourcesSection } from './resources.ts';
 import {
   assertionsSection,
@@ -31,28 +32,33 @@ function page(data: ReportData): readonly HTMLElement[] {
   const shared = { view, tooltip: tooltip() };
   const faults = numbered(data.results.faults, data);
   const overTime = timeline(data, faults, shared);
-  const messages = messagesSection(data, faults, overTime);
-  const hasFailed = data.results.evidence !== undefined;
-  const { claims = [] } = data.results;
-  const evidence = claimsSection(claims, gapsOfRun(claims));
-  const isInconclusive = data.verdict.kind === 'unknown';
-  return [
-    summary(data, overTime.show),
-    isInconclusive ? evidence : null,
-    anomaliesSection(data, view),
-    hasFailed ? messages : null,
-    overTime.element,
+  const { claims = [], evidence } = data.results;
+  const tested = claimsSection(claims, gapsOfRun(claims));
+  const metrics = [
     faultsSection(data, faults, view),
     clientsSection(data),
     h('div', { class: 'columns' }, latencySection(data), costSection(data)),
     regionsSection(data),
     resourcesSection(data),
-    isInconclusive ? null : evidence,
-    checkersSection(data),
-    assertionsSection(data),
-    hasFailed ? null : messages,
-    controlsSection(data),
-    help(),
+  ];
+  const checks = [checkersSection(data), assertionsSection(data)];
+  const settings = [controlsSection(data), help()];
+  if (evidence !== undefined) {
+    document.body.classList.add('has-failed');
+    const sections = { view, timeline: overTime, metrics, checks: [...checks, tested], settings };
+    return [failurePage({ data, evidence, faults }, sections), shared.tooltip.element];
+  }
+  const isInconclusive = data.verdict.kind === 'unknown';
+  return [
+    summary(data),
+    isInconclusive ? tested : null,
+    anomaliesSection(data, view),
+    overTime.element,
+    ...metrics,
+    isInconclusive ? null : tested,
+    ...checks,
+    messagesSection(data, overTime),
+    ...settings,
     shared.tooltip.element,
   ].filter((part) => part !== null);
 }

@@ -7,7 +7,7 @@ import { latencyTable } from '../../kit/latency-table.ts';
 import { hasLeaders } from '../../kit/leaders.ts';
 import { regionLatencyTable } from '../../kit/region-text.ts';
 import { duration, grouped, plural, significant } from '../../kit/text.ts';
-import { type Child, h, type TableColumn, table } from '../../kit/viewer/dom.ts';
+import { type Child, h, reveal, type TableColumn, table } from '../../kit/viewer/dom.ts';
 import type { NumberedFault } from '../../kit/viewer/fault-words.ts';
 import type { TimeView } from '../../kit/viewer/time-view.ts';
 import type { CheckerSummary, CornerRow, ReportData, UpgradedNode } from '../types.ts';
@@ -39,7 +39,7 @@ function showButton({ number, fault }: NumberedFault, view: TimeView): HTMLEleme
   button.addEventListener('click', () => {
     const around = Math.max(200, (fault.endMs - fault.startMs) * 0.35);
     view.show(fault.startMs - around, fault.endMs + (fault.recoveryMs ?? 0) + around);
-    document.getElementById('timeline')?.scrollIntoView({ block: 'start' });
+    reveal(document.getElementById('timeline'));
   });
   return button;
 }

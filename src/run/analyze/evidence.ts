@@ -113,7 +113,7 @@ async function withProtocol(
     );
   if (traced === undefined) return withLoggedWitness(events, witness);
   const list = [...events.list, ...traced.list].sort((a, b) => a.timeMs - b.timeMs);
-  return { ...traced, list, isPartial: events.isPartial || traced.isPartial };
+  return { ...events, ...traced, list, isPartial: events.isPartial || traced.isPartial };
 }
 
 export async function explainRun(
@@ -147,7 +147,7 @@ export async function explainRun(
     });
   const steps = [
     ...stepsOf(harm, { faults: results.faults, leaderships, era, events, endMs }),
-    ...(liveness ? livenessSteps(liveness) : []),
+    ...(liveness ? livenessSteps(liveness, events) : []),
   ].sort((a, b) => a.timeMs - b.timeMs);
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
   const evidence = { headline, harm, steps, ...(liveness && { liveness }) };

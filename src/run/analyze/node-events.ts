@@ -99,5 +99,8 @@ export async function readRunEvents(
   const events = window.finish([...inHistory, ...removalsIn(recorded)]);
   // A long simulation drops its oldest events, and with them the start of the nodes.
   const hasStart = events.list.some(({ text, timeMs }) => text === 'started' && timeMs <= 0);
-  return { ...events, hasEveryMessage: hasEventLog && hasStart && !events.isPartial };
+  const hasEveryMessage = hasEventLog && hasStart && !events.isPartial;
+  if (focus === undefined) return { ...events, hasEveryMessage };
+  const { readStates } = await import('../states/read.ts');
+  return { ...events, hasEveryMessage, states: await readStates(recorded, focus.atMs) };
 }

@@ -90,9 +90,15 @@ export async function decodeMessages(
   const withBytes = ({ write: index = -1, ...event }: LoggedEvent): LoggedEvent => {
     const write = writes[index];
     if (write === undefined) return event;
-    const [{ connection }, decoded] = [write, byWrite.get(write)];
+    const [{ connection, isResponse }, decoded] = [write, byWrite.get(write)];
     const bytes = Buffer.from(write.bytes).toString('base64');
-    return { ...event, ...(connection && { connection }), bytes, ...(decoded && { decoded }) };
+    return {
+      ...event,
+      ...(connection && { connection }),
+      ...(isResponse && { isResponse }),
+      bytes,
+      ...(decoded && { decoded }),
+    };
   };
   return { events: events.map(withBytes), notes: [...notes] };
 }

@@ -45,6 +45,7 @@ export function offerOf(
     names,
     logsLeaders: hasPattern(patterns, 'leader') || showsLeaders(mapped),
     readsMessages: mapped.length > 0,
+    mapped,
     declared: [...declared, ...ofMessages],
     missing,
   };

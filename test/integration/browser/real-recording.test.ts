@@ -9,7 +9,7 @@ import type { SimEvent, Traced } from '#src/builtin/sim/index';
 import { runTest } from '#src/run/run-test';
 import { specSchema, type TestSpec } from '#src/run/spec/spec';
 import { systems } from '#src/systems/index';
-import { pagesInBrowser } from '../../reports/support/browser.ts';
+import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
 
 function testOf(system: string, systemOptions: object): TestSpec {
   return specSchema.parse({
@@ -91,6 +91,10 @@ describe('run: the report of a failed run', function () {
     );
     assert.match(cause, /npx dissent replay/);
     assert.match(cause, /serves read .* without confirming its leadership/);
+    assert.match(await page.innerText('#status'), /role.*leader.*leader/);
+    assert.match(await page.innerText('p.conflict'), /first differ at index \d+/);
+    await page.getByRole('tab', { name: 'Timeline' }).click();
+    await drawn(page);
     const lanes = page.locator('#events .lanes');
     assert.ok((await lanes.locator('.band.leader').count()) >= 1);
     assert.ok((await lanes.locator('.band.deposed').count()) >= 1, 'a leader of an old term');

@@ -81,10 +81,10 @@ describe('the sequence diagram of a report', function () {
     assert.deepEqual(await stops('#messages'), expected);
     await page.locator('.seq-details > button').click();
     await drawn(page);
-    assert.deepEqual(await stops('#events'), expected);
+    assert.deepEqual(await stops('.events'), expected);
     await page.locator('.event', { hasText: 'Snapshot' }).click();
     await page.keyboard.press('ArrowUp');
-    assert.deepEqual(await stops('#events'), [`${command} --gdb n3 --at -700`]);
+    assert.deepEqual(await stops('.events'), [`${command} --gdb n3 --at -700`]);
     for (const width of [1300, 400]) {
       await page.setViewportSize({ width, height: 800 });
       await drawn(page);

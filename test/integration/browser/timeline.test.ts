@@ -39,7 +39,13 @@ function report(more = []): string {
 }
 
 describe('the timeline of a report', function () {
-  const { open, complaints } = pagesInBrowser(this);
+  const { open: openPage, complaints } = pagesInBrowser(this);
+  const select = (page, name) => page.getByRole('tab', { name }).click();
+  async function open(html, options = {}) {
+    const page = await openPage(html, options);
+    await select(page, 'Events');
+    return page;
+  }
   const current = '.event[aria-current]';
   afterEach(() => assert.deepEqual(complaints, []));
 
@@ -91,6 +97,7 @@ describe('the timeline of a report', function () {
     );
     await page.evaluate('location.hash = "time=2001-2003.5"');
     const lanes = page.locator('#events .chart');
+    await select(page, 'Timeline');
     await lanes.scrollIntoViewIfNeeded();
     await drawn(page);
     const { width, height } = await lanes.boundingBox();
@@ -101,7 +108,9 @@ describe('the timeline of a report', function () {
     assert.equal(await page.textContent(`${current}.event-message code`), markup);
     assert.match(await page.innerText('.tooltip'), /^n1 → n5\s+error: <img/);
     assert.equal(await page.locator('.event-message').count(), 1);
+    await select(page, 'Events');
     await page.getByRole('checkbox', { name: 'routine' }).press('Space');
+    await select(page, 'Timeline');
     await lanes.click(at(2003));
     assert.equal(await page.textContent(`${current} code`), 'heartbeat');
     assert.equal(await page.locator('img').count(), 0);
@@ -109,6 +118,7 @@ describe('the timeline of a report', function () {
 
   it('zooms by keyboard, and fits a phone', async () => {
     const page = await open(report(), { viewport: { width: 400, height: 800 } });
+    await select(page, 'Timeline');
     await drawn(page);
     const before = await page.innerText('.range');
     await page.locator('#events .chart').press('+');

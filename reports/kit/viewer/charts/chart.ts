@@ -179,6 +179,8 @@ function drawOver(frame: Frame, view: TimeView, pointer: Pointer, found: Hover |
       context.fillRect(pointer.dragFrom, top, pointer.x - pointer.dragFrom, bottom - top);
       context.globalAlpha = 1;
     }
+    context.fillStyle = theme.ink;
+    if (view.markMs !== null) context.fillRect(frame.x(view.markMs) - 1, top, 2, bottom - top);
     if (view.cursorMs === null) return;
     const x = Math.round(frame.x(view.cursorMs)) + 0.5;
     context.strokeStyle = theme.muted;
@@ -311,7 +313,7 @@ export function chart(options: ChartOptions): Chart {
   view.onChange((range) => {
     if (range) found = null;
     if (range) redraw();
-    else redrawOver();
+    else if (plotHeight > 0) redrawOver();
   });
   onWidthChange(element, redraw);
   return { element, redraw };

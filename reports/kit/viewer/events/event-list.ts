@@ -4,11 +4,13 @@
  */
 
 import { partitionPoint } from '#packages/core/search';
+import type { EvidenceStep } from '../../../run/results.ts';
 import type { StopCommand } from '../../../run/stop-commands.ts';
 import type { RunEvent } from '../../../run/types.ts';
+import { quotedMin } from '../../../sequence/steps.ts';
 import { grouped, plural, seconds } from '../../text.ts';
+import type { Cursor } from '../cursor.ts';
 import { h } from '../dom.ts';
-import type { ShowStep } from './evidence-steps.ts';
 import { stopList } from './stops.ts';
 
 /** Rows on each side of the current one. */
@@ -45,6 +47,8 @@ export class EventList {
   readonly element: HTMLElement;
   /** The events that pass the filters. */
   shown: readonly RunEvent[] = [];
+  /** Called when the reader selects an event or a time. */
+  onSelect: ((timeMs: number, event?: RunEvent) => void) | undefined;
   readonly #options: EventListOptions;
   readonly #search = h('input', {
     type: 'search',
@@ -123,24 +127,43 @@ export class EventList {
     this.#draw();
   }
 
-  /** Selects the event of a step. */
-  readonly reveal: ShowStep = ({ timeMs, operation, node, kind, line, text = '' }) => {
+  eventOf({ timeMs, operation, node, kind, line, text }: EvidenceStep): RunEvent | undefined {
     const { events } = this.#options;
-    const isIt = (event: RunEvent): boolean =>
-      operation === undefined
-        ? event.timeMs === timeMs && event.kind === kind && event.node === (node ?? '')
-        : event.operation === operation;
-    const found = events.filter(isIt);
-    const event =
-      found.find((one) => (line === undefined ? text.includes(one.text) : one.line === line)) ??
+    if (operation !== undefined) return events.find((event) => event.operation === operation);
+    const near = events
+      .slice(firstFrom(events, timeMs), firstFrom(events, timeMs + 1e-6))
+      .filter((event) => event.node === (node ?? ''));
+    const found = near.filter((event) => event.kind === kind || kind === 'liveness');
+    return (
+      near.find(({ isWitness }) => isWitness && kind === 'protocol') ??
+      found.find((one) =>
+        line === undefined ? text.includes(one.text.slice(0, quotedMin)) : one.line === line,
+      ) ??
       found.find(({ isNotable }) => isNotable) ??
-      found[0];
+      found[0]
+    );
+  }
+
+  /** The next or previous event that passes the filters. */
+  beside({ timeMs, event }: Cursor, by: 1 | -1): RunEvent | undefined {
+    const { shown } = this;
+    const first = firstFrom(shown, timeMs);
+    const at = event?.timeMs === timeMs ? shown.indexOf(event, first) : -1;
+    return shown[at === -1 ? first + Math.min(0, by) : at + by];
+  }
+
+  follow({ timeMs, event }: Cursor): void {
     if (event === undefined) this.moveTo(timeMs);
-    else this.select(event);
-  };
+    else this.#show(event);
+  }
+
+  select(event: RunEvent): void {
+    this.#show(event);
+    this.onSelect?.(event.timeMs, event);
+  }
 
   /** Moves to an event, and clears the filters that hide it. */
-  select(event: RunEvent): void {
+  #show(event: RunEvent): void {
     if (!this.shown.includes(event)) {
       [this.#search.value, this.#node.value, this.#notable.checked] = ['', '', false];
       const box = this.#kinds.get(event.kind);
@@ -235,8 +258,7 @@ export class EventList {
     if (next === undefined) return [];
     const button = h('button', { type: 'button', class: 'quiet' }, `${label} events`);
     button.addEventListener('click', () => {
-      this.#current = next;
-      this.#draw();
+      this.select(next);
       this.focus();
     });
     return [button];
@@ -264,6 +286,7 @@ export class EventList {
       row.setAttribute('aria-current', 'true');
       this.#current = event;
       this.#drawStops();
+      this.onSelect?.(timeMs, event);
     });
     return row;
   }

@@ -1,20 +1,29 @@
-/** The chain of evidence, each step with a link into the timeline. */
+/** The chain of evidence. Each step moves the cursor to its event. */
 
 import type { EvidenceStep } from '../../../run/results.ts';
+import type { RunEvent } from '../../../run/types.ts';
 import { seconds } from '../../text.ts';
+import type { Cursor } from '../cursor.ts';
 import { h } from '../dom.ts';
 
-export type ShowStep = (step: Pick<EvidenceStep, 'timeMs'> & Partial<EvidenceStep>) => void;
-
-export function evidenceSteps(steps: readonly EvidenceStep[], show: ShowStep): HTMLElement {
+export function evidenceSteps(
+  steps: readonly EvidenceStep[],
+  cursor: Cursor,
+  eventOf: (step: EvidenceStep) => RunEvent | undefined,
+): HTMLElement {
   const items = steps.map((step) => {
+    const { timeMs, kind, text } = step;
     const link = h(
       'button',
-      { type: 'button', class: 'step-link', title: 'Show it on the timeline' },
-      seconds(step.timeMs),
+      { type: 'button', class: 'step-link', title: 'Move the cursor here' },
+      seconds(timeMs),
     );
-    link.addEventListener('click', () => show(step));
-    return h('li', { class: `step-${step.kind}` }, link, h('span', {}, step.text));
+    const item = h('li', { class: `step-${kind}` }, link, h('span', {}, text));
+    item.addEventListener('click', () => cursor.move(timeMs, eventOf(step)));
+    cursor.onMove(() => {
+      item.ariaCurrent = timeMs === cursor.timeMs ? 'time' : null;
+    });
+    return item;
   });
   return h('ol', { class: 'steps' }, ...items);
 }

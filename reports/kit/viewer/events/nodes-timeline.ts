@@ -10,12 +10,11 @@ import type { Chart, ChartOptions } from '../charts/chart.ts';
 import type { EventMarks } from '../charts/event-marks.ts';
 import { laneKeys } from '../charts/lanes.ts';
 import { lanesChart } from '../charts/lanes-chart.ts';
-import { h, key } from '../dom.ts';
+import { h, key, reveal } from '../dom.ts';
 import type { NumberedFault } from '../fault-words.ts';
 import { linksToDiagram } from '../linked-view.ts';
 import type { TimeView } from '../time-view.ts';
 import { EventList } from './event-list.ts';
-import type { ShowStep } from './evidence-steps.ts';
 import { runEvents } from './run-events.ts';
 
 /**
@@ -27,19 +26,13 @@ const marginMs = { usual: 500, messages: 25 };
 /** The kinds of events that can have a row in a lane, from top to bottom. */
 const rowKinds = ['operation', 'protocol', 'log', 'disk'] as const;
 
-function openAtFailure(
-  { results: { evidence }, events }: ReportData,
-  view: TimeView,
-  list: EventList,
-): void {
-  const { betweenMs, observed } = evidence?.harm ?? {};
+function openAtFailure({ results: { evidence }, events }: ReportData, view: TimeView): void {
+  const { betweenMs } = evidence?.harm ?? {};
   if (betweenMs === undefined || view.zoomed) return;
   const [fromMs, toMs] = betweenMs;
   const hasMessages = events?.list.some(({ kind, isRoutine }) => kind === 'message' && !isRoutine);
   const margin = Math.max(marginMs[hasMessages ? 'messages' : 'usual'], (toMs - fromMs) / 4);
   view.show(fromMs - margin, toMs + margin);
-  const last = evidence?.steps.findLast(({ kind }) => kind === 'protocol');
-  list.reveal(observed ? { timeMs: toMs, operation: observed.index } : (last ?? { timeMs: toMs }));
 }
 
 function keysOf(
@@ -64,7 +57,7 @@ export interface TimelineEvents {
   readonly events: readonly RunEvent[];
   /** The invocations that prove the anomaly. */
   readonly witness: ReadonlySet<number>;
-  readonly show: ShowStep;
+  readonly list: EventList;
   readonly select: (event: RunEvent) => void;
 }
 
@@ -102,7 +95,11 @@ export function nodesTimeline(
     rows: rowKinds.filter((kind) => kinds.has(kind)),
     shown: () => list.shown,
     witness,
-    onClick: (timeMs, event) => (event ? list.select(event) : list.moveTo(timeMs)),
+    onClick: (timeMs, event) => {
+      if (event) return list.select(event);
+      list.moveTo(timeMs);
+      list.onSelect?.(timeMs);
+    },
   };
   const lanes = lanesChart(
     { nodes, leaderships, faults, marks, ...(era !== undefined && { era }) },
@@ -115,32 +112,28 @@ export function nodesTimeline(
     lanes.element,
     list.element,
   );
-  const show = follow(view, list, element);
-  openAtFailure(data, view, list);
+  openAtFailure(data, view);
   if (getHashParam('events') !== undefined || linksToDiagram())
     requestAnimationFrame(() => element.scrollIntoView());
-  const select = (event: RunEvent): void => {
-    show({ timeMs: event.timeMs });
-    list.select(event);
-  };
-  return { ...listed, element, redraw: () => lanes.redraw(), show, select };
+  return { ...listed, element, redraw: () => lanes.redraw(), list, select: follow(view, list) };
 }
 
-/** Keeps the list within the view, and returns the function that moves both to a step. */
-function follow(view: TimeView, list: EventList, element: HTMLElement): ShowStep {
-  const isInView = (timeMs = Number.NaN): boolean => timeMs >= view.fromMs && timeMs <= view.toMs;
-  let isLinked = false;
+/**
+ * Keeps the list within the view, unless it follows a cursor. Returns the function that moves both
+ * to an event.
+ */
+function follow(view: TimeView, list: EventList): TimelineEvents['select'] {
+  const isInView = (timeMs = Number.NaN): boolean =>
+    Math.max(0, timeMs) >= view.fromMs && timeMs <= view.toMs;
   view.onChange((changed) => {
-    // The operation of a link may have been invoked before the range that shows its completion.
-    if (changed && !isLinked && view.zoomed && !isInView(list.currentMs)) list.moveTo(view.fromMs);
-    if (changed) isLinked = false;
+    if (changed && view.markMs === null && view.zoomed && !isInView(list.currentMs))
+      list.moveTo(view.fromMs);
   });
-  return (step) => {
+  return (event) => {
     const half = (view.toMs - view.fromMs) / 2;
-    isLinked = !isInView(step.timeMs);
-    if (isLinked) view.show(step.timeMs - half, step.timeMs + half);
-    list.reveal(step);
-    element.scrollIntoView({ block: 'end' });
+    if (!isInView(event.timeMs)) view.show(event.timeMs - half, event.timeMs + half);
+    reveal(list.element, 'end');
+    list.select(event);
     list.focus();
   };
 }

@@ -2,13 +2,13 @@
 
 import { stopCommands } from '../../../run/stop-commands.ts';
 import type { ReportData, RunEvent, TestFacts } from '../../../run/types.ts';
-import { SequenceLayout } from '../../../sequence/rows.ts';
+import { type Row, SequenceLayout } from '../../../sequence/rows.ts';
 import { failureMs, isPeerMessage, type Step, sequenceSteps } from '../../../sequence/steps.ts';
 import { duration } from '../../text.ts';
+import type { Cursor } from '../cursor.ts';
 import { h } from '../dom.ts';
 import type { TimelineEvents } from '../events/nodes-timeline.ts';
 import { stopList } from '../events/stops.ts';
-import type { NumberedFault } from '../fault-words.ts';
 import { hiddenRow } from './hidden-row.ts';
 import { Lifelines, placed } from './lifelines.ts';
 import { stepRow } from './step-row.ts';
@@ -22,7 +22,7 @@ function deliveryText({ node, to, timeMs, endMs }: RunEvent): string {
 function detailsOf(steps: readonly Step[], test: TestFacts, timeline: TimelineEvents): HTMLElement {
   const events = steps.map(({ event }) => event);
   const first = events[0] as RunEvent;
-  const link = h('button', { type: 'button', class: 'quiet' }, 'Show on the timeline');
+  const link = h('button', { type: 'button', class: 'quiet' }, 'Show among all events');
   link.addEventListener('click', () => timeline.select(first));
   const stops = events.flatMap((event) => stopCommands(test, event));
   return h(
@@ -64,10 +64,20 @@ function notesOf({ test, events }: ReportData): HTMLElement[] {
   ];
 }
 
+/** Scrolls only the diagram, not the page. What led to the row matters more than what follows. */
+function scrollToRow(diagram: HTMLElement, row: HTMLElement | undefined): void {
+  if (row === undefined) return;
+  const { scrollTop, clientHeight } = diagram;
+  const top = row.offsetTop - scrollTop;
+  if (top < 0.15 * clientHeight || top > 0.85 * clientHeight)
+    diagram.scrollTop = row.offsetTop - 0.7 * clientHeight;
+}
+
 function diagram(
   layout: SequenceLayout,
   lines: Lifelines,
   describe: (steps: readonly Step[]) => HTMLElement,
+  cursor: Cursor | undefined,
 ): HTMLElement {
   const names = lines.names.map((name, at) => placed(h('b', { class: 'seq-note' }, name), at));
   const head = h(
@@ -78,20 +88,38 @@ function diagram(
   );
   const element = h('div', { class: 'seq' });
   element.style.setProperty('--lanes', String(names.length));
+  let [rows, drawn]: [Row[], HTMLElement[]] = [[], []];
+  let current: Step | undefined;
+  const rowOf = (step: Step | undefined): HTMLElement | undefined =>
+    step && drawn[rows.findIndex(({ steps }) => steps.includes(step))];
   const draw = (focused?: Step): void => {
-    const rows = layout.rows();
-    const drawn = rows.map((row, i) => {
+    rows = layout.rows();
+    drawn = rows.map((row, i) => {
       const previousMs = rows[i - 1]?.steps.at(-1)?.timeMs ?? -Infinity;
       if (row.kind !== 'step')
         return hiddenRow(row, lines, previousMs, (side) => draw(layout.open(row, side)));
-      const details = h('details', {}, stepRow(row.steps, lines));
+      const summary = stepRow(row.steps, lines);
+      const { timeMs, event } = row.steps.at(-1) as Step;
+      summary.addEventListener('click', () => cursor?.move(timeMs, event, element));
+      const details = h('details', {}, summary);
       details.addEventListener('toggle', () => details.append(describe(row.steps)), { once: true });
       return details;
     });
     element.replaceChildren(head, ...drawn);
-    const at = rows.findIndex(({ steps }) => focused !== undefined && steps.includes(focused));
-    drawn[at]?.querySelector('summary')?.focus({ preventScroll: true });
+    rowOf(current)?.setAttribute('aria-current', 'time');
+    rowOf(focused)?.querySelector('summary')?.focus({ preventScroll: true });
   };
+  cursor?.onMove((mover) => {
+    if (element.closest('[hidden]')) return;
+    rowOf(current)?.removeAttribute('aria-current');
+    current = layout.stepAt(cursor.timeMs, cursor.event);
+    if (current && !layout.isOpen(current)) {
+      layout.visit(current);
+      draw();
+    }
+    rowOf(current)?.setAttribute('aria-current', 'time');
+    if (mover !== element) requestAnimationFrame(() => scrollToRow(element, rowOf(current)));
+  });
   draw();
   return element;
 }
@@ -99,8 +127,8 @@ function diagram(
 /** Null unless the run was simulated and its nodes exchanged messages. */
 export function messagesSection(
   data: ReportData,
-  faults: readonly NumberedFault[],
   timeline: TimelineEvents,
+  cursor?: Cursor,
 ): HTMLElement | null {
   const { evidence, world } = data.results;
   if (world !== 'sim' || !data.events?.list.some(isPeerMessage)) return null;
@@ -115,8 +143,11 @@ export function messagesSection(
     h('div', { class: 'heading' }, h('h2', {}, 'Messages'), legend()),
     h('p', { class: 'muted' }, `${subject}. Select a row for its details.`),
     ...notesOf(data),
-    diagram(layout, new Lifelines(data, faults, steps), (row) =>
-      detailsOf(row, data.test, timeline),
+    diagram(
+      layout,
+      new Lifelines(data, timeline.events, steps),
+      (row) => detailsOf(row, data.test, timeline),
+      cursor,
     ),
   );
 }

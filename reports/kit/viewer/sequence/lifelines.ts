@@ -1,11 +1,10 @@
 /** The columns of a sequence diagram, and the state of each node at a time. */
 
-import type { ReportData } from '../../../run/types.ts';
+import type { ReportData, RunEvent } from '../../../run/types.ts';
 import type { Step } from '../../../sequence/steps.ts';
+import { outagesIn } from '../../../state/outages.ts';
 import { leaderSpans, type Span } from '../charts/lanes.ts';
-import { faultSpans } from '../charts/lanes-chart.ts';
 import { type Child, h } from '../dom.ts';
-import type { NumberedFault } from '../fault-words.ts';
 
 /** Such as Maelstrom's services. A node can send to any number of names. */
 const othersMax = 4;
@@ -17,25 +16,16 @@ export class Lifelines {
 
   constructor(
     { test, leaderships }: ReportData,
-    faults: readonly NumberedFault[],
+    events: readonly RunEvent[],
     steps: readonly Step[],
   ) {
     const receivers = steps.flatMap(({ event }) => event.to ?? []);
     const names = [...new Set([...test.nodes, ...receivers])];
     this.names = ['clients', ...names.slice(0, test.nodes.length + othersMax)];
-    const changes = steps.flatMap(({ event }) => (event.kind === 'process' ? event : []));
-    const exits = changes
-      .filter(({ isNotable }) => isNotable)
-      .map(({ node, timeMs }) => {
-        const start = changes.find(
-          (one) => one.node === node && one.timeMs > timeMs && one.text.endsWith('started'),
-        );
-        return { node, fromMs: timeMs, toMs: start?.timeMs ?? Infinity, look: 'down' as const };
-      });
-    const outages = faults
-      .flatMap((fault) => faultSpans(test.nodes, fault))
-      .filter(({ look }) => look === 'down' || look === 'paused');
-    this.#spans = [...exits, ...outages, ...leaderSpans(leaderships, '')];
+    const outages = outagesIn(events).flatMap((one) =>
+      one.state === 'isolated' ? [] : { ...one, look: one.state },
+    );
+    this.#spans = [...outages, ...leaderSpans(leaderships, '')];
   }
 
   columnOf(name: string): number {

@@ -1,0 +1,150 @@
+/** The whole run in a few rows. Dragging in it moves the cursor. */
+
+import { multiples } from 'porcupine-ts/ticks';
+import { seconds } from '../../../kit/text.ts';
+import { leaderSpans } from '../../../kit/viewer/charts/lanes.ts';
+import { moment, timeStep } from '../../../kit/viewer/charts/ticks.ts';
+import { h } from '../../../kit/viewer/dom.ts';
+import { tookEffect } from '../../../kit/viewer/fault-words.ts';
+import { type OperationColumns, outcomeNames } from '../../types.ts';
+import { type Failure, troublesOf } from './failure.ts';
+
+const clientBins = 240;
+
+interface Bar {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly look: string;
+  readonly text?: string | undefined;
+}
+
+/** When responses arrived, and when operations failed or timed out. */
+function clientBars(operations: OperationColumns, endMs: number): Bar[] {
+  const { count, invokeNs, latencyNs, outcome } = operations;
+  const binMs = endMs / clientBins;
+  const bins = { served: new Set<number>(), unserved: new Set<number>() };
+  const firstFailure = outcomeNames.indexOf('fail');
+  for (let at = 0; at < count; at += 1) {
+    const bin = Math.floor(((invokeNs[at] ?? 0) + (latencyNs[at] ?? 0)) / 1e6 / binMs);
+    ((outcome[at] ?? 0) < firstFailure ? bins.served : bins.unserved).add(bin);
+  }
+  return Object.entries(bins).flatMap(([look, own]) =>
+    [...own].map((bin) => ({ look, fromMs: bin * binMs, toMs: (bin + 1) * binMs })),
+  );
+}
+
+function nodeBars({ data, faults, outages }: Failure): (Bar & { readonly node: string })[] {
+  const { leaderships, era = 'term', test } = data;
+  const affected = test.nodes.flatMap((node) =>
+    troublesOf(faults, node).map(({ startMs: fromMs, endMs: toMs, state: text }) => ({
+      node,
+      fromMs,
+      toMs,
+      text,
+      look: 'affected',
+    })),
+  );
+  return [
+    ...leaderSpans(leaderships, era).map((span) => ({ ...span, text: span.labels[0] })),
+    ...affected,
+    ...outages.map((one) => ({
+      ...one,
+      look: one.state === 'isolated' ? 'affected' : one.state,
+      text: one.state,
+    })),
+  ];
+}
+
+class Scale {
+  readonly fromMs: number;
+  readonly toMs: number;
+
+  constructor({ data, events, evidence }: Failure) {
+    this.toMs = Math.max(
+      data.durationMs,
+      evidence.steps.at(-1)?.timeMs ?? 0,
+      evidence.liveness?.toMs ?? 0,
+    );
+    // A cluster may take longer to start than to fail.
+    const startMs = Math.max(events[0]?.timeMs ?? 0, -this.toMs / 10);
+    this.fromMs = Math.min(0, startMs, evidence.steps[0]?.timeMs ?? 0);
+  }
+
+  timeAt(share: number): number {
+    return this.fromMs + Math.max(0, Math.min(1, share)) * (this.toMs - this.fromMs);
+  }
+
+  place(element: HTMLElement, fromMs: number, toMs?: number): HTMLElement {
+    const percentOf = (ms: number): number =>
+      100 * Math.max(0, Math.min(1, (ms - this.fromMs) / (this.toMs - this.fromMs)));
+    element.style.left = `${percentOf(fromMs)}%`;
+    if (toMs !== undefined) element.style.width = `${percentOf(toMs) - percentOf(fromMs)}%`;
+    return element;
+  }
+}
+
+function rowsOf(failure: Failure, scale: Scale): [name: string, content: HTMLElement[]][] {
+  const { data, evidence } = failure;
+  const bar = ({ look, text = '', fromMs, toMs }: Bar): HTMLElement =>
+    scale.place(h('i', { class: `scrub-${look}`, title: text }, h('span', {}, text)), fromMs, toMs);
+  const step = timeStep(scale.toMs - scale.fromMs, Math.max(0.08, 70 / innerWidth));
+  const ticks = multiples(scale.fromMs, scale.timeAt(0.96), step).map((ms) =>
+    scale.place(h('i', { class: 'scrub-tick' }, moment(ms, step)), ms),
+  );
+  const marks = evidence.steps.map(({ timeMs, text }) =>
+    scale.place(h('i', { class: 'scrub-mark', title: text }), timeMs),
+  );
+  const stall = evidence.liveness ? [bar({ ...evidence.liveness, look: 'stall' })] : [];
+  const faults = failure.faults
+    .filter(tookEffect)
+    .map(({ fault, words }) =>
+      bar({ fromMs: fault.startMs, toMs: fault.endMs, look: 'fault', text: words }),
+    );
+  const bars = nodeBars(failure);
+  return [
+    ['', ticks],
+    ['evidence', [...stall, ...marks]],
+    ['faults', faults],
+    ['clients', clientBars(data.operations, scale.toMs).map(bar)],
+    ...data.test.nodes.map((name): [string, HTMLElement[]] => [
+      name,
+      bars.filter(({ node }) => node === name).map(bar),
+    ]),
+  ];
+}
+
+export function scrubber(failure: Failure): HTMLElement {
+  const { cursor } = failure;
+  const scale = new Scale(failure);
+  const rows = rowsOf(failure, scale);
+  const line = h('i', { class: 'scrub-cursor' });
+  const track = h(
+    'div',
+    {
+      role: 'slider',
+      tabindex: '0',
+      'aria-label': 'Time',
+      'aria-valuemin': String(scale.fromMs),
+      'aria-valuemax': String(scale.toMs),
+    },
+    ...rows.map(([, content]) => h('div', {}, ...content)),
+    line,
+  );
+  const drag = ({ clientX, pointerId }: PointerEvent): void => {
+    if (!track.hasPointerCapture(pointerId)) return;
+    const { left, width } = track.getBoundingClientRect();
+    cursor.move(Number(scale.timeAt((clientX - left) / width).toFixed(3)));
+  };
+  track.addEventListener('pointerdown', (event) => {
+    if (event.button === 0) track.setPointerCapture(event.pointerId);
+    drag(event);
+  });
+  track.addEventListener('pointermove', drag);
+  cursor.onMove(() => {
+    scale.place(line, cursor.timeMs);
+    track.setAttribute('aria-valuenow', String(cursor.timeMs));
+    track.setAttribute('aria-valuetext', seconds(cursor.timeMs));
+  });
+  const names = h('div', {}, ...rows.map(([name]) => h('div', {}, name)));
+  return h('div', { class: 'scrubber' }, names, track);
+}
