@@ -1,6 +1,6 @@
 /**
  * Measures the HTML report of a long run: the time of `dissent analyze`, the file size, and the
- * browser's load time until its charts are drawn.
+ * browser's load time until the page is drawn, and the time to move its cursor.
  *
  *     npm run bench -- report [operations ...]
  *
@@ -59,22 +59,34 @@ interface Opened {
   readonly seconds: number;
   /** The page thread's CPU time, which is independent of other load. */
   readonly cpuSeconds: number;
+  /** The same for one step of the cursor, with its drawing. */
+  readonly stepMs: number;
 }
+
+const steps = 10;
+const nextFrame = 'new Promise((done) => requestAnimationFrame(() => setTimeout(done)))';
 
 async function open(browser: Browser, file: string): Promise<Opened> {
   const page = await browser.newPage({ viewport: { width: 1400, height: 1000 } });
   const session = await page.context().newCDPSession(page);
   await session.send('Performance.enable', { timeDomain: 'threadTicks' });
+  const cpu = async (): Promise<number> => {
+    const { metrics } = await session.send('Performance.getMetrics');
+    return metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN;
+  };
   try {
     const startMs = performance.now();
     await page.goto(pathToFileURL(file).href, { waitUntil: 'commit' });
     await page.waitForSelector('html[data-ready]');
     // Wait until the frame that draws the charts has finished.
-    await page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done)))');
+    await page.evaluate(nextFrame);
     const seconds = (performance.now() - startMs) / 1000;
-    const { metrics } = await session.send('Performance.getMetrics');
-    const cpuSeconds = metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN;
-    return { seconds, cpuSeconds };
+    const cpuSeconds = await cpu();
+    for (let i = 0; i < steps; i += 1) {
+      await page.keyboard.press('ArrowLeft');
+      await page.evaluate(nextFrame);
+    }
+    return { seconds, cpuSeconds, stepMs: (1000 * ((await cpu()) - cpuSeconds)) / steps };
   } finally {
     await page.close();
   }
@@ -85,7 +97,7 @@ const browser = await chromium.launch({
   args: ['--no-sandbox'],
 });
 try {
-  console.log('operations   analyze      page   opened in      CPU');
+  console.log('operations   analyze      page   opened in      CPU   cursor');
   for (const operations of sizes) {
     const folder = mkdtempSync(join(tmpdir(), 'dissent-bench-'));
     try {
@@ -95,19 +107,20 @@ try {
       const report = join(folder, 'report.html');
       const times: Opened[] = [];
       for (let i = 0; i < openings; i += 1) times.push(await open(browser, report));
-      const median = (of: (one: Opened) => number): string =>
+      const median = (of: (one: Opened) => number, unit = 's'): string =>
         `${
           times
             .map(of)
             .toSorted((a, b) => a - b)
-            [Math.floor(openings / 2)]?.toFixed(2) ?? '?'
-        } s`;
+            [Math.floor(openings / 2)]?.toFixed(unit === 's' ? 2 : 0) ?? '?'
+        } ${unit}`;
       const cells = [
         operations.toLocaleString('en').padStart(10),
         `${seconds.toFixed(1)} s`.padStart(8),
         `${(statSync(report).size / 1e6).toFixed(2)} MB`.padStart(8),
         median((one) => one.seconds).padStart(10),
         median((one) => one.cpuSeconds).padStart(7),
+        median((one) => one.stepMs, 'ms').padStart(7),
       ];
       console.log(cells.join('  '));
     } finally {

@@ -14,6 +14,8 @@ export interface Step {
   readonly fate?: Fate;
   /** A message whose arrival is a step of its own. */
   readonly isSplit?: boolean;
+  /** A message that the evidence quotes. */
+  readonly isQuoted?: boolean;
   isFolded: boolean;
   /** It is part of the evidence, or the last that a node heard before such a step. */
   isKey: boolean;
@@ -73,7 +75,8 @@ function messageSteps(
     const fate = fateOf(event);
     const isNews = (fate === 'lost' || fate === 'delayed') && previous.get(linkOf(event)) !== fate;
     previous.set(linkOf(event), fate);
-    const isFolded = event.isHeartbeat === true && !isNews && !keys.includes(event);
+    const isQuoted = keys.includes(event);
+    const isFolded = event.isHeartbeat === true && !isNews && !isQuoted;
     const isSplit = fate === 'delayed' || keys.some((key) => isOvertakenBy(event, key));
     const sent = {
       timeMs: event.timeMs,
@@ -82,7 +85,8 @@ function messageSteps(
       isSplit,
       isEnd: false,
       isFolded,
-      isKey: event.isWitness === true || keys.includes(event),
+      isKey: event.isWitness === true || isQuoted,
+      isQuoted,
     };
     return isSplit ? [sent, { ...sent, timeMs: event.endMs ?? 0, isEnd: true }] : [sent];
   };

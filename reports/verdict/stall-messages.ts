@@ -94,7 +94,7 @@ const isTransfer = ({ label = '', text }: RunEvent): boolean =>
 
 const response = /re(?:ply|sp|sult)|_ok$|granted/i;
 
-function refusalText(same: readonly RunEvent[], { messages }: Stall): string {
+function refusalText(same: readonly RunEvent[], { messages, fromMs }: Stall): string {
   const last = same.at(-1) as RunEvent;
   const { node, to, timeMs, label = '' } = last;
   const heard = messages.filter(
@@ -104,7 +104,7 @@ function refusalText(same: readonly RunEvent[], { messages }: Stall): string {
     heard.findLast((one) => one.label && one.label !== label && label.startsWith(one.label)) ??
     heard.at(-1);
   const after = request ? `, after ${quoted(request)}` : '';
-  return `${node} rejected ${to} ${plural(same.length, 'time')}, last with ${quoted(last)}${after}`;
+  return `${node} rejected ${to} ${plural(same.length, 'time')} since ${duration(fromMs)}, last with ${quoted(last)}${after}`;
 }
 
 /** Refusals come first, then the transfers and elections that never end. */

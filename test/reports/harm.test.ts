@@ -5,6 +5,7 @@ import { linearizable } from '#checkers/linearizable/linearizable';
 import { log } from '#checkers/log/log';
 import { lostWrites } from '#checkers/lost-writes/lost-writes';
 import { setFull } from '#checkers/set-full';
+import { nothingDiscarded } from '#nemesis/world/discarded';
 import { circumstancesOf, followerRead } from '#reports/verdict/circumstances';
 import { harmOf, harmOfStall } from '#reports/verdict/harm';
 import { headlineText, stallHeadline, violationHeadline } from '#reports/verdict/headline';
@@ -147,6 +148,18 @@ describe('the impact and evidence of a failure', () => {
     assert.deepEqual(steps.slice(2, -1), [
       'Disk of n1 and n2: everything written had been synced.',
     ]);
+  });
+
+  it('tells the same loss on several disks once, and no clean disk in a stall', () => {
+    const texts = [nothingDiscarded, '1 write to pid (12 bytes)', '2 writes to pid (9 bytes)'];
+    const list = texts.map(
+      (text, i) => ({ timeMs: 1, node: `n${i}`, kind: 'disk', text, isNotable: true }) as const,
+    );
+    const facts = { faults: [], leaderships: [], events: { list, isPartial: false }, endMs: 9 };
+    assert.deepEqual(
+      stepsOf({ kind: 'unavailability' }, facts).map(({ text }) => text),
+      ['Disk of n1: 1 write to pid (12 bytes). Likewise n2.'],
+    );
   });
 
   it('names a fault whose injection had begun, but not finished, by the read', async () => {

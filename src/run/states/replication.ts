@@ -39,7 +39,7 @@ function commandIn(root: unknown, paths: string | readonly string[] = []): strin
     const value = opened(valueAt(root, stepsOf(path)));
     return fieldsText(fieldsOf(value, { values: 20, characters: 24 }), commandMax);
   });
-  return shorten(texts.join(' ').trim(), commandMax) || undefined;
+  return shorten(texts.join(' ').trim(), commandMax) || (texts.length > 0 ? 'empty' : undefined);
 }
 
 function entriesIn({ kind, mapping }: Mapped, content: Content, fields: unknown): LogEntry[] {

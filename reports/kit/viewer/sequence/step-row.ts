@@ -95,7 +95,10 @@ export function stepRow(steps: readonly Step[], lines: Lifelines): HTMLElement {
     kind === 'message'
       ? messageParts(steps, lines)
       : (kind === 'operation' ? operationParts : noteParts)(step, lines);
-  const isMarked = isWitness || (step.isKey && (kind === 'operation' || isNotable));
+  const isMarked =
+    isWitness ||
+    steps.some(({ isQuoted }) => isQuoted) ||
+    (step.isKey && (kind === 'operation' || isNotable));
   return h(
     'summary',
     { class: `seq-row seq-of-${kind}${isMarked ? ' seq-evidence' : ''}` },

@@ -6,6 +6,7 @@ import { byteSize, duration, grouped, plural } from '../../../kit/text.ts';
 import { h } from '../../../kit/viewer/dom.ts';
 import { isPeerMessage } from '../../../sequence/steps.ts';
 import { isFileWrite, unsyncedAt } from '../../../state/unsynced.ts';
+import { logText } from '../../../verdict/steps.ts';
 import type { RunEvent } from '../../types.ts';
 import type { Failure } from './failure.ts';
 
@@ -59,7 +60,7 @@ function outputPart(logs: Streams, atMs: number): HTMLElement {
     return own.slice(Math.max(0, end - most.linesPerNode), end);
   });
   const draw = ({ node, text, timeMs, isNotable }: RunEvent): HTMLElement =>
-    line(node, text, `${duration(atMs - timeMs)} ago`, isNotable ? 'unusual' : '');
+    line(node, logText(text), `${duration(atMs - timeMs)} ago`, isNotable ? 'unusual' : '');
   return part('output', 'Last log lines', last, draw, Infinity);
 }
 

@@ -40,7 +40,7 @@ function cell(replica: Replica | undefined, index: number): HTMLElement {
   const signs = `${isCommitted ? '✓' : ''}${isConfirmed ? '' : '?'}`;
   return h(
     'td',
-    { class: looks.join(' '), title },
+    { class: looks.join(' '), title, tabindex: '-1' },
     h('div', {}, h('b', {}, `${eraOf(entry)}${signs}`), ' ', commandOf(entry)),
     replaced ? h('del', {}, entryText(replaced)) : null,
   );

@@ -1,0 +1,162 @@
+/** The time cursor of a failure's report, in a real browser. */
+
+import assert from 'node:assert/strict';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execaNode } from 'execa';
+import { renderHtml } from '#reports/kit/html';
+import { readReport } from '#src/run/analyze/render';
+import { runTest } from '#src/run/run-test';
+import { buildSpec } from '#src/run/spec/build-spec';
+import { loadSystemFile } from '#src/run/spec/system-files';
+import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
+
+const markup = '</script><img src=x onerror=console.log(1)>';
+
+/** A Raft that never syncs, and whose followers ask again for the entry that they rejected. */
+async function stalledRun(home: string) {
+  cpSync('test/fixtures/verdicts', home, { recursive: true });
+  const source = readFileSync(join(home, 'raft.mjs'), 'utf8')
+    .replace('hint: commit', 'hint: Math.min(prev, last())')
+    .replace('flush: true', 'flush: false');
+  writeFileSync(join(home, 'raft.mjs'), source);
+  const request = {
+    system: await loadSystemFile(join(home, 'raft.yaml')),
+    systemOptions: { edits: 'no-op' },
+    world: 'sim',
+    time: 3,
+    clients: 9,
+    rate: 40,
+    schedule: [
+      { at: 500, for: 1500, fault: { kind: 'partition' }, target: 'leader' },
+      { at: 1900, for: 900, fault: { kind: 'kill' }, target: 'leader' },
+    ],
+  };
+  return runTest(buildSpec(request, 1), { store: join(home, 'store') });
+}
+
+function stateIn(wal: string) {
+  let [term, log] = [0, []];
+  for (const change of wal.split('\n').flatMap((line) => (line ? JSON.parse(line) : []))) {
+    if (change.entries) log = [...log.slice(0, change.after), ...change.entries];
+    else term = change.term;
+  }
+  return { term, log, writes: wal.trim().split(/\n+/).length };
+}
+
+/** The cells of each row, by its heading. */
+const rowsOf = async (page, table: string): Promise<Record<string, string[]>> =>
+  Object.fromEntries(
+    await page.evaluate(`[...document.querySelectorAll('${table} tbody tr')].map(({ cells }) =>
+      [cells[0].textContent, [...cells].slice(1).map((cell) => cell.firstChild?.textContent)])`),
+  );
+
+describe('the report of a failure', function () {
+  const { open, complaints } = pagesInBrowser(this);
+  const viewport = { width: 1400, height: 900 };
+  let [home, folder, page] = ['', '', undefined];
+  before(async () => {
+    home = mkdtempSync(join(tmpdir(), 'dissent-failure-'));
+    ({ folder } = await stalledRun(home));
+    page = await open(readFileSync(join(folder, 'report.html'), 'utf8'), { viewport });
+    await drawn(page);
+  });
+  after(() => home && rmSync(home, { recursive: true }));
+  afterEach(() => assert.deepEqual(complaints, []));
+
+  const cursorMs = async () => Number(await page.getByRole('slider').getAttribute('aria-valuenow'));
+
+  it('explains a stall on its first screen, without figures that deny it', async () => {
+    assert.match(
+      await page.innerText('#evidence'),
+      /n\d rejected n\d \d+ times since .*, last with “HTTP 200 term=\d+ success=false .* after “POST \/append/,
+    );
+    assert.match(await page.innerText('.rejection'), /at index \d+, term \d+, \d+ times in a row/);
+    for (const part of ['h1', 'tr.conflict', '.seq > [aria-current]']) {
+      const { y, height } = await page.locator(part).boundingBox();
+      assert.ok(y >= 0 && y + height <= viewport.height, `${part} is at ${y}`);
+    }
+    assert.doesNotMatch(await page.innerText('main'), /guarantee|trace hash/i);
+    assert.doesNotMatch(await page.textContent('.figures'), /available|longest outage/);
+  });
+
+  it('shows the terms, logs and unsynced writes that a dump has at the cursor', async () => {
+    await page.evaluate('location.hash = "at=1850"');
+    await drawn(page);
+    const dump = join(home, 'dump');
+    const words = ['replay', folder, '--dump', dump, '--at', '1850'];
+    await execaNode('bin/dissent.js', words, { reject: false });
+    const nodes = ['n1', 'n2', 'n3'].map((node) =>
+      stateIn(readFileSync(join(dump, node, 'data/wal'), 'utf8')),
+    );
+    const gaps = page.locator('.skipped button');
+    while ((await gaps.count()) > 0) await gaps.first().click();
+    const [status, logs] = [await rowsOf(page, '#status'), await rowsOf(page, '#logs')];
+    const unsynced = await page.locator('#unsynced code').allTextContents();
+    for (const [at, { term, log, writes }] of nodes.entries()) {
+      assert.equal(status['term'][at], String(term));
+      assert.match(unsynced[at], new RegExp(`^wal: ${writes} writes`));
+      const shown = Object.values(logs)
+        .flatMap((cells) => cells[at]?.replace(/✓|"/g, '') || [])
+        .map((text) => text.split(' ').sort());
+      const stored = log.map(({ term: own, command }) => {
+        const fields = Object.entries(command ?? {}).map((field) => field.join('='));
+        return [`t${own}`, ...(command ? fields : ['null'])].sort();
+      });
+      // An isolated leader has not sent its last entries.
+      const isCutOff = status['fault'][at] === 'isolated';
+      assert.deepEqual(shown, isCutOff ? stored.slice(0, shown.length) : stored);
+    }
+    const differing = nodes[0].log.findIndex(({ term }, i) =>
+      nodes.some(({ log }) => log[i].term !== term),
+    );
+    assert.equal(await page.innerText('tr.conflict th'), String(differing + 1));
+  });
+
+  it('moves by pointer and by keys, and keeps its position in the link', async () => {
+    await page.locator('.scrub-down').first().click({ force: true });
+    assert.match(await page.innerText('#status'), /down for .*was leader/s);
+    const clickedMs = await cursorMs();
+    await page.keyboard.press('[');
+    assert.ok((await cursorMs()) < clickedMs);
+    assert.ok((await page.locator('.steps [aria-current]').count()) > 0);
+    await page.locator('.step-liveness', { hasText: 'rejected' }).click();
+    for (const part of ['#in-flight', '.seq > [aria-current]', '.event[aria-current]'])
+      assert.match(await page.textContent(part), /success=false/);
+    const citedMs = await cursorMs();
+    await page.keyboard.press('ArrowLeft');
+    assert.ok((await cursorMs()) < citedMs);
+    await page.keyboard.press('ArrowRight');
+    assert.equal(await cursorMs(), citedMs);
+    await page.getByRole('tab', { name: 'Events' }).click();
+    await page.getByRole('searchbox').press('ArrowLeft');
+    await page.waitForURL(/tab=events/);
+    const state = await page.innerText('#status');
+    await page.reload();
+    assert.equal(await cursorMs(), citedMs);
+    assert.equal(await page.innerText('#status'), state);
+    assert.ok(await page.locator('.event[aria-current]').isVisible());
+  });
+
+  it('keeps markup in every part of the state as text, and fits a phone', async () => {
+    const data = await readReport(folder);
+    const at = { timeMs: 0, node: 'n1' };
+    const texts = { group: markup, term: markup, vote: markup, rejected: markup };
+    const changes = [{ ...at, ...texts, entries: [{ index: 1, text: markup }] }];
+    const list = [
+      { ...at, kind: 'log', text: markup },
+      { ...at, kind: 'message', to: 'n2', text: markup, endMs: 1e6 },
+      { ...at, kind: 'disk', text: `write to ${markup} (1 byte at offset 0)` },
+    ] as const;
+    const events = { list, isPartial: false, states: { changes, gaps: [markup] } };
+    const phone = await open(renderHtml({ ...data, events }), {
+      viewport: { width: 390, height: 800 },
+    });
+    const parts = '#status #logs #output #in-flight #unsynced .rejection .note select';
+    for (const part of parts.split(' '))
+      assert.ok((await phone.textContent(`#state ${part}`)).includes(markup), part);
+    assert.equal(await phone.locator('img').count(), 0);
+    assert.equal(await phone.evaluate('document.documentElement.scrollWidth'), 390);
+  });
+});

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { Heartbeats } from '#reports/trace/heartbeats';
+import { stallMessageSteps } from '#reports/verdict/stall-messages';
+
+/** One message every 100 ms. */
+const sends = (node, to, text, fromMs = 0, toMs = 2000) =>
+  Array.from({ length: Math.ceil((toMs - fromMs) / 100) }, (_, i) => {
+    const timeMs = fromMs + 100 * i;
+    return {
+      kind: 'message',
+      node,
+      to,
+      label: text.split(' ')[0],
+      text,
+      timeMs,
+      endMs: timeMs + 1,
+    };
+  });
+
+const healthy = (node, untilMs = 2000) => [
+  ...sends('a', node, 'Append entries=[]'),
+  ...sends(node, 'a', 'Ack reject=false', 2, untilMs),
+];
+
+function told(events, hasEveryMessage = true): string {
+  const list = [...healthy('b'), ...events].sort((a, b) => a.timeMs - b.timeMs);
+  const stall = { fromMs: 1000, toMs: 2000, isHealed: true, nodes: [], repeated: [] };
+  const steps = stallMessageSteps(stall, { list, isPartial: false, hasEveryMessage });
+  return steps.map(({ text }) => text).join('\n');
+}
+
+describe('the messages of a stall', () => {
+  it('show nothing in heartbeats, in one-way messages or in refusals that have ended', () => {
+    const others = [...sends('b', 'c', 'Gossip'), ...sends('c', 'a', 'Nack', 1000, 1400)];
+    assert.equal(told([...healthy('c'), ...others]), '');
+  });
+
+  it('name a node that stopped responding, unless messages are missing', () => {
+    const silent = /^c was running, but responded to none of 12 messages from a in 1.2 s/;
+    assert.match(told(healthy('c', 800)), silent);
+    assert.match(told([...healthy('c', 800), ...sends('c', 'b', 'Gossip')]), silent);
+    assert.equal(told(healthy('c', 800), false), '');
+  });
+
+  it('do not blame a node that is paused, or that nothing reaches', () => {
+    const paused = { kind: 'process', node: 'c', text: 'paused', timeMs: 790 };
+    assert.match(told([...healthy('c', 800), paused]), /^c was paused, so 12 messages from a/);
+    assert.match(told(sends('c', 'a', 'Hello', 0, 100)), /^c was running, but no message reached/);
+  });
+
+  it('name the refusal or the request that keeps repeating', () => {
+    assert.equal(
+      told([...healthy('c', 800), ...sends('c', 'a', 'Ack reject=true', 802)]),
+      'c rejected a 10 times since 1 s, last with “Ack reject=true”, after “Append entries=[]”',
+    );
+    for (const text of ['InstallSnapshot index=5', 'Append entries=[{term=1}]', 'Prepare n=3'])
+      assert.equal(
+        told(sends('a', 'b', text)),
+        `a repeated a request to b 10 times, last as “${text}”`,
+      );
+  });
+
+  it('fold a repeated append, but no repeated snapshot', () => {
+    const heartbeats = new Heartbeats();
+    const labels = ['Append', 'Append', 'InstallSnapshot', 'InstallSnapshot'];
+    const folded = labels.filter((label) => heartbeats.isHeartbeat('a', 'b', { label }));
+    assert.deepEqual(folded, ['Append']);
+  });
+});
