@@ -160,13 +160,15 @@ export function consoleSummary(results: Results, options: ConsoleOptions = {}): 
   const reasons = lines.map(
     (line) => `  ${paint(style, '·')} ${printableLines(line).join('\n    ')}`,
   );
+  // A stall may begin after the time that availability covers.
+  const scope = results.failure?.by === 'liveness' ? ' during the workload' : '';
   return [
     '',
     `${paint(style, `${sign} ${word}:`)} ${plain(sentence)}`,
     ...reasons,
     ...(steps.length === 0 ? [] : ['', ...steps.map((step) => `  ${stepText(step)}`)]),
     '',
-    `  ${outcomesInWords(results)}; available ${uptimeInWords(availability)}${leadersOf(results)}`,
+    `  ${outcomesInWords(results)}; available ${uptimeInWords(availability)}${scope}${leadersOf(results)}`,
     ...readsAndWrites(availability).map(
       ([name, own]) => `  ${name}: available ${uptimeInWords(own)}`,
     ),

@@ -8,6 +8,8 @@ export interface Outage {
   readonly state: 'down' | 'paused' | 'isolated';
   readonly fromMs: number;
   toMs: number;
+  /** A final check caused it, so it is not among the faults of the run. */
+  readonly isOfCheck?: true;
 }
 
 /** Any other step of a final check ends its outage. */
@@ -22,13 +24,14 @@ const states = [
 export function outagesIn(events: readonly RunEvent[]): Outage[] {
   const outages: Outage[] = [];
   const open = new Map<string, Outage>();
-  const change = ({ node, timeMs }: RunEvent, state: Outage['state'] | 'up'): void => {
+  const change = ({ node, timeMs, text }: RunEvent, state: Outage['state'] | 'up'): void => {
     const last = open.get(node);
     if (last?.state === state) return;
     if (last) last.toMs = timeMs;
     open.delete(node);
     if (state === 'up') return;
-    const outage = { node, state, fromMs: timeMs, toMs: Infinity };
+    const isOfCheck = text.endsWith('by a final check');
+    const outage = { node, state, fromMs: timeMs, toMs: Infinity, ...(isOfCheck && { isOfCheck }) };
     outages.push(outage);
     open.set(node, outage);
   };

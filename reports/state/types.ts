@@ -39,7 +39,9 @@ export interface Observation {
   readonly entries?: readonly LogEntry[];
   /** The append that it has just rejected, in words. Empty once it accepts one. */
   readonly rejected?: string;
-  /** Of a built-in node, which has no files: the numbers of its last write and last synced write. */
+  /**
+   * Of a built-in node, which has no files: the numbers of its last write and last synced write.
+   */
   readonly written?: number;
   readonly synced?: number;
 }

@@ -30,7 +30,7 @@ export function unsyncedAt(events: readonly RunEvent[], atMs: number): Map<strin
     }
     files.delete(syncOrRemoval.exec(text)?.[1] ?? '');
     // A node that is already down reports only what the power loss discarded.
-    if (text.startsWith('lost power') || (kind === 'disk' && isNotable && /^not /.test(text)))
+    if (text.startsWith('lost power') || (kind === 'disk' && isNotable && text.startsWith('not ')))
       files.clear();
     const [, from = '', to = ''] = rename.exec(text) ?? [];
     const moved = files.get(from);

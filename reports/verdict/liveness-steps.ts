@@ -3,8 +3,8 @@
 import { duration, grouped, listed, plain, plural, shorten } from '../kit/text.ts';
 import type { EvidenceStep, LivenessEvidence, NodeService, RepeatedLine } from '../run/results.ts';
 import type { RunEvents } from '../run/types.ts';
+import { logText } from './log-text.ts';
 import { stallMessageSteps } from './stall-messages.ts';
-import { logText } from './steps.ts';
 
 /** Nodes whose links are listed. `results.json` has all. */
 const linkedMax = 3;

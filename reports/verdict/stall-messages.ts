@@ -126,7 +126,11 @@ function repeatedIn(stall: Stall): EvidenceStep[] {
   );
   if (refusals.length > 0)
     return refusals.map((same) => stepAt(same.at(-1) as RunEvent, refusalText(same, stall)));
-  const requests = during.filter(({ label = '' }) => !response.test(label));
+  // Retries to a silent node tell no more than its silence.
+  const active = new Set(during.flatMap(({ node, timeMs }) => (timeMs > middleMs ? node : [])));
+  const requests = during.filter(
+    ({ label = '', to = '' }) => !response.test(label) && active.has(to),
+  );
   const retries = [
     ...series(requests.filter(isTransfer), (text) => text),
     ...series(

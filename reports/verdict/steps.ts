@@ -14,6 +14,7 @@ import { shapeOf } from '../run/event-window.ts';
 import type { EvidenceStep, Harm } from '../run/results.ts';
 import type { EvidenceOperation, RunEvent, RunEvents } from '../run/types.ts';
 import type { RunContext } from './circumstances.ts';
+import { logText } from './log-text.ts';
 import { hasMessageChain, type Place } from './message-chain.ts';
 import { withoutTracebacks } from './tracebacks.ts';
 
@@ -162,21 +163,6 @@ function messageSteps(
   const text = `No chain of messages led from ${first.node} to ${second.node} since ${duration(first.timeMs)}.`;
   return [{ kind: 'message', timeMs: second.timeMs, node: second.node, text }];
 }
-
-/** The process id and timestamp with which a line may begin. */
-const routineStart = /^(?:\[\d+\] )?\d{4}[/-]\d\d[/-]\d\d[ T][\d:.,]+Z? +/;
-
-/** Paths are quoted relative to the node's data directory. */
-const dataDirectory = /(?<=^|[\s"'=])\/[^\s"']*?\/nodes\/\w+\/data\//g;
-
-/** Fields of structured logs that repeat the time or name a place in the source. */
-const routineField = /"(?:ts|time|timestamp|caller|logger)":(?:"[^"]*"|[\d.]+),|"t":\{[^}]*\},/g;
-
-export const logText = (text: string): string =>
-  shorten(
-    text.replace(routineStart, '').replace(routineField, '').replace(dataDirectory, ''),
-    textMax,
-  );
 
 const severities = [
   /\b(?:panic|fatal|critical|corrupt\w*|assert\w*)\b/i,

@@ -107,7 +107,7 @@ describe('the observed state of nodes', () => {
     assert.deepEqual(
       outagesIn(timed(texts.map((text) => ({ kind: 'process', node: 'a', text })))),
       [
-        { node: 'a', state: 'paused', fromMs: 0, toMs: 2 },
+        { node: 'a', state: 'paused', fromMs: 0, toMs: 2, isOfCheck: true },
         { node: 'a', state: 'down', fromMs: 3, toMs: Infinity },
       ],
     );

@@ -102,7 +102,7 @@ describe('the report of a failure', function () {
         .map((text) => text.split(' ').sort());
       const stored = log.map(({ term: own, command }) => {
         const fields = Object.entries(command ?? {}).map((field) => field.join('='));
-        return [`t${own}`, ...(command ? fields : ['null'])].sort();
+        return [`t${String(own)}`, ...(command ? fields : ['null'])].sort();
       });
       // An isolated leader has not sent its last entries.
       const isCutOff = status['fault'][at] === 'isolated';

@@ -6,7 +6,7 @@ import { byteSize, duration, grouped, plural } from '../../../kit/text.ts';
 import { h } from '../../../kit/viewer/dom.ts';
 import { isPeerMessage } from '../../../sequence/steps.ts';
 import { isFileWrite, unsyncedAt } from '../../../state/unsynced.ts';
-import { logText } from '../../../verdict/steps.ts';
+import { logText } from '../../../verdict/log-text.ts';
 import type { RunEvent } from '../../types.ts';
 import type { Failure } from './failure.ts';
 

@@ -60,12 +60,17 @@ function firstTab({ data }: Failure, hasMessages: boolean): string {
 
 function evidencePane({ data, evidence, cursor }: Failure, list: EventList): HTMLElement {
   const steps = evidenceSteps(evidence.steps, cursor, (step) => list.eventOf(step));
-  return h(
+  const pane = h(
     'details',
     { id: 'evidence', class: 'pane', open: '' },
     h('summary', {}, 'Evidence'),
     causeList(data, steps),
   );
+  cursor.onMove(() => {
+    if (pane.scrollHeight > pane.clientHeight)
+      steps.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest' });
+  });
+  return pane;
 }
 
 export function failurePage(

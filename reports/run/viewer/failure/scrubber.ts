@@ -100,11 +100,16 @@ function rowsOf(failure: Failure, scale: Scale): [name: string, content: HTMLEle
     .map(({ fault, words }) =>
       bar({ fromMs: fault.startMs, toMs: fault.endMs, look: 'fault', text: words }),
     );
+  const checks = failure.outages
+    .filter(({ isOfCheck }) => isOfCheck)
+    .map((one) =>
+      bar({ ...one, look: 'fault', text: `${one.node} is ${one.state} (final check)` }),
+    );
   const bars = nodeBars(failure);
   return [
     ['', ticks],
     ['evidence', [...stall, ...marks]],
-    ['faults', faults],
+    ['faults', [...faults, ...checks]],
     ['clients', clientBars(data.operations, scale.toMs).map(bar)],
     ...data.test.nodes.map((name): [string, HTMLElement[]] => [
       name,

@@ -2,6 +2,7 @@
 
 import { duration, plural } from '../../../kit/text.ts';
 import { h } from '../../../kit/viewer/dom.ts';
+import { isPeerMessage } from '../../../sequence/steps.ts';
 import { outageAt } from '../../../state/outages.ts';
 import type { Replica } from '../../../state/replica.ts';
 import { type Failure, troublesOf } from './failure.ts';
@@ -35,6 +36,18 @@ const fieldsOf = (era: string): Field[] => [
   ['unsynced', ({ written, synced = 0 }) => written && plural(written - synced, 'write')],
 ];
 
+/** Shows how old the other rows may be. */
+function lastSentRow({ data: { events, test }, cursor }: Failure): HTMLElement[] {
+  if (!events?.hasEveryMessage) return [];
+  const cells = test.nodes.map((node) => {
+    const last = events.list.findLast(
+      (one) => one.timeMs <= cursor.timeMs && one.node === node && isPeerMessage(one),
+    );
+    return h('td', {}, last ? `${duration(cursor.timeMs - last.timeMs)} ago` : '–');
+  });
+  return [gridRow('last sent', cells)];
+}
+
 export function statusView(
   failure: Failure,
   replicas: ReadonlyMap<string, Replica>,
@@ -62,5 +75,8 @@ export function statusView(
     const times = count > 1 ? `, ${plural(count, 'time')} in a row` : '';
     return text ? h('p', { class: 'rejection' }, `${node} rejected ${text}${times}`) : [];
   });
-  return [grid('status', nodes, [gridRow('fault', conditions), ...rows]), ...rejections];
+  return [
+    grid('status', nodes, [gridRow('fault', conditions), ...rows, ...lastSentRow(failure)]),
+    ...rejections,
+  ];
 }
