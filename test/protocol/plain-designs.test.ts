@@ -18,7 +18,7 @@ async function invariantsOf(file: string, edits: string, request: object) {
     { system, systemOptions: { edits }, world: 'sim', time: 3, sim, ...request },
     1,
   );
-  return (await runInMemory(spec, { by: ['invariant'] })).run.invariants;
+  return (await runInMemory(spec, { by: ['invariant'] })).invariants;
 }
 
 describe('plain designs', () => {
@@ -30,7 +30,10 @@ describe('plain designs', () => {
   });
 
   it('an acceptor may grant any ballot of a decided slot', async () => {
-    const found = await invariantsOf('paxos.yaml', 'decided-is-ok', { rate: 100, time: 1 });
+    const found = await invariantsOf('paxos.yaml', 'decided-is-ok', {
+      rate: 30,
+      schedule: [{ at: 500, for: 1000, target: 'n1', fault: { kind: 'pause' } }],
+    });
     assert.equal(found.valid, true, found.reason);
   });
 
