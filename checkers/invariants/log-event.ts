@@ -41,6 +41,8 @@ export interface MessageSummary {
   readonly types: readonly string[];
   /** Each continues "some traffic is". */
   readonly undecoded: readonly string[];
+  /** The delivered messages whose type says that they carry a snapshot. */
+  readonly snapshots?: number;
   /** The world does not show messages. */
   readonly isUnread?: true;
 }

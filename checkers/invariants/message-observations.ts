@@ -6,7 +6,8 @@ import type { DeclaredPattern, MessageSummary } from './log-event.ts';
 
 export const isMessageKey = (key: string): boolean => key.startsWith('messages.');
 
-const decodingRemedy = 'send JSON, MessagePack or gRPC without TLS, and declare `proto` for gRPC';
+const decodingRemedy =
+  'turn off TLS and compression; for a binary format, declare `framing` with `proto` and `envelope`, or with a `decoder` (docs/messages.md)';
 
 export function undecodedMiss({ undecoded }: Pick<MessageSummary, 'undecoded'>): Miss | undefined {
   if (undecoded.length === 0) return undefined;

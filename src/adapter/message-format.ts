@@ -1,17 +1,21 @@
-/** An adapter's `proto`, `decoder` and `framing`. */
+/** An adapter's `proto`, `envelope`, `decoder` and `framing`. */
 
 import { dirname, resolve } from 'node:path';
 import type { MessageFormat } from '../system-kind/message-format.ts';
 import type { System } from './system.ts';
 import { wordsOf } from './template.ts';
+import { envelopeDecoder } from './yaml/envelope.ts';
 import { grpcDecoder } from './yaml/proto.ts';
 
 export const messageFormatOf = (
-  { proto, decoder, framing }: System,
+  { proto, envelope = [], decoder, framing }: System,
   file: string,
 ): MessageFormat => ({
   framing,
-  ...(proto && { loadProto: () => grpcDecoder([proto].flat(), file) }),
+  ...(proto && {
+    loadProto: () => grpcDecoder([proto].flat(), file),
+    loadEnvelope: () => envelopeDecoder([proto].flat(), file, [envelope].flat()),
+  }),
   ...(decoder && {
     decoder: {
       words: typeof decoder === 'string' ? wordsOf(decoder) : decoder.map(String),

@@ -149,6 +149,10 @@ export const systemData = {
     z.union([z.string().min(1), z.array(z.string().min(1)).min(1)]),
     'a .proto file, or a list of them',
   ),
+  envelope: allowed(
+    z.union([z.string().min(1), z.array(z.string().min(1)).length(2)]),
+    'a message type, or a list of those of requests and of responses',
+  ),
   decoder: allowed(
     z.union([z.string().refine(isCommandLine), z.array(scalar).min(1)]),
     'a command line whose quotes are closed, or a list of its words',

@@ -434,8 +434,10 @@ export interface System extends NodeSetup, ClientSide {
     /** A node's log files, relative to its working directory. A file's name may contain `*`. */
     files?(at: At): readonly string[];
   };
-  /** The `.proto` files of the gRPC messages between nodes, relative to the adapter. */
+  /** The `.proto` files of the messages between nodes, relative to the adapter. */
   readonly proto?: string | readonly string[];
+  /** Outside gRPC: the protobuf type of every message, or those of requests and of responses. */
+  readonly envelope?: string | readonly string[];
   /** A command that decodes the messages of simulated nodes for reports: see docs/messages.md. */
   readonly decoder?: string | readonly string[];
   /** The length prefix of the messages on a TCP connection between nodes. */

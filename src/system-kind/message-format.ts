@@ -7,6 +7,12 @@ export type Framing = (typeof framings)[number];
 /** Returns the fields of a gRPC message, or undefined for an unknown method. May throw. */
 export type DecodeGrpc = (path: string, isResponse: boolean, bytes: Uint8Array) => unknown;
 
+/** For protobuf outside gRPC. Returns undefined for bytes that are no such message. */
+export type DecodeEnvelope = (
+  isResponse: boolean,
+  bytes: Uint8Array,
+) => { readonly name: string; readonly value: unknown } | undefined;
+
 export interface DecoderProgram {
   readonly words: readonly string[];
   readonly cwd: string;
@@ -15,6 +21,7 @@ export interface DecoderProgram {
 export interface MessageFormat {
   /** Throws if the `.proto` files cannot be loaded. */
   readonly loadProto?: (() => DecodeGrpc) | undefined;
+  readonly loadEnvelope?: (() => DecodeEnvelope) | undefined;
   readonly decoder?: DecoderProgram | undefined;
   readonly framing?: Framing | undefined;
 }

@@ -42,7 +42,7 @@ function findImport(folder: string, name: string): string | null {
   return dirname(folder) === folder ? null : findImport(dirname(folder), name);
 }
 
-function resolveDeeply(type: Protobuf.Type, done = new Set<Protobuf.Type>()): Protobuf.Type {
+export function resolveDeeply(type: Protobuf.Type, done = new Set<Protobuf.Type>()): Protobuf.Type {
   done.add(type);
   for (const field of type.fieldsArray) {
     field.resolve();
@@ -70,7 +70,7 @@ function methodOf(method: Protobuf.Method): Method {
   };
 }
 
-const methodsIn = (scope: Partial<Protobuf.Service>): readonly Protobuf.Method[] =>
+export const methodsIn = (scope: Partial<Protobuf.Service>): readonly Protobuf.Method[] =>
   scope.methodsArray ??
   scope.nestedArray?.flatMap((one) => methodsIn(one as Protobuf.Service)) ??
   [];
@@ -79,10 +79,7 @@ const methodsIn = (scope: Partial<Protobuf.Service>): readonly Protobuf.Method[]
  * `files` are relative to the adapter. An import that is not found is skipped, since many only
  * define options.
  */
-export function readMethods(
-  files: readonly string[],
-  adapterFile: string,
-): readonly Protobuf.Method[] {
+export function readProto(files: readonly string[], adapterFile: string): Protobuf.Root {
   const root = new (driver(adapterFile).Root)();
   const skipped = new Set<string>();
   root.resolvePath = (origin, name) => {
@@ -102,8 +99,14 @@ export function readMethods(
       `${adapterFile}: cannot load ${files.join(', ')}: ${messageOf(error)}${next}`,
     );
   }
-  return methodsIn(root as Protobuf.NamespaceBase as Protobuf.Service);
+  return root;
 }
+
+export const readMethods = (
+  files: readonly string[],
+  adapterFile: string,
+): readonly Protobuf.Method[] =>
+  methodsIn(readProto(files, adapterFile) as Protobuf.NamespaceBase as Protobuf.Service);
 
 /** Also decodes the messages of streaming methods. */
 export function grpcDecoder(files: readonly string[], adapterFile: string): DecodeGrpc {

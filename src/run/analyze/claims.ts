@@ -13,7 +13,12 @@ import type { FoundBy } from '#reports/run/results';
 import { rules } from '../rules/all.ts';
 import type { TestSpec } from '../spec/spec.ts';
 
-function eventClaims({ observations = {}, eventCounts }: CheckResult): Claim[] {
+function eventClaims({
+  observations = {},
+  eventCounts,
+  messages,
+  unmatched,
+}: CheckResult): Claim[] {
   const claims = Object.entries(observations).map(
     ([name, observation]): Claim => ({
       kind: 'invariant',
@@ -22,9 +27,13 @@ function eventClaims({ observations = {}, eventCounts }: CheckResult): Claim[] {
       tests: 1,
     }),
   );
-  const snapshots = fieldOf(eventCounts, 'snapshotInstalled');
+  const installed = fieldOf(eventCounts, 'snapshotInstalled');
+  // A pattern without a match shows that no delivered snapshot was installed.
+  const hasPattern = installed !== undefined || [unmatched].flat().includes('snapshot');
+  const snapshots = hasPattern ? installed : fieldOf(messages, 'snapshots');
+  const unit = hasPattern ? 'snapshots installed' : 'snapshot messages delivered';
   if (typeof snapshots !== 'number') return claims;
-  const observation = { kind: 'observed', counts: { 'snapshots installed': snapshots } } as const;
+  const observation = { kind: 'observed', counts: { [unit]: snapshots } } as const;
   return [...claims, { kind: 'scenario', name: 'snapshot', observation, tests: 1 }];
 }
 

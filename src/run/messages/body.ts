@@ -3,10 +3,8 @@
 // A default import: Node 20 lacks zstd, and must load far enough to report that it is too old.
 import zlib from 'node:zlib';
 import { partitionPoint } from '#packages/core/search';
+import { messageBytesMax } from './backlog.ts';
 import type { Frame } from './frame.ts';
-
-/** The most by which decompression may grow a payload. */
-const inflationMax = 100;
 
 /** Splits the joined parts into frames, whose ends are then offsets in the parts' stream. */
 export function splitBody(
@@ -28,7 +26,7 @@ export const joined = (parts: readonly Frame[]): Buffer =>
 export function inflated(bytes: Buffer): Buffer {
   if (bytes[0] !== 0x1f && bytes[0] !== 0x78 && bytes[0] !== 0x28) return bytes;
   const magic = bytes.toString('hex', 0, 4);
-  const options = { maxOutputLength: bytes.length * inflationMax };
+  const options = { maxOutputLength: messageBytesMax };
   try {
     if (/^(?:1f8b|78(?:01|5e|9c|da))/.test(magic)) return zlib.unzipSync(bytes, options);
     const whole = magic === '28b52ffd' ? zlib.zstdDecompressSync(bytes, options) : bytes;
@@ -38,6 +36,14 @@ export function inflated(bytes: Buffer): Buffer {
     return bytes;
   }
 }
+
+/** Frames stay compressed until they are read, so that only one is inflated at a time. */
+export const payloadOf = ({ path, payload }: Frame): Buffer =>
+  path === undefined ? payload : inflated(payload);
+
+/** From the value of a header. */
+export const encodingIn = (header = ''): string | undefined =>
+  /^(?!identity)[\w-]{1,20}/.exec(header)?.[0];
 
 /** Without the query, and with `*` for what may be a key or an identifier. */
 export const routeOf = (method: string, path: string): string =>

@@ -10,11 +10,11 @@ import { isText } from '#reports/trace/message-text';
 import { messageOf } from '../../adapter/mistakes.ts';
 import { type Captured, type CapturedWrite, captureLimits } from '../../sim/runtime/net/capture.ts';
 import type { DecodeGrpc, MessageFormat } from '../../system-kind/message-format.ts';
+import { type Content, contentOf, type Schemas } from './content.ts';
 import { applyDecoder } from './decoder-program.ts';
 import type { Frame } from './frame.ts';
 import { labelled, unnamed } from './naming.ts';
 import { type Stream, streamsOf } from './streams.ts';
-import { decodeValue } from './values.ts';
 
 export interface DecodedLog {
   readonly events: readonly LoggedEvent[];
@@ -24,14 +24,20 @@ export interface DecodedLog {
 
 export const limitNote = `Only the first ${captureLimits.bytes / 2 ** 20} MiB or ${grouped(captureLimits.writes)} writes between nodes are kept and decoded`;
 
-function grpcDecoderOf({ loadProto }: MessageFormat, note: (text: string) => void): DecodeGrpc {
-  let decode: DecodeGrpc | undefined;
-  try {
-    decode = loadProto?.();
-  } catch (error) {
-    note(messageOf(error).replaceAll('\n', ' '));
-  }
-  return (path, isResponse, bytes) => {
+function schemasOf(
+  { loadProto, loadEnvelope }: MessageFormat,
+  note: (text: string) => void,
+): Schemas {
+  const loaded = <T>(load?: () => T): T | undefined => {
+    try {
+      return load?.();
+    } catch (error) {
+      note(messageOf(error).replaceAll('\n', ' '));
+      return undefined;
+    }
+  };
+  const decode = loaded(loadProto);
+  const decodeGrpc: DecodeGrpc = (path, isResponse, bytes) => {
     try {
       return decode?.(path, isResponse, bytes);
     } catch {
@@ -39,14 +45,14 @@ function grpcDecoderOf({ loadProto }: MessageFormat, note: (text: string) => voi
       return undefined;
     }
   };
+  return { decodeGrpc, decodeEnvelope: loaded(loadEnvelope) };
 }
 
-function messageIn(frame: Frame, isResponse: boolean, decodeGrpc: DecodeGrpc): DecodedMessage {
-  const { payload, path = '', isGrpc } = frame;
-  const known = frame.value ?? (isGrpc && decodeGrpc(path, isResponse, payload));
-  const found = known === undefined ? decodeValue(payload) : { value: known };
-  const name = frame.name ?? found?.name;
-  const fields = fieldsOf(found ? found.value : payload);
+function messageIn(frame: Frame, isResponse: boolean, content: Content): DecodedMessage {
+  const { path = '', isGrpc, name = content.name } = frame;
+  const { value, payload } = content;
+  const found = value !== undefined;
+  const fields = fieldsOf(found ? value : payload);
   return {
     ...labelled(frame, name, fields, found ? unnamed(isResponse) : byteSize(payload.length)),
     ...(path !== '' && !isGrpc && !isResponse && { path }),
@@ -58,7 +64,8 @@ function messageIn(frame: Frame, isResponse: boolean, decodeGrpc: DecodeGrpc): D
 /** A message belongs to the write that has its last byte. */
 function* messagesByWrite(
   { writes, frames, end, isResponse }: Stream,
-  decodeGrpc: DecodeGrpc,
+  schemas: Schemas,
+  note: (text: string) => void,
 ): Generator<[CapturedWrite, DecodedMessage[]]> {
   let [start, next] = [0, 0];
   for (const write of writes) {
@@ -67,7 +74,9 @@ function* messagesByWrite(
     while ((frames[next]?.end ?? Infinity) <= start + bytes.length) {
       const frame = frames[next++] as Frame;
       const isLost = deliveredBytes > 0 && frame.end > start + deliveredBytes;
-      messages.push({ ...messageIn(frame, isResponse, decodeGrpc), ...(isLost && { isLost }) });
+      const content = contentOf(frame, isResponse, schemas);
+      if (content.encoding) note(`Some messages are compressed with ${content.encoding}`);
+      messages.push({ ...messageIn(frame, isResponse, content), ...(isLost && { isLost }) });
     }
     start += bytes.length;
     if (start <= end || messages.length > 0) yield [write, messages];
@@ -85,8 +94,8 @@ export async function decodeMessages(
   if (isFull) note(limitNote);
   const split = streamsOf(writes, format.framing);
   const streams = format.decoder ? await applyDecoder(format.decoder, split, note, signal) : split;
-  const decodeGrpc = grpcDecoderOf(format, note);
-  const byWrite = new Map(streams.values().flatMap((one) => messagesByWrite(one, decodeGrpc)));
+  const schemas = schemasOf(format, note);
+  const byWrite = new Map(streams.values().flatMap((one) => messagesByWrite(one, schemas, note)));
   const withBytes = ({ write: index = -1, ...event }: LoggedEvent): LoggedEvent => {
     const write = writes[index];
     if (write === undefined) return event;

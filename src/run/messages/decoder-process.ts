@@ -16,16 +16,21 @@ export interface DecoderOutput {
   readonly problem?: string | undefined;
 }
 
-const defaultLimits: DecoderLimits = { timeoutMs: 20_000, outputBytes: 128 * 2 ** 20 };
-const stderrCharacters = 400;
+export const defaultLimits: DecoderLimits = { timeoutMs: 20_000, outputBytes: 128 * 2 ** 20 };
+export const stderrCharacters = 400;
 
-function killGroup(child: ChildProcess): void {
+export function killGroup(child: ChildProcess): void {
   try {
     if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
   } catch {
     child.kill('SIGKILL');
   }
 }
+
+export const exitText = (code: number | null, signal: string | null, stderr: string): string =>
+  [`exited with ${signal ?? `code ${code}`}`, stderr.trim().replace(/\s+/g, ' ')]
+    .filter(Boolean)
+    .join(': ');
 
 function outputOf(text: string, expected: number, problem: string | undefined): DecoderOutput {
   const lines = text.replace(/^\ufeff/, '').split(/\r?\n/, expected + 2);
@@ -59,10 +64,7 @@ export async function runDecoder(
   child.on('error', ({ message }) => resolve(`could not be started: ${message}`));
   // A process that it left behind would keep the pipes open.
   child.on('exit', kill);
-  child.on('close', (code, by) => {
-    const how = [`exited with ${by ?? `code ${code}`}`, stderr.trim().replace(/\s+/g, ' ')];
-    resolve(code === 0 ? undefined : how.filter(Boolean).join(': '));
-  });
+  child.on('close', (code, by) => resolve(code === 0 ? undefined : exitText(code, by, stderr)));
   child.stdout.on('data', (chunk: Buffer) => {
     size += chunk.length;
     if (size > outputBytes) resolve(`printed more than ${outputBytes / 2 ** 20} MiB`);

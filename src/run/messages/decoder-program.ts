@@ -4,6 +4,7 @@ import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { parseJson } from '#reports/trace/message-text';
 import type { DecoderProgram } from '../../system-kind/message-format.ts';
+import { payloadOf } from './body.ts';
 import { runDecoder } from './decoder-process.ts';
 import { type Frame, framed } from './frame.ts';
 import type { Stream } from './streams.ts';
@@ -12,23 +13,42 @@ const streamOutput = z.array(
   z.object({ length: z.int().positive(), message: z.unknown().optional() }),
 );
 
-const inputOf = ({ from, to, isResponse, bytes }: Stream, frame?: Frame): string =>
+export type Direction = Pick<Stream, 'from' | 'to' | 'isResponse'>;
+
+export const inputOf = (
+  { from, to, isResponse, bytes }: Direction & Partial<Stream>,
+  frame?: Frame,
+): string =>
   JSON.stringify({
     kind: frame === undefined ? 'stream' : 'message',
     from,
     to,
     isResponse,
     path: frame?.path,
-    hex: (frame?.payload ?? bytes).toString('hex'),
+    hex: (frame ? payloadOf(frame) : bytes)?.toString('hex'),
   });
 
 /** V8 hashes long strings only by their length, so they make slow keys. */
 const keyOf = (input: string): string => hash('sha256', input, 'base64');
 
-const inputsOf = (stream: Stream): string[] =>
-  stream.isUnframed
-    ? [inputOf(stream)]
-    : stream.frames.flatMap((frame) => (frame.payload.length > 0 ? inputOf(stream, frame) : []));
+/** Compressed messages may be far larger than the capture. */
+const inputCharactersMax = 256 * 2 ** 20;
+
+/** The first distinct ones, by key. */
+function inputsOf(streams: readonly Stream[]): Map<string, string> {
+  const inputs = new Map<string, string>();
+  let room = inputCharactersMax;
+  for (const stream of streams) {
+    const frames = stream.frames.filter(({ payload }) => payload.length > 0);
+    for (const frame of stream.isUnframed ? [undefined] : frames) {
+      const input = inputOf(stream, frame);
+      room -= input.length;
+      if (room < 0) return inputs;
+      inputs.set(keyOf(input), input);
+    }
+  }
+  return inputs;
+}
 
 /** The first word of a text names the message, as in the output of Rust's `Debug`. */
 function withMessage(frame: Frame, message: unknown): Frame {
@@ -37,6 +57,9 @@ function withMessage(frame: Frame, message: unknown): Frame {
   const [name = ''] = /^\p{L}[\p{L}\p{N}_.:-]*/u.exec(message) ?? [];
   return { ...frame, name: name || frame.name, value: message.slice(name.length).trim() };
 }
+
+export const withLine = (frame: Frame, line: string): Frame =>
+  withMessage(frame, line === 'null' ? '' : (parseJson(line) ?? line));
 
 /** Undefined if the line does not describe the stream. */
 function framesIn(bytes: Buffer, line: string): Frame[] | undefined {
@@ -55,7 +78,7 @@ export async function applyDecoder(
   note: (text: string) => void,
   signal?: AbortSignal,
 ): Promise<readonly Stream[]> {
-  const inputs = new Map(streams.flatMap(inputsOf).map((input) => [keyOf(input), input]));
+  const inputs = inputsOf(streams);
   if (inputs.size === 0) return streams;
   const blame = (problem: string): void =>
     note(`The decoder \`${program.words.join(' ')}\` ${problem}`);
@@ -68,7 +91,7 @@ export async function applyDecoder(
     if (!stream.isUnframed) {
       const frames = stream.frames.map((frame) => {
         const line = outputs.get(keyOf(inputOf(stream, frame))) ?? '';
-        return withMessage(frame, line === 'null' ? '' : (parseJson(line) ?? line));
+        return withLine(frame, line);
       });
       return { ...stream, frames };
     }

@@ -8,6 +8,8 @@ export interface Frame {
   readonly name?: string | undefined;
   /** Of the HTTP or gRPC request. */
   readonly path?: string | undefined;
+  /** The compression that its transport declares. */
+  readonly encoding?: string | undefined;
   readonly isGrpc?: true;
   /** The nth response on its connection belongs to the nth request. */
   readonly isRpc?: true;

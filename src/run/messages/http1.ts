@@ -1,10 +1,12 @@
 /** The messages of an HTTP/1 connection (RFC 9112). */
 
 import { Backlog, messageBytesMax } from './backlog.ts';
-import { inflated, joined, routeOf, splitBody } from './body.ts';
+import { encodingIn, joined, routeOf, splitBody } from './body.ts';
 import { type Frame, noBytes, type Splitter } from './frame.ts';
-import { ValueSplitter } from './value-splitter.ts';
+import { http2Splitters } from './http2.ts';
+import { ValueSplitter, valueSplitters } from './value-splitter.ts';
 import { detectValues } from './values.ts';
+import { WebSocketSplitter } from './websocket.ts';
 
 const headBytesMax = 64 * 1024;
 const requestLine = /^([A-Z]+) (\S+) HTTP\/1\.[01]\r\n/;
@@ -15,9 +17,25 @@ interface Request {
   readonly path: string;
 }
 
+/** What both directions share. */
+interface Connection {
+  /** Those without a response, by their exchange. */
+  readonly requests: Map<number, Request>;
+  /** The last request that offered another protocol. */
+  offer?: { readonly protocol: string; readonly path: string; readonly exchange: number };
+  upgraded?: readonly Splitter[];
+}
+
+function splittersOf({ protocol, path }: NonNullable<Connection['offer']>): Splitter[] {
+  if (protocol === 'h2c') return http2Splitters(path);
+  return protocol === 'websocket'
+    ? [new WebSocketSplitter(), new WebSocketSplitter()]
+    : valueSplitters();
+}
+
 /** A message whose head has been read. */
 interface Body {
-  readonly names: Pick<Frame, 'name' | 'path' | 'exchange'>;
+  readonly names: Pick<Frame, 'name' | 'path' | 'exchange' | 'encoding'>;
   readonly headEnd: number;
   readonly length: number | 'chunked' | 'until-close';
   /** Undefined once it has turned out to be a stream of messages. */
@@ -47,31 +65,36 @@ function framesOf(parts: readonly Frame[], headEnd: number, end: number | undefi
     parts.length > 1 || end === undefined
       ? splitBody(parts, (all) => detectValues(all).frames)
       : [];
-  if (end !== undefined && values.length < 2) return [{ end, payload: inflated(joined(parts)) }];
+  if (end !== undefined && values.length < 2) return [{ end, payload: joined(parts) }];
   return [{ end: headEnd, payload: noBytes }, ...(values.length > 0 ? values : parts)];
 }
 
 class Http1Splitter implements Splitter {
   readonly #backlog = new Backlog();
-  /** Those without a response, by their exchange. Both directions share it. */
-  readonly #requests: Map<number, Request>;
+  readonly #connection: Connection;
   readonly #isResponse: boolean;
   #exchange = 0;
   #body: Body | undefined;
+  #hasSwitched = false;
+  /** Reads all that follows an upgrade. */
+  #next: Splitter | undefined;
 
-  constructor(requests: Map<number, Request>, isResponse: boolean) {
-    this.#requests = requests;
+  constructor(connection: Connection, isResponse: boolean) {
+    this.#connection = connection;
     this.#isResponse = isResponse;
   }
 
   get end(): number {
-    return this.#backlog.offset;
+    return this.#backlog.offset + (this.#next?.end ?? 0);
   }
 
   split(chunk: Buffer, isWhole = false): Frame[] {
+    if (this.#next) return this.#splitUpgraded(chunk, isWhole);
     this.#backlog.add(chunk);
     const frames: Frame[] = [];
     do {
+      if (this.#body === undefined && this.#upgrade())
+        return [...frames, ...this.#splitUpgraded(this.#backlog.bytes, isWhole)];
       const body = this.#body ?? this.#readHead();
       if (body === undefined) break;
       const parts: Frame[] = [];
@@ -84,6 +107,29 @@ class Http1Splitter implements Splitter {
       this.#body = hasEnded ? undefined : body;
     } while (this.#body === undefined);
     return frames;
+  }
+
+  /** The requests may be split before any response, so their own bytes must show the upgrade. */
+  #upgrade(): boolean {
+    const connection = this.#connection;
+    if (connection.offer === undefined) return false;
+    const hasSwitched = this.#isResponse
+      ? this.#hasSwitched
+      : /^(PRI |[^A-Z])/.test(this.#backlog.bytes.toString('latin1', 0, 4));
+    if (!hasSwitched) return false;
+    connection.upgraded ??= splittersOf(connection.offer);
+    this.#next = connection.upgraded[Number(this.#isResponse)];
+    return true;
+  }
+
+  /** HTTP/2's stream 1 continues the exchange of the offer. */
+  #splitUpgraded(chunk: Buffer, isWhole: boolean): Frame[] {
+    const offered = this.#connection.offer?.exchange ?? 0;
+    return (this.#next?.split(chunk, isWhole) ?? []).map((frame) => ({
+      ...frame,
+      end: this.#backlog.offset + frame.end,
+      exchange: frame.exchange && frame.exchange - 1 + offered,
+    }));
   }
 
   #streamed(body: Body, parts: readonly Frame[]): Frame[] {
@@ -102,14 +148,23 @@ class Http1Splitter implements Splitter {
     const start = this.#isResponse ? this.#response(head) : this.#request(head);
     if (start === undefined) return undefined;
     this.#backlog.drop(head.length);
-    return { ...start, headEnd: this.end, parts: [], bytes: 0 };
+    const encoding = encodingIn(/^content-encoding:[ \t]*(.*)/im.exec(head)?.[1]);
+    return {
+      length: start.length,
+      names: { ...start.names, encoding },
+      headEnd: this.end,
+      parts: [],
+      bytes: 0,
+    };
   }
 
   #request(head: string): Pick<Body, 'names' | 'length'> | undefined {
     const [, method, path] = requestLine.exec(head) ?? [];
     if (method === undefined || path === undefined) return undefined;
     const exchange = this.#exchange++;
-    this.#requests.set(exchange, { method, path });
+    this.#connection.requests.set(exchange, { method, path });
+    const protocol = /^upgrade:[ \t]*(\w+)/im.exec(head)?.[1]?.toLowerCase();
+    if (protocol !== undefined) this.#connection.offer = { protocol, path, exchange };
     return { names: { name: routeOf(method, path), path, exchange }, length: lengthIn(head, 0) };
   }
 
@@ -117,8 +172,10 @@ class Http1Splitter implements Splitter {
     const [, status] = statusLine.exec(head) ?? [];
     if (status === undefined) return undefined;
     const exchange = this.#exchange;
-    const { method, path } = this.#requests.get(exchange) ?? {};
-    if (!status.startsWith('1')) this.#requests.delete(this.#exchange++);
+    this.#hasSwitched = status === '101';
+    const { requests } = this.#connection;
+    const { method, path } = requests.get(exchange) ?? {};
+    if (!status.startsWith('1')) requests.delete(this.#exchange++);
     const isEmpty = /^(1..|204|304)/.test(status) || method === 'HEAD' || method === 'CONNECT';
     const length = isEmpty ? 0 : lengthIn(head, 'until-close');
     return { names: { name: `HTTP ${status}`, path, exchange }, length };
@@ -151,6 +208,6 @@ class Http1Splitter implements Splitter {
 }
 
 export function http1Splitters(): Splitter[] {
-  const requests = new Map<number, Request>();
-  return [false, true].map((isResponse) => new Http1Splitter(requests, isResponse));
+  const connection: Connection = { requests: new Map() };
+  return [false, true].map((isResponse) => new Http1Splitter(connection, isResponse));
 }

@@ -13,7 +13,7 @@ import {
 } from '../../sim/runtime/net/http2/frames.ts';
 import { FieldDecoder } from '../../sim/runtime/net/http2/hpack.ts';
 import { Backlog, messageBytesMax } from './backlog.ts';
-import { inflated, joined, routeOf } from './body.ts';
+import { encodingIn, joined, routeOf } from './body.ts';
 import { type Frame, noBytes, type Splitter } from './frame.ts';
 
 /** One direction of an HTTP/2 stream. */
@@ -53,14 +53,15 @@ export function isHttp2(sent: Buffer, received: Buffer): boolean {
 }
 
 /** `end` is that of the chunk in the connection. */
-function grpcMessages(backlog: Backlog, chunk: Buffer, end: number): Frame[] {
+function grpcMessages({ backlog, headers }: Half, chunk: Buffer, end: number): Frame[] {
   const frames: Frame[] = [];
   if (backlog.bytes.length <= messageBytesMax) backlog.add(chunk);
   for (let { bytes } = backlog; bytes.length >= grpcPrefixBytes; { bytes } = backlog) {
     const size = grpcPrefixBytes + bytes.readUInt32BE(1);
     if (size > bytes.length) break;
-    const payload = inflated(bytes.subarray(grpcPrefixBytes, size));
-    frames.push({ end: end - (bytes.length - size), payload });
+    const payload = bytes.subarray(grpcPrefixBytes, size);
+    const encoding = bytes[0] === 1 ? encodingIn(headers.get('grpc-encoding')) : undefined;
+    frames.push({ end: end - (bytes.length - size), payload, encoding });
     backlog.drop(size);
   }
   return frames;
@@ -77,9 +78,10 @@ function grpcFrames(
   if (frame.type === types.reset) return [{ end, payload: noBytes, name: `${method} reset` }];
   if (frame.type === types.data) {
     const name = isResponse ? `${method} reply` : method;
-    return grpcMessages(half.backlog, contentOf(frame), end).map((one) => ({
+    return grpcMessages(half, contentOf(frame), end).map((one) => ({
       end: one.end,
       payload: one.payload,
+      encoding: one.encoding,
       isGrpc: true,
       name,
       path,
@@ -174,18 +176,22 @@ class Http2Splitter implements Splitter {
     const isGrpc = request.headers.get('content-type')?.startsWith('application/grpc');
     if (isGrpc && status === '200') return grpcFrames(half, frame, end, path, isResponse);
     const name = isResponse ? `HTTP ${status}` : routeOf(half.headers.get(':method') ?? '', path);
-    const names = { name, path, exchange: frame.id };
+    const encoding = encodingIn(half.headers.get('content-encoding'));
+    const names = { name, path, encoding, exchange: frame.id };
     if (frame.type === types.data && half.partBytes <= messageBytesMax) {
       half.partBytes += frame.payload.length;
       half.parts.push({ end, payload: contentOf(frame), ...names });
     }
-    return this.#endsStream
-      ? [{ end, payload: inflated(joined(half.parts.splice(0))), ...names }]
-      : [];
+    return this.#endsStream ? [{ end, payload: joined(half.parts.splice(0)), ...names }] : [];
   }
 }
 
-export function http2Splitters(): Splitter[] {
+/** After an upgrade from HTTP/1, stream 1 has the response to the request for `upgradedPath`. */
+export function http2Splitters(upgradedPath?: string): Splitter[] {
   const streams: Streams = new Map();
+  if (upgradedPath !== undefined) {
+    const headers = new Map([[':path', upgradedPath]]);
+    streams.set(1, [{ ...newHalf(), headers, isEnded: true }, newHalf()]);
+  }
   return [new Http2Splitter(streams, 0), new Http2Splitter(streams, 1)];
 }

@@ -2,19 +2,22 @@
 
 import { isText } from '#reports/trace/message-text';
 import type { WriteListener } from '../../sim/runtime/net/capture.ts';
-import type { DecodeGrpc, Framing } from '../../system-kind/message-format.ts';
+import type { Framing } from '../../system-kind/message-format.ts';
 import type { MessageSink, Receipt } from '../../system-kind/messages/message.ts';
 import { messageBytesMax } from './backlog.ts';
+import { contentOf, type Schemas } from './content.ts';
+import { type Direction, inputOf, withLine } from './decoder-program.ts';
+import type { DecoderSession } from './decoder-session.ts';
 import type { Frame, Splitter } from './frame.ts';
 import { messagesIn } from './naming.ts';
 import { Pairing } from './pairing.ts';
 import { cachingRepeats } from './repeats.ts';
 import { mayBecomeHttp, splittersFor } from './streams.ts';
-import { decodeValue } from './values.ts';
+import { hasFieldNames } from './values.ts';
 
-export interface LiveFormat {
+export interface LiveFormat extends Schemas {
   readonly framing?: Framing | undefined;
-  readonly decodeGrpc?: DecodeGrpc | undefined;
+  readonly decoder?: DecoderSession | undefined;
 }
 
 /** One direction of a connection. It holds no bytes, since it may outlive the connection. */
@@ -41,6 +44,7 @@ const causes = {
   tls: 'encrypted with TLS',
   unknown: 'in an unknown format',
   noProto: 'gRPC that `proto` does not describe',
+  text: 'decoded as text, but mappings need a decoder that prints JSON',
   long: `in a message of over ${messageBytesMax / 2 ** 20} MiB`,
 };
 
@@ -86,10 +90,10 @@ export class LiveDecoder {
       : [{ end: bytes.length, payload: bytes }];
     const inFlight: Receipt[] = [];
     for (const frame of frames) {
-      if (frame.payload.length === 0 && !frame.isGrpc) continue;
-      const { name, value } = this.#decode(frame, isResponse) ?? {};
+      if (this.#isBlank(frame, isResponse)) continue;
+      const [named, { name, value }] = this.#decode(frame, { from, to, isResponse });
       const request = isResponse ? connection?.pairing.requestOf(frame, value) : undefined;
-      const batch = messagesIn(frame, name, value, isResponse);
+      const batch = messagesIn(named, name, value, isResponse);
       const receipts = batch.map(({ label, fields }) =>
         this.#sink({ from, to, label, fields, request: batch.length > 1 ? undefined : request }),
       );
@@ -105,6 +109,12 @@ export class LiveDecoder {
       for (const receipt of inFlight.splice(0)) receipt.arrive('now');
     };
   };
+
+  /** An empty payload is a message only in protobuf. */
+  #isBlank({ payload, isGrpc, name }: Frame, isResponse: boolean): boolean {
+    if (payload.length > 0 || isGrpc) return false;
+    return name !== undefined || !this.#format.decodeEnvelope?.(isResponse, payload);
+  }
 
   #connectionOf(dialler: object): Connection {
     const known = this.#connections.get(dialler);
@@ -163,19 +173,25 @@ export class LiveDecoder {
     return frames;
   }
 
-  #decode(frame: Frame, isResponse: boolean): Pick<Frame, 'name' | 'value'> | undefined {
-    const { value, isGrpc, path = '', payload } = frame;
-    if (value !== undefined) return frame;
-    try {
-      const known = isGrpc && this.#format.decodeGrpc?.(path, isResponse, payload);
-      if (known !== undefined) return { value: known };
-    } catch {
-      // It may be gRPC with another codec.
-    }
-    const found = decodeValue(payload);
+  /** A decoder program gives a new frame, whose value may name the message. */
+  #decode(frame: Frame, direction: Direction): [Frame, Pick<Frame, 'name' | 'value'>] {
+    const { isResponse } = direction;
+    const { decoder } = this.#format;
+    const content = contentOf(frame, isResponse, this.#format);
+    const { value, payload, encoding } = content;
+    // Bytes of another format may happen to be valid MessagePack.
+    const isDoubtful = Array.isArray(value) && !hasFieldNames(content) && !isText(payload);
+    if (value !== undefined && !(decoder && isDoubtful)) return [frame, content];
+    const reply = (payload.length > 0 && decoder?.(inputOf(direction, frame))) || { line: '' };
+    const told = 'line' in reply ? withLine(frame, reply.line) : frame;
+    if (told !== frame && typeof told.value === 'object') return [told, told];
     // A response such as `OK`, or the text of an error, hides no message.
-    if (found === undefined && (isGrpc || !isResponse || !isText(payload)))
-      this.#undecoded.add(isGrpc ? causes.noProto : causes.unknown);
-    return found;
+    if (value !== undefined || (!frame.isGrpc && isResponse && isText(payload)))
+      return [frame, content];
+    if ('problem' in reply) this.#undecoded.add(`left to a decoder that ${reply.problem}`);
+    else if (told !== frame) this.#undecoded.add(causes.text);
+    else if (encoding !== undefined) this.#undecoded.add(`compressed with ${encoding}`);
+    else this.#undecoded.add(frame.isGrpc ? causes.noProto : causes.unknown);
+    return [frame, content];
   }
 }

@@ -37,7 +37,7 @@ function valueEnd(bytes: Buffer, start: number): number | undefined {
 }
 
 const isContainer = (head = 0): boolean =>
-  (head > 0x80 && head < 0xa0 && head !== 0x90) || (head >= 0xdc && head <= 0xdf);
+  (head >= 0x80 && head < 0xa0) || (head >= 0xdc && head <= 0xdf);
 
 /** By the byte that precedes a request in hashicorp/raft's `net_transport.go`. */
 const hashicorpRpcs = [

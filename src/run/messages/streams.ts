@@ -6,7 +6,7 @@ import type { Framing } from '../../system-kind/message-format.ts';
 import { type Framed, framed, type Splitter } from './frame.ts';
 import { http1Splitters, isHttp1 } from './http1.ts';
 import { http2Splitters, isHttp2 } from './http2.ts';
-import { ValueSplitter } from './value-splitter.ts';
+import { valueSplitters } from './value-splitter.ts';
 
 /** One direction of a TCP connection, or a datagram. */
 export interface Stream extends Framed, Pick<CapturedWrite, 'from' | 'to' | 'isResponse'> {
@@ -33,8 +33,7 @@ export function splittersFor(
 ): { splitters: Splitter[]; isUnframed: boolean } {
   if (isHttp2(sent, received)) return { splitters: http2Splitters(), isUnframed: false };
   if (isHttp1(sent)) return { splitters: http1Splitters(), isUnframed: false };
-  const splitters = [new ValueSplitter(framing), new ValueSplitter(framing)];
-  return { splitters, isUnframed: framing === undefined };
+  return { splitters: valueSplitters(framing), isUnframed: framing === undefined };
 }
 
 function splitConnection(sent: Buffer, received: Buffer, framing: Framing | undefined) {

@@ -12,14 +12,20 @@ const eagerAttempts = 8;
 const eagerBytes = 64 * 1024;
 const [closeBrace, closeBracket, newline] = Buffer.from('}]\n');
 
+const isEmpty = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && Object.keys(value).length === 0;
+
 export class ValueSplitter implements Splitter {
   readonly #backlog = new Backlog();
   readonly #isDeclared: boolean;
+  readonly #requests: ValueSplitter | undefined;
   #read: ReadFrame | undefined;
   #misses = 0;
   #triedBytes = 0;
 
-  constructor(framing?: Framing) {
+  /** `requests` reads the other direction, if this one has the responses. */
+  constructor(framing?: Framing, requests?: ValueSplitter) {
+    this.#requests = requests;
     this.#isDeclared = framing !== undefined;
     this.#read = framing && ((bytes, at) => prefixedAt(bytes, at, framing));
   }
@@ -53,6 +59,9 @@ export class ValueSplitter implements Splitter {
     const isCheap = this.#isDeclared || bytes.length < eagerBytes;
     const known = read && (isDue || mayEnd || isCheap) ? readFrames(bytes, read) : [];
     if (known.length > 0 || this.#isDeclared || isJson) return known;
+    // A response such as `{}` is too short to show its format.
+    const alike = this.#requests && isCheap ? this.#requests.#read?.(bytes, 0) : undefined;
+    if (alike?.end === bytes.length && isEmpty(alike.value)) return [alike];
     if (!isDue && !(mayEnd && bytes.length < 1024)) return [];
     const found = detectValues(bytes, this.end === 0);
     const isCertain = found.frames.length > 1 || found.frames[0]?.end === bytes.length;
@@ -60,4 +69,10 @@ export class ValueSplitter implements Splitter {
     this.#read = found.read;
     return found.frames;
   }
+}
+
+/** For the requests and the responses of a connection. */
+export function valueSplitters(framing?: Framing): Splitter[] {
+  const requests = new ValueSplitter(framing);
+  return [requests, new ValueSplitter(framing, requests)];
 }

@@ -60,7 +60,8 @@ const fieldName = /^(?!null$|true$|false$)[a-z_]{3,}$/i;
 const isStruct = (value: unknown): boolean =>
   value?.constructor === Object && Object.keys(value).some((name) => fieldName.test(name));
 
-export const hasFieldNames = ({ value }: Frame): boolean => [value].flat().some(isStruct);
+export const hasFieldNames = ({ value }: Pick<Frame, 'value'>): boolean =>
+  [value].flat().some(isStruct);
 
 /** Gives up unless an early frame has a value. Others may be keep-alives or scalars. */
 function attempt(bytes: Buffer, read: ReadFrame, start: number): Frame[] {

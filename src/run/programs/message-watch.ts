@@ -10,8 +10,13 @@ const formats = new WeakMap<ProgramSimulator, LiveFormat>();
 
 export async function liveFormatOf(simulator: ProgramSimulator): Promise<LiveFormat> {
   if (!formats.has(simulator)) {
-    const { framing, loadProto } = (await simulator.messageFormat?.()) ?? {};
-    formats.set(simulator, { framing, decodeGrpc: loadProto?.() });
+    const { framing, loadProto, loadEnvelope, decoder } = (await simulator.messageFormat?.()) ?? {};
+    formats.set(simulator, {
+      framing,
+      decodeGrpc: loadProto?.(),
+      decodeEnvelope: loadEnvelope?.(),
+      decoder: decoder && (await import('../messages/decoder-session.ts')).decoderSession(decoder),
+    });
   }
   return formats.get(simulator) as LiveFormat;
 }

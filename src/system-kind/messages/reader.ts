@@ -29,6 +29,9 @@ interface Request extends Receipt {
 }
 
 const lineMax = 240;
+/** The types of the requests that carry a snapshot. */
+const snapshotType =
+  /(?:install|send|msg|^(?:(?:POST|PUT) .*\/)?)[_-]?snap(?:shot)?_?(?:req(?:uest)?|args|chunk)?$/i;
 const typesMax = 20;
 const unpaired =
   'matches only responses without a known request; map the request, and the term or ballot of a response that is a message of its own';
@@ -64,6 +67,7 @@ export class MessageReader {
   readonly #unpaired = new Set<Matcher>();
   readonly #types = new Set<string>();
   #sent = 0;
+  #snapshots = 0;
 
   constructor(mapped: readonly Mapped[], emit: (node: string, event: Matched) => void) {
     this.#matchers = mapped.map((one) => new Matcher(one));
@@ -81,7 +85,12 @@ export class MessageReader {
     const replyTo = scalarText(valueAt(fields, ['in_reply_to']));
     const request: Request | undefined =
       replyTo === undefined ? message.request : this.#open.take(`${to} ${from} ${replyTo}`);
-    const receipt = this.#receipt(from, to, scalarText(valueAt(fields, ['msg_id'])));
+    const receipt = this.#receipt(
+      from,
+      to,
+      scalarText(valueAt(fields, ['msg_id'])),
+      !request && snapshotType.test(label),
+    );
     for (const matcher of this.#matchers) {
       const { kind, mapping } = matcher.mapped;
       const { respondsTo } = messageKinds[kind];
@@ -114,7 +123,12 @@ export class MessageReader {
       if (count === 0 && this.#unpaired.has(matcher)) problems.push([path, unpaired]);
       return [key, { count, example, problems: linesOf('events', problems, file) }];
     });
-    return { mappings: Object.fromEntries(mappings), types: [...this.#types], undecoded };
+    return {
+      mappings: Object.fromEntries(mappings),
+      types: [...this.#types],
+      undecoded,
+      ...(this.#snapshots > 0 && { snapshots: this.#snapshots }),
+    };
   }
 
   #hasSeenHigher(kind: MessageKey, node: string, { group, ballot = '' }: Subject): boolean {
@@ -123,10 +137,11 @@ export class MessageReader {
   }
 
   /** It must not keep the message alive. */
-  #receipt(from: string, to: string, id: string | undefined): Request {
+  #receipt(from: string, to: string, id: string | undefined, isSnapshot: boolean): Request {
     const receipt: Request = {
       arrive: (when) => {
         if (id !== undefined) this.#open.add(`${from} ${to} ${id}`, receipt);
+        if (isSnapshot && receipt.arrivedAfter === undefined) this.#snapshots += 1;
         receipt.arrivedAfter ??= when === 'now' ? this.#sent : 0;
         const { subject, arrivedAfter } = receipt;
         if (subject === undefined) return;

@@ -9,9 +9,10 @@ describe('a compressed message', () => {
     deflate: deflateSync,
     zstd: zstdCompressSync,
   })) {
-    it(`is decompressed unless it is truncated or grows too much: ${name}`, () => {
+    it(`is decompressed unless it is truncated or too large: ${name}`, () => {
       assert.deepEqual(inflated(compress(message)), message);
-      for (const bytes of [compress(message).subarray(0, 6), compress(Buffer.alloc(2 ** 20))])
+      assert.equal(inflated(compress(Buffer.alloc(2 ** 20))).length, 2 ** 20);
+      for (const bytes of [compress(message).subarray(0, 6), compress(Buffer.alloc(2 ** 25 + 1))])
         assert.deepEqual(inflated(bytes), bytes);
     });
   }

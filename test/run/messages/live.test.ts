@@ -8,12 +8,14 @@ import { encode } from '@msgpack/msgpack';
 import fc from 'fast-check';
 import { fieldsOf } from '#reports/trace/message-fields';
 import { fieldsText } from '#reports/trace/message-text';
+import { envelopeDecoder } from '#src/adapter/yaml/envelope';
 import { grpcDecoder } from '#src/adapter/yaml/proto';
+import { decoderSession } from '#src/run/messages/decoder-session';
 import { LiveDecoder } from '#src/run/messages/live';
 import { proposalFor } from '#src/run/messages/propose/propose';
 import { cachingRepeats } from '#src/run/messages/repeats';
 import { preface } from '#src/sim/runtime/net/http2/frames';
-import { bytesOf, grpcTraffic, u32 } from './support.ts';
+import { bytesOf, decoded, grpcTraffic, u32 } from './support.ts';
 
 const json = (value) => JSON.stringify(value);
 
@@ -70,6 +72,115 @@ describe('decoding during a run', () => {
       ['A id=1', 'B id=2', 'reply id=2 to B id=2'],
     );
   });
+
+  it('goes on pairing after an empty MessagePack response', () => {
+    const turns = [{}, { granted: true }, [], { granted: false }].flatMap((response, term) => [
+      encode({ term }),
+      encode(response),
+    ]);
+    const requests = read(turns).flatMap((text) => / to message term=(\d)/.exec(text)?.[1] ?? []);
+    assert.deepEqual(requests, ['0', '1', '2', '3']);
+  });
+
+  const offer = (protocol, body = '') =>
+    `POST / HTTP/1.1\r\nUpgrade: ${protocol}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
+  const switching = 'HTTP/1.1 101 Switching Protocols\r\n\r\n';
+  const h2 = (id, headers, body) =>
+    bytesOf(
+      [0, 0, headers.length, 1, 4],
+      u32(id),
+      headers,
+      [0, 0, body.length, 0, 1],
+      u32(id),
+      body,
+    );
+
+  it('follows an upgrade to HTTP/2, unless it is declined', async () => {
+    const turns = [
+      offer('h2c', '{"a":1}'),
+      'HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\n{"b":1}',
+      offer('h2c', '{"a":2}'),
+      bytesOf(switching, h2(1, [0x88], '{"b":2}')),
+      bytesOf(preface, h2(3, [0x83, 0x84], '{"a":3}')),
+      h2(3, [0x88], '{"b":3}'),
+    ];
+    assertReads(
+      turns,
+      [1, 2, 3].flatMap((n) => [`POST / a=${n}`, `HTTP 200 b=${n} to POST / a=${n}`]),
+    );
+    const [sent, received] = [0, 1].map((side) =>
+      bytesOf(...turns.filter((_, i) => i % 2 === side)),
+    );
+    const { texts } = await decoded(sent, { received, sizes: [9] });
+    assert.deepEqual([texts[2], texts.at(-1)], ['POST / a=3', 'HTTP 200 b=3']);
+  });
+
+  it('reads masked and fragmented WebSocket messages between pings', () => {
+    const masked = bytesOf(
+      [0x81, 0x87, 1, 2, 3, 4],
+      bytesOf('{"a":1}').map((byte, i) => byte ^ (1 + (i % 4))),
+    );
+    const fragments = bytesOf(
+      [1, 3],
+      '{"b',
+      [0x89, 0],
+      [0x80, 126, 0, 200],
+      `":${'1}'.padStart(198)}`,
+    );
+    assertReads(
+      [offer('WebSocket'), switching, masked, fragments, [0xc1, 1, 0]],
+      ['message a=1', 'reply b=1 to message a=1', "compressed with WebSocket's permessage-deflate"],
+    );
+  });
+
+  it('names a compression that it lacks', async () => {
+    const header = (name, value) => bytesOf([0, name.length], name, [value.length], value);
+    const headers = bytesOf(
+      [0x84],
+      header('content-type', 'application/grpc'),
+      header('grpc-encoding', 'snappy'),
+    );
+    const sent = bytesOf(preface, h2(1, headers, bytesOf([1], u32(2), [8, 5])));
+    assertReads([sent], ['compressed with snappy'], { decodeGrpc: () => ({ index: 5 }) });
+    assert.match((await decoded(sent)).notes.join(), /compressed with snappy/);
+  });
+
+  it('reads framed protobuf if its type is declared, or beyond doubt', async () => {
+    const load = (file, ...names) => envelopeDecoder([file], import.meta.filename, names);
+    const format = (file, ...names) => ({ framing: 'u32be', decodeEnvelope: load(file, ...names) });
+    const vote = bytesOf(u32(4), [10, 2, 8, 5]);
+    assertReads([vote], ['vote vote={term=5}'], format('envelope.proto'));
+    const stored = { framing: 'u32be', loadEnvelope: () => load('envelope.proto') };
+    assert.deepEqual((await decoded(vote, { format: stored })).texts, ['vote vote={term=5}']);
+    const bare = bytesOf(u32(2), [8, 1]);
+    assertReads([bare], ['in an unknown format'], format('peer.proto'));
+    assertReads([bytesOf(u32(2), [0x78, 1])], ['in an unknown format'], format('envelope.proto'));
+    assert.match(
+      read([bare, u32(0), bare, bare], 1, format('peer.proto', 'Entry', 'Ack'))[3],
+      /^Ack success=true to Entry index=1/,
+    );
+    assert.throws(() => load('peer.proto', 'Akc'), /Akc is unknown; there are: peer.Entry/);
+  });
+
+  for (const [script, expected, timeoutMs = 20_000] of [
+    [
+      String.raw`while read l; do echo "$l" | sed 's/.*"0\(.\)"}/{"Vote":{"n":\1}}/'; done`,
+      /^Vote n=1,Vote n=2 to Vote n=1$/,
+    ],
+    ['while read l; do echo Vote; done', /^decoded as text/],
+    ['echo {}; sleep 0.1; cat', /^left to a decoder that printed (different|more) lines/],
+    ['echo oops >&2; exit 3', /^left to a decoder that exited with code 3: oops$/],
+    ['sort', /must flush each line$/, 50],
+  ] as const) {
+    it(`asks a decoder program, and names its failure: ${script}`, () => {
+      const decoder = decoderSession(
+        { words: ['sh', '-c', script], cwd: '.' },
+        { timeoutMs, outputBytes: 1000 },
+      );
+      const turns = [1, 2].map((n) => bytesOf(u32(1), [n]));
+      assert.match(read(turns, 1, { framing: 'u32be', decoder }).join(), expected);
+    });
+  }
 
   it('follows length prefixes and batches, and takes no inner object for a message', () => {
     const values = [
@@ -250,6 +361,28 @@ describe('proposed mappings', () => {
       ]);
       assert.deepEqual(vote, { when: { granted: true } });
     });
+  });
+
+  it("find a Paxos's slot by its name or its behaviour, and then its value and decision", () => {
+    for (const name of ['log_id', 'cell']) {
+      const rounds = [0, 1, 2, 3].flatMap((slot) =>
+        ['prepare', 'accept', 'commit'].map((cmd, i) => {
+          const body = {
+            [name]: slot,
+            peer: 1,
+            ...(i < 2 && { proposal: 9 - slot }),
+            ...(i > 0 && { value: `v${slot}` }),
+          };
+          return [
+            { cmd, body, msg_id: 3 * slot + i },
+            { ok: true, in_reply_to: 3 * slot + i },
+          ];
+        }),
+      );
+      const { prepare, accept, decide } = Object(propose(...rounds));
+      for (const { slot } of [prepare, accept, decide]) assert.equal(slot, `body.${name}`);
+      for (const { value } of [accept, decide]) assert.equal(value, 'body.value');
+    }
   });
 
   it('are none for another protocol', () => {

@@ -1,7 +1,7 @@
 /** Guesses the messages of Paxos from the names in its papers. */
 
 import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
-import { scalarText } from '../../../system-kind/messages/values.ts';
+import { integerOf, scalarText } from '../../../system-kind/messages/values.ts';
 import { usualFlagIn } from './behaviour.ts';
 import {
   commandIn,
@@ -14,6 +14,7 @@ import {
   type MessageType,
   normalized,
   pairedWith,
+  pathsIn,
   refusalWord,
   responseWord,
   selected,
@@ -33,6 +34,7 @@ const names = {
   ],
   slot: [
     /^(log)?(slot|instance|inst|index|idx|position|pos)(number|num|no|id|index|idx)?$/,
+    /^(log|entry)(id|number|num|no)$/,
     /^(seq|sequence|ver|version|round|depth|decree)(number|num|no|id)?$/,
   ],
   round:
@@ -66,12 +68,45 @@ function ballotIn({ fields }: MessageType): Paths {
 const overlaps = (path: string, taken: Paths): boolean =>
   [taken ?? []].flat().some((one) => `${one.replace(/\?$/, '')}.`.startsWith(`${path}.`));
 
-function placeIn(type: MessageType, isPerKey: boolean): MessageMapping {
+/** How the messages tell instances of Paxos apart. */
+interface Instances {
+  readonly isPerKey: boolean;
+  /** The names that a slot may have. */
+  readonly slots: readonly RegExp[];
+}
+
+/**
+ * The name of the only other integer that varies between a proposer's prepares, that its accept
+ * requests repeat, and that is small enough to count slots.
+ */
+function slotByBehaviour(prepare: MessageType, accept: MessageType): RegExp[] {
+  const ballot = ballotIn(prepare);
+  const lastName = (path: string): string => normalized(path.split('.').at(-1) ?? '');
+  const valuesOf = ({ samples }: MessageType, path?: string): Set<string> =>
+    new Set(
+      samples.map(
+        ({ message: { from, to }, fields }) => `${from} ${to} ${scalarText(valueIn(fields, path))}`,
+      ),
+    );
+  const isCount = (value: unknown): boolean =>
+    (integerOf(value) ?? Infinity) <= accept.samples.length;
+  const patterns = pathsIn(prepare.fields, isCount).flatMap((path) => {
+    const pattern = new RegExp(`^${lastName(path)}$`);
+    const prepared = valuesOf(prepare, path);
+    const proposed = valuesOf(accept, fieldNamed(accept.fields, [pattern]));
+    const varies = proposed.size > 2 * valuesOf(accept).size;
+    const isTaken = overlaps(path, ballot) || overlaps(path, groupIn(prepare));
+    return varies && !isTaken && proposed.isSubsetOf(prepared) ? pattern : [];
+  });
+  return patterns.length === 1 ? patterns : [];
+}
+
+function placeIn(type: MessageType, { isPerKey, slots }: Instances): MessageMapping {
   const ballot = ballotIn(type);
   const group = groupIn(type) ?? (isPerKey ? keyIn(type) : undefined);
   const slot = fieldNamed(
     type.fields,
-    names.slot,
+    slots,
     (value, path) => isScalar(value) && !overlaps(path, ballot),
   );
   return { group, ballot, slot };
@@ -81,9 +116,10 @@ function placeIn(type: MessageType, isPerKey: boolean): MessageMapping {
 const keyIn = ({ fields }: MessageType): string | undefined =>
   fieldNamed(fields, [/^(key|register)$/], (value) => Boolean(scalarText(value)));
 
-function withValue(type: MessageType, isPerKey: boolean): MessageMapping {
-  const place = placeIn(type, isPerKey);
+function withValue(type: MessageType, instances: Instances): MessageMapping {
+  const place = placeIn(type, instances);
   const isTaken = (path: string): boolean =>
+    Object.hasOwn(type.selector.when ?? {}, path) ||
     [place.group, place.ballot, place.slot].some((one) => overlaps(path, one));
   return { ...type.selector, ...place, value: place.slot && commandIn(type.fields, isTaken) };
 }
@@ -96,7 +132,7 @@ function responseTo(
   request: MessageType,
   types: readonly MessageType[],
   isNamed: (name: string) => boolean,
-  isPerKey: boolean,
+  instances: Instances,
 ): MessageMapping | undefined {
   const paired = pairedWith(request, types).find(
     (one) => successIn(one) ?? usualStatusIn(one) ?? one.selector.type,
@@ -106,14 +142,14 @@ function responseTo(
       isNamed(one.name) && ballotIn(one) && one.samples.some(({ message }) => !message.request),
   );
   if (separate)
-    return { ...selected(separate, successIn(separate)), ...placeIn(separate, isPerKey) };
+    return { ...selected(separate, successIn(separate)), ...placeIn(separate, instances) };
   return paired && selected(paired, successIn(paired) ?? usualStatusIn(paired));
 }
 
 /** Acceptors tell learners what they accepted, which is no decision. */
-function comesFromProposers(type: MessageType, accept: MessageType): boolean {
+function comesFromProposers(type: MessageType, accept: MessageType, instances: Instances): boolean {
   const sendersOf = (one: MessageType): Set<string> => {
-    const { slot } = placeIn(one, false);
+    const { slot } = placeIn(one, instances);
     return new Set(
       one.samples.map(
         ({ message, fields }) => `${message.from} ${scalarText(valueIn(fields, String(slot)))}`,
@@ -148,24 +184,27 @@ export function paxosMappings(all: readonly MessageType[]): MessageMappings {
   const proposing = named(/propos(?!er)/);
   const prepare = named(names.prepare) ?? (named(names.accept) && proposing) ?? first;
   const accept =
-    named(names.accept) ?? proposing ?? later.find((one) => withValue(one, false).value);
+    named(names.accept) ??
+    proposing ??
+    later.find((one) => withValue(one, { isPerKey: false, slots: names.slot }).value);
   if (prepare === undefined || accept === undefined) return {};
-  const isPerKey = keyIn(prepare) !== undefined;
-  const promise = responseTo(prepare, types, isPromise, isPerKey);
-  const asked = placeIn(prepare, isPerKey);
+  const slots = [...names.slot, ...slotByBehaviour(prepare, accept)];
+  const instances = { isPerKey: keyIn(prepare) !== undefined, slots };
+  const promise = responseTo(prepare, types, isPromise, instances);
+  const asked = placeIn(prepare, instances);
   // Unless both name the slot, it only says where the sender's log ends.
   const forAllSlots = promise?.ballot !== undefined &&
     !(promise.slot && asked.slot) && { slot: undefined };
-  const proposal = withValue(accept, isPerKey);
-  const accepted = responseTo(accept, types, isAccepted, isPerKey);
+  const proposal = withValue(accept, instances);
+  const accepted = responseTo(accept, types, isAccepted, instances);
   const decide = requests
     .filter(
       (one) =>
         one !== accept &&
         names.decide.test(one.name) &&
-        (/deci|chosen/.test(one.name) || comesFromProposers(one, accept)),
+        (/deci|chosen/.test(one.name) || comesFromProposers(one, accept, instances)),
     )
-    .map((one) => withValue(one, isPerKey))
+    .map((one) => withValue(one, instances))
     .find(({ slot, value, ballot }) => slot && (value ?? (ballot && proposal.value)));
   return {
     ...(promise && {

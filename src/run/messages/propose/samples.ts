@@ -219,6 +219,8 @@ export function commandIn(
   ];
   const paths = names.flatMap((name) => fieldNamed(all, [name], (_, path) => !isTaken(path)) ?? []);
   const depthOf = (path: string): number => path.split('.').length;
-  const outermost = paths.filter((path) => depthOf(path) === Math.min(...paths.map(depthOf)));
+  const outermost = [...new Set(paths)].filter(
+    (path) => depthOf(path) === Math.min(...paths.map(depthOf)),
+  );
   return outermost.length > 1 ? outermost : outermost[0];
 }

@@ -1,0 +1,33 @@
+/** Decodes the payload of a frame, alike for diagrams and for `events.messages`. */
+
+import type { DecodeEnvelope, DecodeGrpc } from '../../system-kind/message-format.ts';
+import { payloadOf } from './body.ts';
+import type { Frame } from './frame.ts';
+import { decodeValue, hasFieldNames } from './values.ts';
+
+export interface Schemas {
+  readonly decodeGrpc?: DecodeGrpc | undefined;
+  readonly decodeEnvelope?: DecodeEnvelope | undefined;
+}
+
+/** Without a value if its format is unknown, and with an encoding if it is still compressed. */
+export type Content = Pick<Frame, 'name' | 'value' | 'payload' | 'encoding'>;
+
+export function contentOf(frame: Frame, isResponse: boolean, schemas: Schemas): Content {
+  const { value, isGrpc, path = '', encoding } = frame;
+  if (value !== undefined) return { value, payload: frame.payload };
+  const payload = payloadOf(frame);
+  if (encoding !== undefined && payload.length > 0 && payload === frame.payload)
+    return { payload, encoding };
+  try {
+    const known = isGrpc && schemas.decodeGrpc?.(path, isResponse, payload);
+    if (known !== undefined) return { payload, value: known };
+  } catch {
+    // It may be gRPC with another codec.
+  }
+  const found = decodeValue(payload);
+  // A few bytes of protobuf may happen to be valid MessagePack.
+  const isSettled =
+    isGrpc || (payload.length === 0 && frame.name !== undefined) || (found && hasFieldNames(found));
+  return { payload, ...((!isSettled && schemas.decodeEnvelope?.(isResponse, payload)) || found) };
+}
