@@ -10,8 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { variationsNeeded } from '#src/batch/hunt/repro/calibration';
-import { defaultVariations } from '#src/batch/hunt/repro/replay';
+import { defaultVariations, variationsNeeded } from '#src/batch/hunt/repro/calibration';
 import type { Repro } from '#src/batch/hunt/repro/repro';
 import { missProbability } from '#src/batch/hunt/repro/reproduction-rate';
 import { fewFaults } from '#src/batch/hunt/shrink/shrink';

@@ -21,8 +21,7 @@ export function serveJobs(respond: (job: never) => Promise<unknown>): void {
   parentPort?.on('message', (job: unknown) => {
     respond(job as never).then(
       (answer) => send({ kind: 'answer', answer }),
-      (error: unknown) =>
-        send({ kind: 'error', error: toSentError(error, JSON.stringify(job).slice(0, 200)) }),
+      (error: unknown) => send({ kind: 'error', error: toSentError(error, 'in a worker thread') }),
     );
   });
 }

@@ -4,6 +4,7 @@
  */
 
 import { existsSync, rmSync, statSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { BadInput, exitCodes, Interrupted } from '#packages/core/errors';
@@ -13,6 +14,7 @@ import type { Results } from '#reports/run/results';
 import { failureText } from '#reports/verdict/failure-title';
 import { knownFailuresOf } from '../batch/hunt/known/file.ts';
 import type { KnownFailure } from '../batch/hunt/known/match.ts';
+import { defaultVariations } from '../batch/hunt/repro/calibration.ts';
 import { changeWarning, pageFrom, simulatedReport } from '../batch/hunt/repro/explain.ts';
 import {
   loadRepro,
@@ -21,7 +23,6 @@ import {
   testedLine,
 } from '../batch/hunt/repro/load-repro.ts';
 import {
-  defaultVariations,
   describeRealReplay,
   describeReplay,
   type ReplayOptions,
@@ -42,7 +43,7 @@ import {
 } from '../batch/hunt/repro/reproduction-rate.ts';
 import { runForReport, runSimulated } from '../batch/hunt/run-simulated.ts';
 import { findRepros } from '../batch/replay/find-repros.ts';
-import { ReproRuns, simulatedRun } from '../batch/replay/repro-runs.ts';
+import { ReproRuns } from '../batch/replay/repro-runs.ts';
 import { requireIntegers } from '../batch/require-integers.ts';
 import { whyUnchecked } from '../run/analyze/claims.ts';
 import { isSameFailure } from '../run/analyze/verdict.ts';
@@ -223,13 +224,12 @@ async function tryRealRepro(shell: Shell, repro: Repro): Promise<Shown> {
 /** Returns the test to report: the stored one, or the variation of it that fails. */
 async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): Promise<Shown> {
   const status = statusLine(shell.stream);
-  const runs = ReproRuns.simulated(flags.path, repro, flags.variations);
+  const runs = ReproRuns.single(flags.path, repro, flags.variations);
   // A debugger attaches to a run of its own.
   const store = flags.inspectPort === undefined ? flags.out : undefined;
   refuseNetworkInSimulation(flags.network);
   const options: ReplayOptions = {
-    onRun: (number, outcome) => runs.add(number, simulatedRun(repro, number, outcome)),
-    variations: flags.variations,
+    workers: availableParallelism(),
     knownFailures: flags.knownFailures,
     signal: shell.signal,
     onDifferences: (lines) =>
@@ -240,7 +240,7 @@ async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): 
     },
   };
   const stored = await runStored(repro, options, store);
-  const replayed = await replayAfter(stored, repro, options).finally(() => status.end());
+  const replayed = await replayAfter(stored, runs, options).finally(() => status.end());
   if (shell.signal.aborted) throw new Interrupted('stopped before the replay was finished');
   shell.line(describeReplay(replayed, repro));
   if (replayed.warning !== undefined) shell.line(replayed.warning);

@@ -2,7 +2,7 @@
 
 import { BadInput, HarnessFailure, Interrupted, Undecided } from '#packages/core/errors';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import type { Attempt } from './jobs.ts';
+import type { Attempt } from './attempt.ts';
 import type { HuntSubject } from './subject.ts';
 import { factsOf } from './tested.ts';
 

@@ -5,12 +5,13 @@ import { expandKinds, faults } from '#nemesis/index';
 import { BadInput } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
 import type { History } from '#packages/core/history/operation';
-import { simulatedTrial } from '../../run/programs/simulate-program.ts';
 import type { Trial } from '../../run/spec/abilities.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { offeredByAll, systems } from '../../systems/index.ts';
 import type { HuntResult } from '../formats/hunt-result.ts';
 import { Stopwatch, seedsOf } from '../run-batch.ts';
+import { ignoreInterruption, Workers } from '../worker/workers.ts';
+import { cheapFirst } from './first-test.ts';
 import { startsJvms } from './generate/costly-clients.ts';
 import { isGo, programStrategy } from './generate/program.ts';
 import type { Strategy } from './generate/strategy.ts';
@@ -19,7 +20,6 @@ import { openReal, type RealSettings, realHistory } from './real.ts';
 import { type HuntLimits, type HuntWorld, runHunt } from './run-hunt.ts';
 import type { Run } from './runner.ts';
 import { openSimulated, type SimulatedSettings, simulatedHistory } from './simulated.ts';
-import { unlessAborted } from './simulated-tests.ts';
 import { strategyOf } from './strategies.ts';
 import { canHave, fixedPartsOf, type HuntSubject, loadCustomParts } from './subject.ts';
 
@@ -41,9 +41,11 @@ interface WorldSetup {
     subject: HuntSubject,
     options: Settings,
     measurement: Measurement,
+    workers: Workers,
+    firstSeed: number | undefined,
   ): Promise<HuntWorld & AsyncDisposable>;
   /** Runs a test that belongs to no seed, and adds it to `failed` if it violates safety. */
-  historyOf(spec: TestSpec, options: Settings, failed: Run[]): Promise<History>;
+  historyOf(spec: TestSpec, options: Settings, failed: Run[], workers: Workers): Promise<History>;
   readonly workers: number;
   /** Shrinking gets more time where every run takes seconds. */
   shrinkSeconds(subject: HuntSubject): number;
@@ -93,23 +95,28 @@ export async function huntIn(
   const subject = await subjectOf(request, strategy);
   // Refuses an invalid subject now: in a worker, that would look like a failure of the harness.
   strategy.generate(subject, given.seed);
-  const probed = { ...subject, ...(await probe(subject, strategy, given)) };
+  await using workers = new Workers(given.workers, given.signal);
+  const probed = { ...subject, ...(await probe(subject, strategy, given, workers)) };
   const options = { shrinkBudgetMs: 1000 * setup.shrinkSeconds(probed), ...given };
-  const tests = firstTests(probed, strategy, given);
+  const inOrder = firstTests(probed, strategy, given);
+  const tests = strategy === programStrategy ? cheapFirst(inOrder) : inOrder;
   // Guided search generates its tests ahead, and real clusters would disturb the measurement.
   const canDefer = strategy === programStrategy && !request.guided && request.corpus === undefined;
   const failed: Run[] = [];
   const { protocol, deferredTimeout } = await planProtocol(
     { ...probed, electionTimeoutMs: request.electionTimeoutMs },
     tests,
-    async (spec) => (failed.length > 0 ? [] : setup.historyOf(spec, options, failed)),
+    async (spec) => (failed.length > 0 ? [] : setup.historyOf(spec, options, failed, workers)),
     canDefer,
   );
   const electionTimeoutMs = measuredMs(protocol?.electionTimeout) ?? request.electionTimeoutMs;
-  await using opened = await setup.open({ ...probed, electionTimeoutMs }, options, {
-    deferredTimeout,
-    failed,
-  });
+  await using opened = await setup.open(
+    { ...probed, electionTimeoutMs },
+    options,
+    { deferredTimeout, failed },
+    workers,
+    tests[0]?.seed,
+  );
   return await runHunt({ ...options, ...subject, protocol }, opened, watch.seconds);
 }
 
@@ -131,10 +138,11 @@ async function probe(
   subject: HuntSubject,
   strategy: Strategy,
   trial: Trial,
+  workers: Workers,
 ): Promise<Partial<HuntSubject>> {
   if (strategy === programStrategy) {
-    const probing = simulatedTrial(strategy.generate(subject, 1), trial.signal);
-    const { isNative, supported, host } = (await unlessAborted(probing, trial.signal)) ?? {};
+    const probing = workers.call('simulatedTrial', strategy.generate(subject, 1));
+    const { isNative, supported, host } = (await probing.catch(ignoreInterruption)) ?? {};
     const hasCostlyClients = startsJvms(subject, host);
     return {
       ...(isNative && { isNative }),

@@ -13,12 +13,12 @@ import type { NetworkKind } from '../../cluster/network/network.ts';
 import { isStartFailure } from '../../run/execute/start-failure.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { systems } from '../../systems/index.ts';
+import type { Attempt } from './attempt.ts';
 import { crashPointSearchOf } from './crash-points/search.ts';
 import { isUnsafe } from './election-timeout.ts';
 import { omittedKinds } from './generate/declared.ts';
 import { realStrategy } from './generate/real.ts';
 import { isHarnessError, unfinished } from './harness-errors.ts';
-import type { Attempt } from './jobs.ts';
 import { knownFailuresOf } from './known/file.ts';
 import { showing } from './known/match.ts';
 import { logCoverage } from './log-coverage.ts';
@@ -185,6 +185,11 @@ function seedTester(
   };
 }
 
+/** It may point to a discarded run. */
+function dropDeadLink(path: string): void {
+  if (!existsSync(path)) rmSync(path, { force: true });
+}
+
 export async function openReal(
   subject: HuntSubject,
   options: Options,
@@ -244,9 +249,7 @@ export async function openReal(
     discard: ({ outcome }: Attempt<RealOutcome>) => outcome && discard(outcome),
     async [Symbol.asyncDispose]() {
       await points?.[Symbol.asyncDispose]();
-      // The link may point to a discarded run.
-      const latest = join(store, 'latest');
-      if (!existsSync(latest)) rmSync(latest, { force: true });
+      dropDeadLink(join(store, 'latest'));
     },
   };
 }

@@ -34,8 +34,8 @@ import {
 } from '../formats/hunt-result.ts';
 import { ResultsFile } from '../results-file.ts';
 import { type Batch, runBatch, Stopwatch, seedsOf } from '../run-batch.ts';
+import type { Attempt } from './attempt.ts';
 import { HarnessErrors } from './harness-errors.ts';
-import type { Attempt } from './jobs.ts';
 import { changesOf, lcovFile } from './source-coverage.ts';
 import { fixedPartsOf, type HuntSubject } from './subject.ts';
 import { countsOf, eachCounted, type SearchSpace } from './tested.ts';
@@ -98,6 +98,8 @@ export interface HuntWorld extends FailureKeeper {
   readonly repeats: boolean;
   /** The size of the next job, given the number of seeds before it. */
   seedsPerJob(before: number): number;
+  /** Runs before its turn. Only with jobs of one seed, whose names do not depend on the order. */
+  readonly firstSeed?: number | undefined;
   /** Omits the seeds whose run was interrupted. */
   attempt(seeds: readonly number[]): Promise<readonly Attempt[]>;
   /** What its tests are chosen from. */
@@ -173,6 +175,14 @@ function folderOf({ folder, command, out, system, ...callbacks }: Options): stri
   }
 }
 
+function* startingWith(
+  first: number | undefined,
+  seeds: Iterable<number>,
+): Generator<number, undefined> {
+  if (first !== undefined) yield first;
+  for (const seed of seeds) if (seed !== first) yield seed;
+}
+
 /** A job is a list of seeds that one worker runs in order. */
 class Hunt implements Batch<readonly number[], HuntCounts> {
   readonly identity: HuntIdentity;
@@ -201,7 +211,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     this.#where = where;
     this.#preparedSeconds = preparedSeconds;
     this.errors = new HarnessErrors(options.onTrouble);
-    this.#seeds = seedsOf(seed, shard, runs);
+    this.#seeds = startingWith(where.firstSeed, seedsOf(seed, shard, runs));
     const space = {
       ...where.space,
       ...(protocol?.needs && { invariants: Object.keys(protocol.needs) }),

@@ -6,7 +6,7 @@ import type { SimulatedRun } from '../../run/execute/simulated-run.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import { noteExecution } from '../../run/programs/run-program.ts';
 import { finishedRun, runInMemory } from '../../run/run-in-memory.ts';
-import { simulateIntoFolder } from '../../run/run-test.ts';
+import { finishTest, simulateIntoFolder } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { algorithmOf } from '../../systems/index.ts';
 import { featureCollector } from './builtin/protocol-features.ts';
@@ -80,6 +80,17 @@ export async function runForReport(
     { store, core: 'some', ...(signal && { signal }) },
   );
   return { outcome: await outcomeOf(spec, options, run), folder };
+}
+
+/** Returns an analyzed run folder of the test. `recording`: the one that `runForReport` left. */
+export async function reportSimulated(
+  spec: TestSpec,
+  store: string,
+  recording?: string,
+): Promise<string> {
+  const options = { store, core: 'some' } as const;
+  const folder = recording ?? (await simulateIntoFolder({ ...spec, trace: true }, options)).folder;
+  return (await finishTest(folder, options)).folder;
 }
 
 async function outcomeOf(

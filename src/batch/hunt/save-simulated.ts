@@ -1,21 +1,20 @@
 /** Verifies, shrinks and explains a failure of a simulated hunt, in the hunt's worker threads. */
 
 import { join } from 'node:path';
-import { Interrupted } from '#packages/core/errors';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
-import type { Attempt } from './jobs.ts';
-import { newSymptoms, showing } from './known/match.ts';
+import { ignoreInterruption, type Workers } from '../worker/workers.ts';
+import type { Attempt } from './attempt.ts';
+import { type KnownFailure, newSymptoms, showing } from './known/match.ts';
 import type { FailurePage } from './repro/explain.ts';
 import { type Repro, reproOf } from './repro/repro.ts';
 import { type SavedFailure, type SaveRequest, saveFailure } from './repro/save-failure.ts';
 import type { HuntLimits } from './run-hunt.ts';
 import type { Run } from './runner.ts';
-import { pooledCandidates, type ShrinkJob } from './shrink/pooled.ts';
+import { pooledCandidates } from './shrink/pooled.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
 import { withOrigin } from './shrink/shrink-simulated.ts';
-import { type Request, unlessAborted } from './simulated-tests.ts';
 
-type Limits = HuntLimits & { readonly workers: number };
+type Limits = HuntLimits & { readonly knownFailures: readonly KnownFailure[] };
 
 /** A hunt reports soon, and leaves the rest to `dissent shrink`. */
 const patience = 30;
@@ -24,33 +23,32 @@ const patience = 30;
 function shrinkProgram(
   failed: Run<SimulatedOutcome>,
   { failure, origin }: Repro,
-  request: Request,
-  { shrinkBudgetMs: budgetMs, signal, workers }: Limits,
+  workers: Workers,
+  { shrinkBudgetMs: budgetMs, knownFailures }: Limits,
   { onRun, onSmaller }: Pick<SaveRequest, 'onRun'> & { readonly onSmaller: (repro: Repro) => void },
 ): Promise<Repro | undefined> {
-  const run = async (job: ShrinkJob): Promise<SimulatedOutcome> => {
-    const outcome = signal?.aborted ? undefined : await unlessAborted(request(job), signal);
-    if (outcome === undefined) throw new Interrupted('shrinking was stopped');
-    return outcome;
-  };
   const completed = (repro: Repro): Repro => withOrigin(repro, failed, origin.seed);
-  const shrinking = shrinkFailure(failed, pooledCandidates(failed, failure.by, run, workers), {
-    budgetMs,
-    patience,
-    onRun,
-    onSmaller: (smaller) => onSmaller(completed(reproOf(smaller, origin))),
-  });
-  return unlessAborted(shrinking.then(completed), signal);
+  const shrinking = shrinkFailure(
+    failed,
+    pooledCandidates(failed, failure.by, workers, knownFailures),
+    {
+      budgetMs,
+      patience,
+      onRun,
+      onSmaller: (smaller) => onSmaller(completed(reproOf(smaller, origin))),
+    },
+  );
+  return shrinking.then(completed, ignoreInterruption);
 }
 
 /** The failure is verified in a fresh simulation process. */
 export function saveSimulated(
   { seed, verdict, unshrunk, outcome }: Attempt<SimulatedOutcome>,
   { signature, onRun }: SaveRequest,
-  request: Request,
+  workers: Workers,
   limits: Limits,
 ): SavedFailure {
-  const { out, shrinkBudgetMs, signal } = limits;
+  const { out, shrinkBudgetMs, knownFailures } = limits;
   const failure = newSymptoms(verdict).find((one) => one.signature === signature);
   if (!unshrunk || !failure) throw new TypeError('only a new failure can be saved');
   const { spec, traceHash } = unshrunk;
@@ -58,9 +56,11 @@ export function saveSimulated(
   const original = { ...unshrunk, failure: { by, name, explanation, signature } };
   const shown = outcome && showing(signature, outcome);
   const shrinkInWorker = (budgetMs: number) =>
-    unlessAborted(request({ kind: 'shrink', seed, spec, signature, budgetMs, traceHash }), signal);
+    workers
+      .call('shrinkTest', spec, seed, budgetMs, { signature, knownFailures, traceHash })
+      .then(({ repro }) => repro, ignoreInterruption);
   const explain = (repro: Repro, command: string) =>
-    unlessAborted(request({ kind: 'explain', repro, command }), signal);
+    workers.call('failurePage', repro, command, true).catch(ignoreInterruption);
   let explained: { readonly command: string; readonly page: FailurePage | undefined } | undefined;
   return saveFailure(join(out, `${spec.system}-${seed}`), {
     original,
@@ -74,7 +74,7 @@ export function saveSimulated(
       if (shrinkBudgetMs === 0) return original;
       // A run of a built-in algorithm takes hardly longer than passing it to another thread.
       if (shown === undefined) return shrinkInWorker(shrinkBudgetMs);
-      return shrinkProgram({ spec, outcome: shown }, original, request, limits, {
+      return shrinkProgram({ spec, outcome: shown }, original, workers, limits, {
         onRun,
         onSmaller,
       });

@@ -9,7 +9,8 @@ import type { History } from '#packages/core/history/operation';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import { runTest } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import { Pool } from '../pool.ts';
+import type { Workers } from '../worker/workers.ts';
+import type { Attempt } from './attempt.ts';
 import { crashPointSearchOf } from './crash-points/search.ts';
 import { isUnsafe } from './election-timeout.ts';
 import { omittedKinds } from './generate/declared.ts';
@@ -18,15 +19,13 @@ import { isGo } from './generate/program.ts';
 import { focusFor } from './generate/swarm.ts';
 import { CorpusFolder } from './guided/corpus-folder.ts';
 import { Guide, type GuideOptions } from './guided/guide.ts';
-import type { Attempt, HuntJob, WorkerData } from './jobs.ts';
 import { knownFailuresOf } from './known/file.ts';
 import { newSymptoms } from './known/match.ts';
 import { type DeferredTimeout, type Measurement, measuredMs } from './protocol-depth.ts';
 import type { HuntLimits, HuntWorld } from './run-hunt.ts';
-import { runSimulated } from './run-simulated.ts';
 import type { Run } from './runner.ts';
 import { saveSimulated } from './save-simulated.ts';
-import { type Request, SimulatedTests } from './simulated-tests.ts';
+import { SimulatedTests } from './simulated-tests.ts';
 import { requireNative } from './source-coverage.ts';
 import { drawTest, strategyOf } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
@@ -60,29 +59,26 @@ const seedsPerJob = (before: number): number => Math.min(256, 4 + Math.floor(bef
 /** Small jobs give the search its feedback sooner. */
 const guidedSeedsPerJob = (before: number): number => Math.min(16, seedsPerJob(before));
 
-/** Rejects with Undecided for a program that cannot be simulated. */
+/** Rejects with Undecided unless the test of `firstSeed` can be simulated, and repeats. */
 export async function openSimulated(
   subject: HuntSubject,
   options: HuntLimits & SimulatedSettings,
   { deferredTimeout, failed }: Measurement,
+  workers: Workers,
+  firstSeed?: number,
 ): Promise<HuntWorld & AsyncDisposable> {
-  const { workers, seed, shard, signal } = options;
-  if (options.coverage && !signal?.aborted) requireNative(subject);
+  const { signal, coverage: coversLines } = options;
+  if (coversLines && !signal?.aborted) requireNative(subject);
   const points = crashPointSearchOf(subject, 'sim', options);
-  const data: WorkerData = {
-    subject,
-    findsPoints: points !== undefined,
-    coversLines: options.coverage,
-    knownFailures: knownFailuresOf([subject.system], options.known),
-  };
-  await using resources = new AsyncDisposableStack();
-  const program = new URL(import.meta.resolve('#src/batch/hunt/worker'));
-  const pool = resources.use(new Pool<HuntJob, unknown>(program, workers, data));
-  const request = ((job) => pool.run(job)) as Request;
-  const runner = new SimulatedTests(data, request, signal);
-  const guide = guideOf(subject, options, (tests) => runner.run({ kind: 'guided', tests }));
-  await runner.verify(seed + shard.index - 1);
+  const knownFailures = knownFailuresOf([subject.system], options.known);
+  const findsPoints = points !== undefined;
+  const runner = new SimulatedTests(subject, { findsPoints, coversLines, knownFailures }, workers);
+  const guide = guideOf(subject, options, (tests) => runner.run(tests, true));
+  if (firstSeed !== undefined) await runner.verify(firstSeed);
   const usualSize = guide === undefined ? seedsPerJob : guidedSeedsPerJob;
+  // A test of a Go or native server takes seconds, which the rest of a job would add to the time
+  // budget and to a failure's report.
+  const runsSingly = findsPoints || isGo(subject) || subject.isNative === true;
   const generated = (seeds: readonly number[]) =>
     guide?.attempt(seeds) ?? runSeeds(runner, subject, seeds, deferredTimeout);
   const searched = (seeds: readonly number[]) =>
@@ -90,25 +86,20 @@ export async function openSimulated(
     Promise.all(
       seeds.map((one) =>
         points.attempt(one, async (spec) => {
-          const [attempt] = await (spec
-            ? runner.run({ kind: 'attempt', tests: [{ seed: one, spec }] })
-            : generated([one]));
+          const [attempt] = await (spec ? runner.run([{ seed: one, spec }]) : generated([one]));
           return attempt as Attempt;
         }),
       ),
     );
   const keep = unexplainedKeeper(options);
-  resources.use(points);
-  const opened = resources.move();
   return {
     world: 'sim',
-    workers,
+    workers: workers.count,
     repeats: true,
     space: searchSpace(subject, strategyOf(subject.system, 'sim')),
     omittedFaults: omittedKinds(subject, 'sim'),
-    // A test of a Go or native server takes seconds, which the rest of a job would add to the time
-    // budget and to a failure's report.
-    seedsPerJob: points || isGo(subject) || subject.isNative ? () => 1 : usualSize,
+    seedsPerJob: runsSingly ? () => 1 : usualSize,
+    firstSeed: runsSingly ? firstSeed : undefined,
     guide,
     crashPoints: () => points?.coverage() ?? [],
     async attempt(seeds) {
@@ -116,8 +107,8 @@ export async function openSimulated(
       return withFailed(await Promise.all(attempts.map(keep)), failed, runner);
     },
     save: (attempt: Attempt<SimulatedOutcome>, wanted) =>
-      saveSimulated(attempt, wanted, request, options),
-    [Symbol.asyncDispose]: () => opened.disposeAsync(),
+      saveSimulated(attempt, wanted, workers, { ...options, knownFailures }),
+    [Symbol.asyncDispose]: async () => points?.[Symbol.asyncDispose](),
   };
 }
 
@@ -142,7 +133,7 @@ async function runSeeds(
 ): Promise<readonly Attempt[]> {
   const isTimed = (seed: number): boolean => isElectionLayout(focusFor(subject, 'sim', seed));
   if (deferredTimeout === undefined || !seeds.some(isTimed)) {
-    return runner.run({ kind: 'attempt', tests: seeds.map((seed) => ({ seed })) });
+    return runner.run(seeds.map((seed) => ({ seed })));
   }
   const electionTimeout = await deferredTimeout();
   const timed = { ...subject, electionTimeoutMs: measuredMs(electionTimeout) };
@@ -150,7 +141,7 @@ async function runSeeds(
     seed,
     ...(isTimed(seed) && { spec: drawTest(timed, seed) }),
   }));
-  const attempts = await runner.run({ kind: 'attempt', tests });
+  const attempts = await runner.run(tests);
   return attempts.map((one) => ({ ...one, electionTimeout }));
 }
 
@@ -161,10 +152,7 @@ const withFailed = (attempts: readonly Attempt[], failed: Run[], runner: Simulat
       const { seed, verdict, electionTimeout } = attempt;
       const run = newSymptoms(verdict).length > 0 ? undefined : failed.shift();
       if (run === undefined) return attempt;
-      const [again = attempt] = await runner.run({
-        kind: 'attempt',
-        tests: [{ seed, spec: run.spec }],
-      });
+      const [again = attempt] = await runner.run([{ seed, spec: run.spec }]);
       return { ...again, electionTimeout };
     }),
   );
@@ -174,10 +162,10 @@ export async function simulatedHistory(
   spec: TestSpec,
   { signal, known }: HuntLimits,
   failed: Run[],
+  workers: Workers,
 ): Promise<History> {
   try {
-    const outcome = await runSimulated(spec, {
-      signal,
+    const outcome = await workers.call('runSimulated', spec, {
       knownFailures: knownFailuresOf([spec.system], known),
     });
     if (isUnsafe(outcome.verdict)) failed.push({ spec, outcome });

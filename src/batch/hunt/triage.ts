@@ -8,7 +8,7 @@ import { isRule, needsFaults } from '#reports/hunt/entries';
 import { hasAll, signaturesOf } from '../formats/hunt-coverage.ts';
 import { type HuntCounts, type HuntFailure, noCounts } from '../formats/hunt-result.ts';
 import { runBatch } from '../run-batch.ts';
-import type { Attempt } from './jobs.ts';
+import type { Attempt } from './attempt.ts';
 import { newSymptoms } from './known/match.ts';
 import type { SavedFailure, SaveRequest } from './repro/save-failure.ts';
 

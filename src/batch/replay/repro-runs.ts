@@ -3,13 +3,13 @@
 import { BadInput, exitCodes, messageOf, Undecided } from '#packages/core/errors';
 import { plural } from '#reports/kit/text';
 import type { ReplayedRepro } from '#reports/replay/types';
+import { overBudgetIn } from '../../run/analyze/over-budget.ts';
 import { exitCodeOf, isSameFailure, symptomsIn, type Verdict } from '../../run/analyze/verdict.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { worldKindOf } from '../../run/spec/worlds.ts';
 import { newSymptoms } from '../hunt/known/match.ts';
-import { strengthText } from '../hunt/repro/calibration.ts';
+import { defaultVariations, strengthText, variationsNeeded } from '../hunt/repro/calibration.ts';
 import { couldFail, evidenceOf, isFullPass, type ReplayEvidence } from '../hunt/repro/evidence.ts';
-import { defaultVariations, needsVariations, passesToEnd } from '../hunt/repro/replay.ts';
 import type { Repro } from '../hunt/repro/repro.ts';
 import {
   isProven,
@@ -28,10 +28,17 @@ export interface ReplayRun extends ReplayEvidence {
   readonly folder?: string;
 }
 
-export const simulatedRun = (repro: Repro, number: number, outcome: Outcome): ReplayRun => ({
+/** Whether the stored test may have missed its bug because its execution has changed. */
+const needsVariations = (repro: Repro, { verdict, history, traceHash }: Outcome): boolean =>
+  traceHash !== repro.traceHash &&
+  newSymptoms(verdict).length === 0 &&
+  // Each variation of a test that exceeds its work budget would cost as much.
+  !overBudgetIn(history);
+
+export const storedRun = (repro: Repro, outcome: Outcome): ReplayRun => ({
   verdict: outcome.verdict,
   ...evidenceOf(repro, outcome),
-  isLast: number === 0 && !needsVariations(repro, outcome),
+  isLast: !needsVariations(repro, outcome),
 });
 
 type Conclusion = Pick<ReplayedRepro, 'status' | 'exitCode' | 'detail' | 'explanation'>;
@@ -69,7 +76,10 @@ export class ReproRuns {
   spentMs = 0;
   /** The lowest number of a run with a failure that is not known. */
   failed: number | undefined;
+  /** The lowest number of a run with the recorded failure. */
+  recurred: number | undefined;
   error: unknown;
+  #seeksRecorded = false;
   #isOver = false;
 
   constructor(file: string, repro: Repro, runsMax: number, passesMax = Infinity) {
@@ -79,14 +89,26 @@ export class ReproRuns {
     this.#passesToEnd = passesMax;
   }
 
-  /** `variations`: as the user requested. */
+  /** `variations`: as the user requested, and then run in full. */
   static simulated(file: string, repro: Repro, variations: number | undefined): ReproRuns {
     return new ReproRuns(
       file,
       repro,
       1 + (variations ?? defaultVariations),
-      passesToEnd(repro, variations),
+      variations === undefined ? variationsNeeded(repro.calibration) : Infinity,
     );
+  }
+
+  /** The same bug may show under another name, but the recorded failure makes the better report. */
+  static single(file: string, repro: Repro, variations: number | undefined): ReproRuns {
+    const runs = ReproRuns.simulated(file, repro, variations);
+    runs.#seeksRecorded = true;
+    return runs;
+  }
+
+  /** The number of variations, if all further ones pass. */
+  get expected(): number {
+    return Math.min(this.#runsMax, this.runs.size + this.#passesToEnd - this.#passes) - 1;
   }
 
   get isReal(): boolean {
@@ -106,14 +128,22 @@ export class ReproRuns {
     return (this.spentMs * this.started) / Math.max(1, this.runs.size);
   }
 
+  /** For a stored test that has run elsewhere. */
+  addStored(outcome: Outcome): void {
+    this.started = 1;
+    this.add(0, storedRun(this.repro, outcome));
+  }
+
   add(number: number, run: ReplayRun): void {
     this.runs.set(number, run);
     if (number > 0 && isFullPass(run)) this.#passes += 1;
     if (newSymptoms(run.verdict).length > 0) this.failed = Math.min(number, this.failed ?? number);
+    if (isSameFailure(run.verdict, this.repro.failure))
+      this.recurred = Math.min(number, this.recurred ?? number);
     this.#isOver ||=
-      this.failed !== undefined ||
       run.isLast === true ||
-      isSameFailure(run.verdict, this.repro.failure);
+      this.recurred !== undefined ||
+      (this.failed !== undefined && !this.#seeksRecorded);
   }
 
   conclude(): Conclusion {

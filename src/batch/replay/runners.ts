@@ -1,41 +1,61 @@
 /** Runs the repros of a suite: simulated ones in worker threads, and real ones in processes. */
 
+import { rmSync } from 'node:fs';
 import { messageOf } from '#packages/core/errors';
 import { whyUnchecked } from '../../run/analyze/claims.ts';
+import type { TestSpec } from '../../run/spec/spec.ts';
 import { newSymptoms } from '../hunt/known/match.ts';
 import { parallelClusters } from '../hunt/real.ts';
 import { runRealInProcess } from '../hunt/real-process.ts';
+import { otherCloneWarning } from '../hunt/repro/load-repro.ts';
 import { discard, type RealOptions } from '../hunt/run-real.ts';
-import { unlessAborted } from '../hunt/simulated-tests.ts';
+import { inconclusive } from '../hunt/run-simulated.ts';
+import { variationOf } from '../hunt/shrink/variations.ts';
 import { claimsOfTest } from '../hunt/test-claims.ts';
-import { Pool } from '../pool.ts';
-import type { ReplayRun, ReproRuns } from './repro-runs.ts';
+import { ignoreInterruption, Workers } from '../worker/workers.ts';
+import { type ReplayRun, type ReproRuns, storedRun } from './repro-runs.ts';
+import { runVariation } from './run-variations.ts';
 import type { Runner } from './share.ts';
-import type { ReplayJob } from './worker.ts';
 
 type Options = Omit<RealOptions, 'words'>;
 
 export function simulatedRunner(
   workers: number,
-  { knownFailures, signal, store }: Options,
+  { knownFailures = [], signal, store }: Options,
 ): Required<Runner> & AsyncDisposable {
-  const program = new URL(import.meta.resolve('#src/batch/replay/worker'));
-  const pool = new Pool<ReplayJob, unknown>(program, workers, knownFailures);
-  const request = async <T>(job: ReplayJob): Promise<T | undefined> =>
-    signal?.aborted ? undefined : unlessAborted(pool.run(job) as Promise<T>, signal);
+  const threads = new Workers(workers, signal);
+  const run = (spec: TestSpec) =>
+    threads.call('runSimulated', spec, { knownFailures }).catch(inconclusive);
+  async function runStored({ repro }: ReproRuns): Promise<ReplayRun> {
+    const { outcome, folder } = await threads.call('runStored', repro, { knownFailures }, store);
+    const hasFailed = newSymptoms(outcome.verdict).length > 0;
+    if (folder !== undefined && !hasFailed) rmSync(folder, { recursive: true, force: true });
+    return {
+      ...storedRun(repro, outcome),
+      recording: hasFailed ? folder : undefined,
+      warning: otherCloneWarning(repro.spec, outcome.host),
+    };
+  }
   return {
     workers,
-    run: ({ repro }, number) => request<ReplayRun>({ repro, number, store }),
+    run: (runs, number) =>
+      (number === 0 ? runStored(runs) : runVariation(runs, number, { run })).catch(
+        ignoreInterruption,
+      ),
     async report({ repro, failed: number, runs, file }) {
       if (number === undefined) return;
       const failed = runs.get(number) as ReplayRun;
-      const added = await request<string>({ repro, number, store, failed }).then(
-        (folder) => folder !== undefined && { folder },
-        (error: unknown) => ({ warning: `${file} has no report: ${messageOf(error)}` }),
-      );
+      const spec = number === 0 ? repro.spec : variationOf(repro, number);
+      const added = await threads
+        .call('reportSimulated', spec, store, failed.recording)
+        .catch(ignoreInterruption)
+        .then(
+          (folder) => folder !== undefined && { folder },
+          (error: unknown) => ({ warning: `${file} has no report: ${messageOf(error)}` }),
+        );
       runs.set(number, { ...failed, ...added });
     },
-    [Symbol.asyncDispose]: () => pool[Symbol.asyncDispose](),
+    [Symbol.asyncDispose]: () => threads[Symbol.asyncDispose](),
   };
 }
 

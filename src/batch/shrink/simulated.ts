@@ -2,30 +2,29 @@
  * `dissent shrink` for a simulated repro: reproduces its failure, shrinks it, and calibrates it.
  */
 
-import { Interrupted } from '#packages/core/errors';
-import { detectors } from '../../run/analyze/check.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { showing } from '../hunt/known/match.ts';
 import {
   type Amplified,
   type Calibration,
+  defaultVariations,
   unshrunkParts,
   variationsNeeded,
 } from '../hunt/repro/calibration.ts';
 import { evidenceOf, isFullPass } from '../hunt/repro/evidence.ts';
-import { defaultVariations } from '../hunt/repro/replay.ts';
 import { reproOf } from '../hunt/repro/repro.ts';
+import { inconclusive } from '../hunt/run-simulated.ts';
 import type { Run } from '../hunt/runner.ts';
 import { contendersOf, type Fails, generatorOf, measured } from '../hunt/shrink/calibrate.ts';
-import { Lookahead, withUpcoming } from '../hunt/shrink/lookahead.ts';
-import { pooledCandidates, type ShrinkJob } from '../hunt/shrink/pooled.ts';
+import { pooledCandidates, pooledRunner } from '../hunt/shrink/pooled.ts';
 import { strongest } from '../hunt/shrink/race.ts';
 import { shrinkFailure } from '../hunt/shrink/shrink-failure.ts';
 import { shownMsOf } from '../hunt/shrink/shrink-simulated.ts';
 import { variationOf } from '../hunt/shrink/variations.ts';
-import { unlessAborted } from '../hunt/simulated-tests.ts';
-import { Pool } from '../pool.ts';
+import { ReproRuns } from '../replay/repro-runs.ts';
+import { runVariations } from '../replay/run-variations.ts';
+import { Workers } from '../worker/workers.ts';
 import type { ReproFile } from './repro-file.ts';
 import { noLongerFails, type ShrinkTask, showingRecorded } from './task.ts';
 
@@ -36,13 +35,8 @@ const shares = { shrinking: 0.4, amplifying: 0.5 };
 const patience = 60;
 
 export async function shrinkSimulated(file: ReproFile, task: ShrinkTask): Promise<void> {
-  const program = new URL(import.meta.resolve('#src/batch/shrink/worker'));
-  await using pool = new Pool<ShrinkJob, SimulatedOutcome>(
-    program,
-    task.workers,
-    task.knownFailures,
-  );
-  const steps = new ShrinkSteps(file, task, pool);
+  await using workers = new Workers(task.workers, task.signal);
+  const steps = new ShrinkSteps(file, task, workers);
   try {
     const failed = await steps.reproduce();
     const shownNs = 1e6 * shownMsOf(failed.outcome, file.repro.failure.by);
@@ -56,37 +50,41 @@ export async function shrinkSimulated(file: ReproFile, task: ShrinkTask): Promis
 class ShrinkSteps {
   readonly #file: ReproFile;
   readonly #task: ShrinkTask;
-  readonly #pool: Pool<ShrinkJob, SimulatedOutcome>;
+  readonly #workers: Workers;
   /**
    * Whether the stored test still has its recorded execution, so that a measurement can continue.
    */
   #isSameCode = false;
   #runs = 0;
 
-  constructor(file: ReproFile, task: ShrinkTask, pool: Pool<ShrinkJob, SimulatedOutcome>) {
+  constructor(file: ReproFile, task: ShrinkTask, workers: Workers) {
     this.#file = file;
     this.#task = task;
-    this.#pool = pool;
+    this.#workers = workers;
   }
 
   /** The stored test, or else the first variation that fails. */
   async reproduce(): Promise<Run<SimulatedOutcome>> {
     const { repro } = this.#file;
-    const stored = await this.#request({ kind: 'stored', spec: repro.spec });
+    const stored = await this.#hashed(repro.spec);
     this.#isSameCode = stored.traceHash === repro.traceHash;
     const same = showingRecorded(repro, stored);
     if (same !== undefined) return { spec: repro.spec, outcome: same };
-    const most = this.#isSameCode
-      ? 0
-      : Math.min(defaultVariations, variationsNeeded(repro.calibration));
-    const run = this.#runner('reproducing');
-    for (const [spec, upcoming] of withUpcoming(
-      Array.from({ length: most }, (_, i) => variationOf(repro, i + 1)),
-    )) {
-      if (this.#task.leftMs() <= 0) break;
-      const outcome = showingRecorded(repro, await run(spec, upcoming));
-      if (outcome !== undefined) return { spec, outcome };
-    }
+    const runs = ReproRuns.single('', repro, undefined);
+    // Another failure of the stored test does not rule out the recorded one.
+    runs.addStored({ ...stored, verdict: { kind: 'passed' } });
+    const { workers, knownFailures } = this.#task;
+    const found = new Map<number, SimulatedOutcome | undefined>();
+    const run = (spec: TestSpec) =>
+      this.#workers.call('runCandidate', spec, { knownFailures }).catch(inconclusive);
+    const onRun = (number: number, outcome: SimulatedOutcome): void => {
+      this.#count('reproducing');
+      found.set(number, showingRecorded(repro, outcome));
+    };
+    await runVariations(runs, { workers, run, onRun }, () => this.#task.leftMs() > 0);
+    const { recurred = 0 } = runs;
+    const outcome = found.get(recurred);
+    if (outcome !== undefined) return { spec: variationOf(repro, recurred), outcome };
     throw noLongerFails(repro, 1 + this.#runs, stored);
   }
 
@@ -100,9 +98,14 @@ class ShrinkSteps {
     await onSmaller(failed);
     const { failure, origin } = this.#file.repro;
     // If the stored test has its recorded hash, two processes have run it already.
-    const request = async (job: ShrinkJob): Promise<SimulatedOutcome> =>
-      job.spec === failed.spec && this.#isSameCode ? failed.outcome : this.#request(job);
-    const candidates = pooledCandidates(failed, failure.by, request, this.#task.workers);
+    const record = async (spec: TestSpec, traceHash: string | undefined) =>
+      spec === failed.spec && this.#isSameCode
+        ? failed.outcome
+        : this.#workers.call('recordSimulated', spec, traceHash);
+    const candidates = {
+      ...pooledCandidates(failed, failure.by, this.#workers, this.#task.knownFailures),
+      record,
+    };
     const repro = await shrinkFailure(failed, candidates, {
       budgetMs: shares.shrinking * this.#task.leftMs(),
       patience,
@@ -148,9 +151,7 @@ class ShrinkSteps {
   async #saveTest({ spec, outcome }: Run, unshrunk: Amplified): Promise<void> {
     const before = this.#file.repro;
     // Built-in algorithms hash their events only on request.
-    const { traceHash = '' } = outcome.traceHash
-      ? outcome
-      : await this.#request({ kind: 'stored', spec });
+    const { traceHash = '' } = outcome.traceHash ? outcome : await this.#hashed(spec);
     const repro = reproOf({ spec, outcome: { ...outcome, traceHash } }, before.origin);
     const stillHolds = spec === before.spec || before.calibration?.amplified !== undefined;
     this.#file.save(
@@ -160,24 +161,14 @@ class ShrinkSteps {
   }
 
   #fails(phase: string): Fails {
-    const run = this.#runner(phase);
+    const ahead = pooledRunner(this.#workers, { knownFailures: this.#task.knownFailures });
     return async (spec, upcoming) => {
       if (this.#task.leftMs() <= 0) return undefined;
-      const [{ repro }, outcome] = [this.#file, await run(spec, upcoming)];
+      this.#count(phase);
+      const [{ repro }, outcome] = [this.#file, await ahead.run(spec, upcoming)];
       if (outcome.verdict.kind === 'failed')
         return showing(repro.failure.signature, outcome) !== undefined;
       return isFullPass({ ...outcome, ...evidenceOf(repro, outcome) }) ? false : 'inconclusive';
-    };
-  }
-
-  #runner(phase: string) {
-    const lookahead = new Lookahead(
-      (spec) => this.#request({ kind: 'candidate', spec, by: detectors }),
-      this.#task.workers,
-    );
-    return (spec: TestSpec, upcoming?: readonly TestSpec[]): Promise<SimulatedOutcome> => {
-      this.#count(phase);
-      return lookahead.run(spec, upcoming);
     };
   }
 
@@ -186,10 +177,8 @@ class ShrinkSteps {
     this.#task.onProgress(phase, this.#runs);
   }
 
-  async #request(job: ShrinkJob): Promise<SimulatedOutcome> {
-    const { signal } = this.#task;
-    const outcome = await unlessAborted(this.#pool.run(job), signal);
-    if (outcome === undefined) throw new Interrupted('shrinking was stopped');
-    return outcome;
+  #hashed(spec: TestSpec): Promise<SimulatedOutcome> {
+    const { knownFailures } = this.#task;
+    return this.#workers.call('runSimulated', spec, { hash: true, knownFailures });
   }
 }

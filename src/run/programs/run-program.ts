@@ -38,7 +38,7 @@ export function noteExecution(
 const earlierOf = (spec: ProgramJob['spec']): typeof earlier =>
   isDeepStrictEqual({ ...spec, trace: true }, earlier?.spec) ? earlier : undefined;
 
-async function runFresh(job: ProgramJob, observers: Observers): Promise<ProgramRun> {
+export async function runFresh(job: ProgramJob, observers: Observers): Promise<ProgramRun> {
   using worker = new SimWorker({ isShortLived: true });
   return (await worker.run(job, observers)) as ProgramRun;
 }

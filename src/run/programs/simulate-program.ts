@@ -9,7 +9,7 @@ import type { SimulatedRun } from '../execute/simulated-run.ts';
 import { migrated } from '../spec/migrate.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { ProgramRun } from './jobs.ts';
-import { runProgram, runProgramTwice } from './run-program.ts';
+import { runFresh, runProgram, runProgramTwice } from './run-program.ts';
 
 export async function simulateProgram(
   spec: TestSpec,
@@ -26,6 +26,15 @@ export async function simulateProgram(
     findsPoints,
   };
   return (isVerified ? runProgramTwice : runProgram)(job, options);
+}
+
+/** Of a hunt's test. `isFresh`: it runs in a new process, which then ends. */
+export async function traceHashOf(
+  spec: TestSpec,
+  { isFresh, findsPoints }: Pick<SimulateOptions, 'findsPoints'> & { readonly isFresh: boolean },
+): Promise<string> {
+  const job = { spec: migrated(spec), stopsAtCrash: true, findsPoints };
+  return (await (isFresh ? runFresh : runProgram)(job, {})).traceHash;
 }
 
 /**

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
 import { huntSummary } from '#reports/hunt/console';
 import { type HuntResult, huntExitCode, merge } from '#src/batch/formats/hunt-result';
-import type { Attempt } from '#src/batch/hunt/jobs';
+import type { Attempt } from '#src/batch/hunt/attempt';
 import { type HuntLimits, type HuntWorld, runHunt } from '#src/batch/hunt/run-hunt';
 import { unfinishedHunt } from '#src/batch/hunt/stored';
 import type { Verdict } from '#src/run/analyze/verdict';

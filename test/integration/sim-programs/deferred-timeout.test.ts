@@ -9,6 +9,7 @@ import { hunt, huntIn } from '#src/batch/hunt/hunt';
 import { readRepro } from '#src/batch/hunt/repro/repro';
 import { openSimulated } from '#src/batch/hunt/simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
+import { Workers } from '#src/batch/worker/workers';
 import { loadSystemFile } from '#src/run/spec/system-files';
 
 describe('an election timeout that is not declared', function () {
@@ -50,7 +51,8 @@ describe('an election timeout that is not declared', function () {
       return { ms: 150, source: 'measured' };
     };
     const measurement = { deferredTimeout, failed: [] };
-    await using world = await openSimulated(subject, { ...limits, out }, measurement);
+    await using workers = new Workers(1);
+    await using world = await openSimulated(subject, { ...limits, out }, measurement, workers, 1);
     await world.attempt([1]);
     assert.equal(calls, 0);
     const [attempt] = await world.attempt([3]);

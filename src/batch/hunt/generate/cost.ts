@@ -19,6 +19,13 @@ export function costOf({ nodes, time, rate, workloadOptions }: TestSpec): number
   return nodes * time * (rate * (1 + (Number(valueSize) * share) / bytesPerUnit) + perSecond);
 }
 
+/** Starting a cluster and the final phase. */
+export const fixedCost = 200;
+
+export const runCost = (test: TestSpec): number =>
+  fixedCost +
+  costOf(test.operations ? { ...test, rate: test.operations.length / test.time } : test);
+
 /** What a test of scale 1 may cost. */
 const baseCost = 180;
 

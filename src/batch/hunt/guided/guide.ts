@@ -7,7 +7,7 @@ import { serial } from '#nemesis/world/serial';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Guidance } from '../../formats/hunt-result.ts';
 import { Stopwatch } from '../../run-batch.ts';
-import type { Attempt, GuidedTest } from '../jobs.ts';
+import type { Attempt, GuidedTest } from '../attempt.ts';
 import type { HuntSubject } from '../subject.ts';
 import type { CorpusFolder } from './corpus-folder.ts';
 import { GuidedSearch } from './search.ts';

@@ -69,6 +69,8 @@ export type Calibration = z.infer<typeof calibrationSchema>;
  */
 const aim = { miss: 0.01, variations: 6 };
 
+export const defaultVariations = 200;
+
 /** The passing variations after which a replay ends by default. */
 export const variationsNeeded = (rate: Rate | undefined): number =>
   rate === undefined ? Infinity : Math.max(aim.variations, passesNeeded(rate, aim.miss));

@@ -3,23 +3,24 @@
  * real cluster runs it several times.
  */
 
+import { setImmediate } from 'node:timers/promises';
 import { plural } from '#reports/kit/text';
 import { failureTitle } from '#reports/verdict/failure-title';
 import { whyUnchecked } from '../../../run/analyze/claims.ts';
-import { overBudgetIn } from '../../../run/analyze/over-budget.ts';
-import { isSameFailure, type Verdict, withoutNumbers } from '../../../run/analyze/verdict.ts';
-import type { Outcome } from '../../../run/outcome.ts';
+import { type Verdict, withoutNumbers } from '../../../run/analyze/verdict.ts';
+import type { Outcome, SimulatedOutcome } from '../../../run/outcome.ts';
 import { hostDifferences } from '../../../run/programs/host-differences.ts';
 import { noteExecution } from '../../../run/programs/run-program.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
+import { type ReplayRun, ReproRuns } from '../../replay/repro-runs.ts';
+import { runVariations } from '../../replay/run-variations.ts';
+import { Workers } from '../../worker/workers.ts';
 import { type KnownFailure, newSymptoms } from '../known/match.ts';
 import { type RealOptions, type RealOutcome, runReal } from '../run-real.ts';
 import { recordSimulated, runForReport, runSimulated } from '../run-simulated.ts';
 import { repeated, reproduce } from '../runner.ts';
 import { variationOf } from '../shrink/variations.ts';
-import { variationsNeeded } from './calibration.ts';
-import { evidenceOf, isFullPass } from './evidence.ts';
 import { otherCloneWarning } from './load-repro.ts';
 import { pinnedSpec, type Repro } from './repro.ts';
 import { missText } from './reproduction-rate.ts';
@@ -45,15 +46,11 @@ export type Replayed = {
   | { readonly kind: 'other'; readonly verdict: Verdict }
 );
 
-export const defaultVariations = 200;
-
-/** The passing variations that end a replay early. A `requested` number is run in full. */
-export const passesToEnd = ({ calibration }: Repro, requested: number | undefined): number =>
-  requested === undefined ? variationsNeeded(calibration) : Infinity;
-
 export interface ReplayOptions {
   /** The most variations to try. Default: 200, or as many as a calibrated repro needs. */
   readonly variations?: number | undefined;
+  /** Simulations at once. Default: 1. */
+  readonly workers?: number;
   /** Failures that do not end the search for the recorded one. */
   readonly knownFailures?: readonly KnownFailure[];
   /** Aborting ends the replay early. */
@@ -71,10 +68,11 @@ export interface ReplayOptions {
  * Rejects with HarnessFailure when the simulation itself fails.
  */
 export async function replayRepro(repro: Repro, options: ReplayOptions = {}): Promise<Replayed> {
-  return replayAfter(await runStored(repro, options), repro, options);
+  const runs = ReproRuns.single('', repro, options.variations);
+  return replayAfter(await runStored(repro, options), runs, options);
 }
 
-interface StoredRun {
+export interface StoredRun {
   readonly outcome: Outcome;
   readonly differences: readonly string[] | undefined;
   /** Its run folder, not yet analyzed. */
@@ -84,19 +82,49 @@ interface StoredRun {
 /** Completes a replay whose stored test has run. */
 export async function replayAfter(
   { outcome, differences }: StoredRun,
-  repro: Repro,
+  runs: ReproRuns,
   options: ReplayOptions,
 ): Promise<Replayed> {
+  const { repro } = runs;
   options.onRun?.(0, outcome);
+  await runVariationsHere(runs, outcome, options);
   const { build, host } = outcome;
   const warning = otherCloneWarning(repro.spec, host);
-  const replayed = await compared(repro, outcome, options);
   return {
-    ...replayed,
+    ...compared(runs, outcome),
     ...(build && { build }),
     ...(differences && { differences }),
     ...(warning && { warning }),
   };
+}
+
+/** A worker takes seconds to start and to warm up, so a short replay is faster without any. */
+const aloneMs = 4000;
+
+/** This thread is the first worker, because its simulation process has run the stored test. */
+async function runVariationsHere(runs: ReproRuns, stored: Outcome, options: ReplayOptions) {
+  const { workers = 1, signal, knownFailures, onRun, onVariation } = options;
+  await using others = new Workers(workers - 1, signal);
+  let isBusy = false;
+  async function run(spec: TestSpec): Promise<SimulatedOutcome> {
+    if (isBusy) return others.call('runSimulated', spec, { knownFailures });
+    isBusy = true;
+    // Simulation only yields to promises, and a signal handler needs a turn of the event loop.
+    await setImmediate();
+    return runSimulated(spec, { signal, knownFailures }).finally(() => {
+      isBusy = false;
+    });
+  }
+  const endMs = performance.now() + aloneMs;
+  const isWanted = (): boolean => signal?.aborted !== true;
+  runs.addStored(stored);
+  const observed = { run, onRun, onVariation };
+  await runVariations(
+    runs,
+    { ...observed, workers: 1 },
+    () => isWanted() && performance.now() < endMs,
+  );
+  await runVariations(runs, { ...observed, workers }, isWanted);
 }
 
 /** Runs the stored test of a repro; with `store`, as `runForReport` does. */
@@ -118,50 +146,21 @@ export async function runStored(
   return { outcome, differences, folder };
 }
 
-/** Whether the stored test may have missed its bug because its execution has changed. */
-export const needsVariations = (repro: Repro, { verdict, history, traceHash }: Outcome): boolean =>
-  traceHash !== repro.traceHash &&
-  newSymptoms(verdict).length === 0 &&
-  // Each variation of a test that exceeds its work budget would cost as much.
-  !overBudgetIn(history);
-
-async function compared(repro: Repro, stored: Outcome, options: ReplayOptions): Promise<Replayed> {
-  const [{ failure }, { verdict, traceHash = '' }] = [repro, stored];
-  if (isSameFailure(verdict, failure))
+function compared({ repro, runs, recurred, failed }: ReproRuns, stored: Outcome): Replayed {
+  const { verdict, traceHash = '' } = stored;
+  if (recurred === 0)
     return { kind: traceHash === repro.traceHash ? 'same' : 'same-failure', traceHash };
-  if (!needsVariations(repro, stored)) return { kind: 'other', traceHash, verdict };
-  const { variations: most = defaultVariations, signal, onVariation, knownFailures } = options;
-  const needed = passesToEnd(repro, options.variations);
-  let passes = 0;
-  function* tests(): Generator<TestSpec> {
-    for (let number = 1; number <= most && passes < needed; number += 1) {
-      onVariation?.(number, Math.min(most, number - 1 + needed - passes));
-      yield variationOf(repro, number);
-    }
+  if (runs.get(0)?.isLast) return { kind: 'other', traceHash, verdict };
+  const tried = { traceHash, variations: recurred ?? runs.size - 1 };
+  const isNew = (number: number): boolean =>
+    newSymptoms((runs.get(number) as ReplayRun).verdict).length > 0;
+  // A known failure must not replace a new one.
+  if (recurred !== undefined && (failed === undefined || isNew(recurred))) {
+    return { kind: 'same-failure', ...tried, variation: variationOf(repro, recurred) };
   }
-  // The same bug may show under another name, so another failure counts, but only if the recorded
-  // one is not found.
-  let other: { verdict: Verdict; variation?: TestSpec } = { verdict };
-  let variations = 0;
-  const runs = reproduce(
-    failure,
-    tests(),
-    (test) => runSimulated(test, { signal, knownFailures }),
-    () => signal?.aborted === true,
-  );
-  for await (const { spec: variation, outcome, isSame } of runs) {
-    variations += 1;
-    if (isFullPass({ ...outcome, ...evidenceOf(repro, outcome) })) passes += 1;
-    options.onRun?.(variations, outcome);
-    const isNew = newSymptoms(outcome.verdict).length > 0;
-    // A known failure must not replace a new one.
-    if (isSame && !isNew && other.variation !== undefined) break;
-    if (isSame) return { kind: 'same-failure', traceHash, variations, variation };
-    if (isNew && other.variation === undefined) other = { verdict: outcome.verdict, variation };
-    // Simulation only yields to promises, and a signal handler needs a turn of the event loop.
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-  return { kind: 'other', traceHash, variations, ...other };
+  if (failed === undefined) return { kind: 'other', ...tried, verdict };
+  const other = runs.get(failed) as ReplayRun;
+  return { kind: 'other', ...tried, verdict: other.verdict, variation: variationOf(repro, failed) };
 }
 
 /** Describes the outcome of `replayRepro` in a sentence or two. */

@@ -4,8 +4,7 @@
  * get one run each, and those that fail join the race.
  */
 
-import type { TestSpec } from '../../../run/spec/spec.ts';
-import { costOf } from '../generate/cost.ts';
+import { fixedCost, runCost } from '../generate/cost.ts';
 import { calibrationRunsMax } from '../repro/calibration.ts';
 import type { Contender, Fails } from './calibrate.ts';
 import { withUpcoming } from './lookahead.ts';
@@ -37,18 +36,11 @@ const strong = { failed: 3, runs: 9 };
 /** This many win in any case. */
 const failuresMax = 5;
 
-/** Starting a cluster and the final phase, in the unit of `costOf`. */
-const fixedCost = 200;
-
 /** Lets the given contenders run about twice each first. */
 const generatorHandicap = 25 * fixedCost;
 
 /** In runs. A test with many inconclusive runs would leave the replay of a fix inconclusive. */
 const inconclusiveCost = 10;
-
-const runCost = (test: TestSpec): number =>
-  fixedCost +
-  costOf(test.operations ? { ...test, rate: test.operations.length / test.time } : test);
 
 const entryOf = (contender: Contender, prior: number): Entry => ({
   contenderFor: () => contender,

@@ -1,0 +1,33 @@
+/** Chooses the test with which a hunt of a simulated program begins, and checks its determinism. */
+
+import type { TestSpec } from '../../run/spec/spec.ts';
+import { fixedCost, runCost } from './generate/cost.ts';
+import { isElectionLayout } from './generate/focus.ts';
+
+/** As many as the first job of any hunt may have. */
+const candidates = 4;
+
+/** A small saving is no reason to run the seeds out of order. */
+const tolerance = 1.5;
+
+/** A final check takes about as long as starting the cluster and its final phase. */
+const costOf = (test: TestSpec): number =>
+  runCost(test) + fixedCost * (test.finalChecks?.length ?? 0);
+
+/** The check must reach replication and recovery. An election test may need a measurement first. */
+const preferences: readonly ((test: TestSpec) => boolean)[] = [
+  ({ nodes }) => nodes > 1,
+  ({ schedule }) => schedule.length > 0,
+  ({ focus }) => !isElectionLayout(focus),
+];
+
+/** Moves a cheap one of the first tests to the front. */
+export function cheapFirst(tests: readonly TestSpec[]): readonly TestSpec[] {
+  const suitable = preferences.reduce(
+    (left, holds) => (left.some(holds) ? left.filter(holds) : left),
+    tests.slice(0, candidates),
+  );
+  const least = Math.min(...suitable.map(costOf));
+  const first = suitable.find((test) => costOf(test) <= tolerance * least);
+  return first ? [first, ...tests.filter((test) => test !== first)] : tests;
+}

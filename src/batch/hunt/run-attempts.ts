@@ -1,0 +1,74 @@
+/** Generates, runs and checks the tests of a simulated hunt, in a worker thread. */
+
+import type { TestSpec } from '../../run/spec/spec.ts';
+import type { Attempt, Origin } from './attempt.ts';
+import { isHarnessError, unfinished } from './harness-errors.ts';
+import { newSymptoms } from './known/match.ts';
+import { originOf, type Repro, reproOf } from './repro/repro.ts';
+import { inconclusive, runSimulated, type SimulatedOptions } from './run-simulated.ts';
+import type { Run } from './runner.ts';
+import { drawTest, strategyOf } from './strategies.ts';
+import type { HuntSubject } from './subject.ts';
+import { factsOf } from './tested.ts';
+import { isUnexplained } from './unexplained.ts';
+
+export type AttemptOptions = Pick<
+  SimulatedOptions,
+  'knownFailures' | 'findsPoints' | 'coversLines' | 'features'
+>;
+
+/**
+ * Nothing stops a native program from using an instruction that is not deterministic, perhaps only
+ * after some faults.
+ */
+const verifiedEvery = 50;
+
+/** Built-in algorithms hash their events only on request. */
+async function unshrunkOf({ spec, outcome }: Run, seed: number): Promise<Repro> {
+  const { traceHash = '' } = outcome.traceHash ? outcome : await runSimulated(spec, { hash: true });
+  const run = { spec, outcome: { ...outcome, traceHash } };
+  return reproOf(run, { ...originOf(run), seed });
+}
+
+async function attempt(
+  subject: HuntSubject,
+  seed: number,
+  spec: TestSpec,
+  options: AttemptOptions,
+): Promise<Attempt> {
+  const isVerified = subject.isNative === true && seed % verifiedEvery === 0;
+  const running = runSimulated(spec, { ...options, isVerified });
+  // If a program is not deterministic, no later result counts either.
+  const outcome = await (isVerified ? running : running.catch(inconclusive));
+  const { verdict, endNs, coverage, features } = outcome;
+  const run = { spec, outcome };
+  const facts = factsOf(run, subject);
+  const unshrunk = newSymptoms(verdict).length > 0 ? await unshrunkOf(run, seed) : undefined;
+  const observed = options.findsPoints && { spec, sightings: outcome.sightings };
+  return {
+    ...observed,
+    ...(isUnexplained(outcome) && { unexplained: spec }),
+    seed,
+    verdict,
+    virtualSeconds: endNs / 1e9,
+    coverage,
+    features,
+    facts,
+    source: outcome.source,
+    traceHash: outcome.traceHash,
+    unshrunk,
+    ...(unshrunk && strategyOf(spec.system, 'sim').isCostly && { outcome }),
+  };
+}
+
+export const runAttempts = (
+  subject: HuntSubject,
+  tests: readonly Origin[],
+  options: AttemptOptions,
+): Promise<readonly Attempt[]> =>
+  Array.fromAsync(tests, ({ seed, spec = drawTest(subject, seed) }) =>
+    attempt(subject, seed, spec, options).catch((error: unknown) => {
+      if (!isHarnessError(error)) throw error;
+      return unfinished(seed, spec, subject, error);
+    }),
+  );

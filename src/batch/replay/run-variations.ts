@@ -1,0 +1,40 @@
+/** Runs the variations of a simulated repro, for `replay` and `shrink`. */
+
+import type { SimulatedOutcome } from '../../run/outcome.ts';
+import type { TestSpec } from '../../run/spec/spec.ts';
+import { evidenceOf } from '../hunt/repro/evidence.ts';
+import { variationOf } from '../hunt/shrink/variations.ts';
+import type { ReplayRun, ReproRuns } from './repro-runs.ts';
+import { share } from './share.ts';
+
+interface VariationOptions {
+  readonly run: (spec: TestSpec) => Promise<SimulatedOutcome>;
+  readonly onVariation?: ((number: number, of: number) => void) | undefined;
+  readonly onRun?: ((number: number, outcome: SimulatedOutcome) => void) | undefined;
+}
+
+export async function runVariation(
+  runs: ReproRuns,
+  number: number,
+  { run, onVariation, onRun }: VariationOptions,
+): Promise<ReplayRun> {
+  onVariation?.(number, runs.expected);
+  const outcome = await run(variationOf(runs.repro, number));
+  onRun?.(number, outcome);
+  return { verdict: outcome.verdict, ...evidenceOf(runs.repro, outcome) };
+}
+
+/** A suite of one repro, whose stored test has run. Rejects if a run does. */
+export async function runVariations(
+  runs: ReproRuns,
+  options: VariationOptions & { readonly workers: number },
+  mayStart: () => boolean,
+): Promise<void> {
+  const { workers } = options;
+  await share(
+    [runs],
+    { workers, run: (_, number) => runVariation(runs, number, options) },
+    mayStart,
+  );
+  if (runs.error !== undefined && runs.recurred === undefined) throw runs.error;
+}

@@ -1,0 +1,40 @@
+/** The worker threads of a command. Each starts on demand, and keeps one simulation process. */
+
+import { Interrupted } from '#packages/core/errors';
+import { Pool } from '../pool.ts';
+import type { Job, Jobs } from './jobs.ts';
+
+export class Workers implements AsyncDisposable {
+  readonly count: number;
+  readonly #pool: Pool<Job, unknown>;
+  readonly #signal: AbortSignal | undefined;
+
+  constructor(count: number, signal?: AbortSignal) {
+    this.count = count;
+    this.#pool = new Pool(new URL(import.meta.resolve('#src/batch/worker/main')), count, undefined);
+    this.#signal = signal;
+  }
+
+  /** Rejects with Interrupted as soon as the signal is aborted, because a job may take minutes. */
+  async call<Name extends keyof Jobs>(
+    name: Name,
+    ...args: Parameters<Jobs[Name]>
+  ): Promise<Awaited<ReturnType<Jobs[Name]>>> {
+    const { promise, resolve, reject } = Promise.withResolvers<unknown>();
+    const stop = (): void => reject(new Interrupted('the simulation was stopped'));
+    if (this.#signal?.aborted) stop();
+    else this.#pool.run({ name, args }).then(resolve, reject);
+    this.#signal?.addEventListener('abort', stop);
+    const result = await promise.finally(() => this.#signal?.removeEventListener('abort', stop));
+    return result as Awaited<ReturnType<Jobs[Name]>>;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#pool[Symbol.asyncDispose]();
+  }
+}
+
+/** For `catch`, where an interruption only leaves the result undefined. */
+export function ignoreInterruption(error: unknown): undefined {
+  if (!(error instanceof Interrupted)) throw error;
+}
