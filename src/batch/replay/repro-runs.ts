@@ -10,6 +10,7 @@ import { worldKindOf } from '../../run/spec/worlds.ts';
 import { newSymptoms } from '../hunt/known/match.ts';
 import { defaultVariations, strengthText, variationsNeeded } from '../hunt/repro/calibration.ts';
 import { couldFail, evidenceOf, isFullPass, type ReplayEvidence } from '../hunt/repro/evidence.ts';
+import { conditionalRate, type Scenario, unreachedText } from '../hunt/repro/preconditions.ts';
 import type { Repro } from '../hunt/repro/repro.ts';
 import {
   isProven,
@@ -17,9 +18,12 @@ import {
   passesNeeded,
   tooRareReason,
 } from '../hunt/repro/reproduction-rate.ts';
+import { ScenarioObserver } from '../hunt/repro/scenario-observer.ts';
 
 export interface ReplayRun extends ReplayEvidence {
   readonly verdict: Verdict;
+  /** The preconditions of the failure that this variation did not reach. */
+  readonly missing?: readonly Scenario[];
   /** Further runs would add nothing. */
   readonly isLast?: boolean;
   readonly warning?: string | undefined;
@@ -63,11 +67,21 @@ const doubtIn = (verdict: Verdict): string | undefined =>
       ? verdict.doubt
       : undefined;
 
+/**
+ * If its preconditions have become this much rarer, the few variations that still reach them are
+ * unlike those of the calibration.
+ */
+const reachedShareMin = 0.25;
+
+/** Of this many expected variations, chance hardly ever leaves less than that share. */
+const givingUpAfter = 16;
+
 export class ReproRuns {
   readonly file: string;
   readonly repro: Repro;
   /** By number: 0 is the stored test, and the others are variations or further attempts. */
   readonly runs = new Map<number, ReplayRun>();
+  readonly observer: ScenarioObserver;
   readonly #runsMax: number;
   readonly #passesToEnd: number;
   /** The variations that passed with evidence. */
@@ -85,6 +99,7 @@ export class ReproRuns {
   constructor(file: string, repro: Repro, runsMax: number, passesMax = Infinity) {
     this.file = file;
     this.repro = repro;
+    this.observer = new ScenarioObserver(repro.spec);
     this.#runsMax = runsMax;
     this.#passesToEnd = passesMax;
   }
@@ -118,9 +133,19 @@ export class ReproRuns {
   /** The first run decides whether there are others. */
   get canStart(): boolean {
     if (this.#isOver || this.error !== undefined || this.started >= this.#runsMax) return false;
+    if (this.#passesToEnd < Infinity && this.#isOutOfReach(givingUpAfter)) return false;
     const running = this.started - this.runs.size;
     if (this.#passes + running >= this.#passesToEnd) return false;
     return this.started === 0 || this.runs.has(0);
+  }
+
+  /** Why the variations say nothing about the bug, if that is for lack of its preconditions. */
+  get unreached(): string | undefined {
+    const { calibration } = this.repro;
+    const isTooFew = calibration && !isProven(conditionalRate(calibration), this.#passes);
+    return this.#isOutOfReach(isTooFew ? 0 : givingUpAfter)
+      ? unreachedText(this.#missing())
+      : undefined;
   }
 
   /** The time that it has been given, with an estimate for the runs in progress. */
@@ -136,7 +161,7 @@ export class ReproRuns {
 
   add(number: number, run: ReplayRun): void {
     this.runs.set(number, run);
-    if (number > 0 && isFullPass(run)) this.#passes += 1;
+    if (number > 0 && isFullPass(run) && !run.missing?.length) this.#passes += 1;
     if (newSymptoms(run.verdict).length > 0) this.failed = Math.min(number, this.failed ?? number);
     if (isSameFailure(run.verdict, this.repro.failure))
       this.recurred = Math.min(number, this.recurred ?? number);
@@ -156,6 +181,20 @@ export class ReproRuns {
     }
     const doubt = this.isReal ? undefined : doubtIn(first.verdict);
     return doubt === undefined ? this.#withoutFailure(first) : inconclusive(doubt);
+  }
+
+  #missing(): (readonly Scenario[])[] {
+    return [...this.runs.values()].flatMap(({ missing }) => (missing ? [missing] : []));
+  }
+
+  /** `expectedMin`: how many variations should have reached the preconditions before this can tell. */
+  #isOutOfReach(expectedMin: number): boolean {
+    const { calibration } = this.repro;
+    if (calibration === undefined) return false;
+    const all = this.#missing();
+    const expected = (all.length * conditionalRate(calibration).runs) / calibration.runs;
+    const reached = all.filter(({ length }) => length === 0).length;
+    return expected >= expectedMin && reached < reachedShareMin * expected;
   }
 
   #failure(number: number): Conclusion {
@@ -196,10 +235,12 @@ export class ReproRuns {
       return inconclusive('the execution has changed, and no variation reached a verdict');
     }
     const { calibration } = this.repro;
+    if (this.unreached !== undefined) return inconclusive(this.unreached);
+    const rate = calibration && conditionalRate(calibration);
     const strength = strengthText(calibration, this.#passes);
-    if (hasChanged && calibration && !isProven(calibration, this.#passes)) {
+    if (hasChanged && rate && !isProven(rate, this.#passes)) {
       return inconclusive(
-        `a pass needs ${plural(passesNeeded(calibration), 'passing variation')}, and there were ${this.#passes}; ${strength}; raise --variations or --time-budget`,
+        `a pass needs ${plural(passesNeeded(rate), 'passing variation')}, and there were ${this.#passes}; ${strength}; raise --variations or --time-budget`,
       );
     }
     const undecided = this.runs.size - decided.length;

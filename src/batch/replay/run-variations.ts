@@ -3,6 +3,7 @@
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { evidenceOf } from '../hunt/repro/evidence.ts';
+import { preconditionsOf } from '../hunt/repro/preconditions.ts';
 import { variationOf } from '../hunt/shrink/variations.ts';
 import type { ReplayRun, ReproRuns } from './repro-runs.ts';
 import { share } from './share.ts';
@@ -21,7 +22,11 @@ export async function runVariation(
   onVariation?.(number, runs.expected);
   const outcome = await run(variationOf(runs.repro, number));
   onRun?.(number, outcome);
-  return { verdict: outcome.verdict, ...evidenceOf(runs.repro, outcome) };
+  const result = { verdict: outcome.verdict, ...evidenceOf(runs.repro, outcome) };
+  const needed = preconditionsOf(runs.repro.calibration);
+  if (needed.length === 0 || !['passed', 'idle'].includes(outcome.verdict.kind)) return result;
+  const reached = await runs.observer.reached(outcome, needed, run);
+  return { ...result, missing: needed.filter((one) => !reached.includes(one)) };
 }
 
 /** A suite of one repro, whose stored test has run. Rejects if a run does. */

@@ -4,6 +4,7 @@
 
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
+import { algorithmOf } from '../../systems/index.ts';
 import { showing } from '../hunt/known/match.ts';
 import {
   type Amplified,
@@ -13,7 +14,9 @@ import {
   variationsNeeded,
 } from '../hunt/repro/calibration.ts';
 import { evidenceOf, isFullPass } from '../hunt/repro/evidence.ts';
+import type { Scenario } from '../hunt/repro/preconditions.ts';
 import { reproOf } from '../hunt/repro/repro.ts';
+import { ScenarioObserver } from '../hunt/repro/scenario-observer.ts';
 import { inconclusive } from '../hunt/run-simulated.ts';
 import type { Run } from '../hunt/runner.ts';
 import { contendersOf, type Fails, generatorOf, measured } from '../hunt/shrink/calibrate.ts';
@@ -47,6 +50,13 @@ export async function shrinkSimulated(file: ReproFile, task: ShrinkTask): Promis
   }
 }
 
+/**
+ * A program's measurement without scenarios starts over. A built-in algorithm needs none, because
+ * its repro fixes its thresholds and timeouts.
+ */
+const withScenarios = (start: Calibration, { system }: TestSpec): Calibration =>
+  start.scenarios || algorithmOf(system) ? start : { ...start, runs: 0, failed: 0, scenarios: [] };
+
 class ShrinkSteps {
   readonly #file: ReproFile;
   readonly #task: ShrinkTask;
@@ -73,15 +83,17 @@ class ShrinkSteps {
     const runs = ReproRuns.single('', repro, undefined);
     // Another failure of the stored test does not rule out the recorded one.
     runs.addStored({ ...stored, verdict: { kind: 'passed' } });
-    const { workers, knownFailures } = this.#task;
+    const { workers } = this.#task;
     const found = new Map<number, SimulatedOutcome | undefined>();
-    const run = (spec: TestSpec) =>
-      this.#workers.call('runCandidate', spec, { knownFailures }).catch(inconclusive);
     const onRun = (number: number, outcome: SimulatedOutcome): void => {
       this.#count('reproducing');
       found.set(number, showingRecorded(repro, outcome));
     };
-    await runVariations(runs, { workers, run, onRun }, () => this.#task.leftMs() > 0);
+    await runVariations(
+      runs,
+      { workers, run: this.#simulate, onRun },
+      () => this.#task.leftMs() > 0,
+    );
     const { recurred = 0 } = runs;
     const outcome = found.get(recurred);
     if (outcome !== undefined) return { spec: variationOf(repro, recurred), outcome };
@@ -120,7 +132,25 @@ class ShrinkSteps {
   async calibrate(smallest: Run, unshrunk: Amplified): Promise<void> {
     const start = await this.#toMeasure(smallest, unshrunk);
     if (start === undefined) return;
-    for await (const calibration of measured(this.#file.repro, start, this.#fails('calibrating'))) {
+    const { repro } = this.#file;
+    const observer = new ScenarioObserver(repro.spec);
+    let latest: SimulatedOutcome;
+    const fails = this.#fails('calibrating', (outcome) => {
+      latest = outcome;
+    });
+    const reached = (wanted: readonly Scenario[]) => {
+      // Long faults are incidental to a failure without an election.
+      const isIncidental =
+        !latest.elections && showing(repro.failure.signature, latest) !== undefined;
+      const relevant = wanted.filter((one) => one !== 'election-timeout' || !isIncidental);
+      return observer.reached(latest, relevant, this.#simulate);
+    };
+    for await (const calibration of measured(
+      repro,
+      withScenarios(start, repro.spec),
+      fails,
+      reached,
+    )) {
       // Without a failure, nothing shows that these variations can fail at all.
       if (calibration.failed > 0) this.#file.save({ ...this.#file.repro, calibration }, this.#runs);
     }
@@ -160,12 +190,13 @@ class ShrinkSteps {
     );
   }
 
-  #fails(phase: string): Fails {
+  #fails(phase: string, onRun?: (outcome: SimulatedOutcome) => void): Fails {
     const ahead = pooledRunner(this.#workers, { knownFailures: this.#task.knownFailures });
     return async (spec, upcoming) => {
       if (this.#task.leftMs() <= 0) return undefined;
       this.#count(phase);
       const [{ repro }, outcome] = [this.#file, await ahead.run(spec, upcoming)];
+      onRun?.(outcome);
       if (outcome.verdict.kind === 'failed')
         return showing(repro.failure.signature, outcome) !== undefined;
       return isFullPass({ ...outcome, ...evidenceOf(repro, outcome) }) ? false : 'inconclusive';
@@ -176,6 +207,11 @@ class ShrinkSteps {
     this.#runs += 1;
     this.#task.onProgress(phase, this.#runs);
   }
+
+  readonly #simulate = (spec: TestSpec): Promise<SimulatedOutcome> =>
+    this.#workers
+      .call('runCandidate', spec, { knownFailures: this.#task.knownFailures })
+      .catch(inconclusive);
 
   #hashed(spec: TestSpec): Promise<SimulatedOutcome> {
     const { knownFailures } = this.#task;

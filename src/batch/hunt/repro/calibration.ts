@@ -2,12 +2,20 @@
  * The measured strength of a simulated repro: how often its variations fail while the bug exists.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { pickFields } from '#packages/core/fields';
 import { plural } from '#reports/kit/text';
 import { specSchema, type TestSpec } from '../../../run/spec/spec.ts';
 import { environmentSchema } from '../../../sim/options.ts';
-import { missText, passesNeeded, type Rate } from './reproduction-rate.ts';
+import {
+  conditionalRate,
+  groupsSchema,
+  preconditionsOf,
+  preconditionsText,
+  totalOf,
+} from './preconditions.ts';
+import { missText, passesNeeded } from './reproduction-rate.ts';
 
 /** All that shrinking changes in a test, so that these parts stay valid when it shrinks further. */
 const shrunkFields = {
@@ -60,8 +68,18 @@ export const calibrationSchema = z
     failed: z.int().min(1),
     /** If given, the variations are of this test. */
     amplified: amplifiedSchema.optional(),
+    /** Programs only. */
+    scenarios: groupsSchema.optional(),
   })
-  .refine(({ runs, failed }) => failed <= runs, 'failed must not exceed runs');
+  .refine(
+    ({ scenarios = [], ...all }) => [all, ...scenarios].every(({ runs, failed }) => failed <= runs),
+    'failed must not exceed runs',
+  )
+  .refine(
+    ({ runs, failed, scenarios }) =>
+      !scenarios || isDeepStrictEqual(totalOf(scenarios), { runs, failed }),
+    'the scenarios must add up to runs and failed',
+  );
 export type Calibration = z.infer<typeof calibrationSchema>;
 
 /**
@@ -72,14 +90,19 @@ const aim = { miss: 0.01, variations: 6 };
 export const defaultVariations = 200;
 
 /** The passing variations after which a replay ends by default. */
-export const variationsNeeded = (rate: Rate | undefined): number =>
-  rate === undefined ? Infinity : Math.max(aim.variations, passesNeeded(rate, aim.miss));
+export const variationsNeeded = (rate: Calibration | undefined): number =>
+  rate === undefined
+    ? Infinity
+    : Math.max(aim.variations, passesNeeded(conditionalRate(rate), aim.miss));
 
-export const rateText = ({ runs, failed }: Rate): string =>
-  `${failed} of ${plural(runs, 'variation')} failed`;
+export function rateText(calibration: Calibration): string {
+  const { runs, failed } = conditionalRate(calibration);
+  const needed = preconditionsText(preconditionsOf(calibration));
+  return `${failed} of ${plural(runs, 'variation')} failed${needed && `, counting only those with ${needed}`}`;
+}
 
 /** What this many passing variations prove. */
-export const strengthText = (rate: Rate | undefined, passes: number): string =>
+export const strengthText = (rate: Calibration | undefined, passes: number): string =>
   rate === undefined
     ? 'chance of a miss unknown (`dissent shrink` measures it while the bug exists)'
-    : `chance of a miss ${missText(rate, passes)} (with the bug, ${rateText(rate)})`;
+    : `chance of a miss ${missText(conditionalRate(rate), passes)} (with the bug, ${rateText(rate)})`;

@@ -146,7 +146,10 @@ export async function runStored(
   return { outcome, differences, folder };
 }
 
-function compared({ repro, runs, recurred, failed }: ReproRuns, stored: Outcome): Replayed {
+function compared(
+  { repro, runs, recurred, failed, unreached }: ReproRuns,
+  stored: Outcome,
+): Replayed {
   const { verdict, traceHash = '' } = stored;
   if (recurred === 0)
     return { kind: traceHash === repro.traceHash ? 'same' : 'same-failure', traceHash };
@@ -158,7 +161,13 @@ function compared({ repro, runs, recurred, failed }: ReproRuns, stored: Outcome)
   if (recurred !== undefined && (failed === undefined || isNew(recurred))) {
     return { kind: 'same-failure', ...tried, variation: variationOf(repro, recurred) };
   }
-  if (failed === undefined) return { kind: 'other', ...tried, verdict };
+  if (failed === undefined) {
+    return {
+      kind: 'other',
+      ...tried,
+      verdict: unreached ? { kind: 'undecided', reason: unreached } : verdict,
+    };
+  }
   const other = runs.get(failed) as ReplayRun;
   return { kind: 'other', ...tried, verdict: other.verdict, variation: variationOf(repro, failed) };
 }

@@ -15,6 +15,7 @@ import {
   calibrationRunsMax,
   partsOf,
 } from '../repro/calibration.ts';
+import { commonTo, type Scenario, withRun } from '../repro/preconditions.ts';
 import type { Run } from '../runner.ts';
 import { drawTest } from '../strategies.ts';
 import { amplifications } from './amplify.ts';
@@ -89,13 +90,14 @@ export function generatorOf(spec: TestSpec): ((seed: number) => Contender) | und
   };
 }
 
-/** Continues the measurement of `calibration`, and yields it after each run. */
+/** Continues the measurement of `calibration`, and yields it after each run. `reached` tells the scenarios of the latest run. */
 export async function* measured(
   repro: Varied,
   calibration: Calibration,
   fails: Fails,
+  reached?: (wanted: readonly Scenario[]) => Promise<Scenario[]>,
 ): AsyncGenerator<Calibration> {
-  let { runs, failed } = calibration;
+  let { runs, failed, scenarios } = calibration;
   const tests = Array(calibrationRunsMax)
     .keys()
     .drop(runs)
@@ -105,6 +107,8 @@ export async function* measured(
     if (hasFailed === undefined) return;
     runs += 1;
     failed += Number(hasFailed === true);
-    yield { ...calibration, runs, failed };
+    if (scenarios && reached)
+      scenarios = withRun(scenarios, await reached(commonTo(scenarios)), hasFailed === true);
+    yield { ...calibration, runs, failed, ...(scenarios && { scenarios }) };
   }
 }
