@@ -21,6 +21,7 @@ import {
   validateHistory,
 } from '#packages/core/history/index';
 import { invocationCounts } from '#packages/core/history/long';
+import { checkSuccesses } from '../run/rules/min-successes.ts';
 import { checkAllOrders } from './coarse-clock.ts';
 import { fittingModels } from './fitting-models.ts';
 import { withIncrementResults } from './increments.ts';
@@ -46,6 +47,8 @@ export interface CheckFileOptions extends ModelOptions {
    * history invokes `[key nil]`.
    */
   readonly independent?: boolean;
+  /** With fewer successful operations, a history without anomalies is `unknown`. */
+  readonly minSuccesses?: number;
   /** Time limit of the check, excluding reading; past it the verdict is `unknown`. */
   readonly timeLimitMs: number;
   /**
@@ -77,6 +80,25 @@ export interface CheckFileResult extends CheckResult {
   readonly warnings: readonly string[];
 }
 
+function refuseBadLimits({ timeLimitMs, minSuccesses = 1 }: CheckFileOptions): void {
+  if (!(timeLimitMs > 0)) {
+    throw new BadInput(`time limit ${timeLimitMs}. Allowed: milliseconds above 0.`);
+  }
+  if (!Number.isInteger(minSuccesses) || minSuccesses < 1) {
+    throw new BadInput(`--min-successes ${minSuccesses}: allowed are integers from 1`);
+  }
+}
+
+function unlessTooFew(
+  result: CheckResult,
+  history: History,
+  least: number | undefined,
+): CheckResult {
+  if (least === undefined || result.valid !== true) return result;
+  const counted = checkSuccesses(history, least);
+  return counted.valid === true ? result : { ...result, ...counted };
+}
+
 /**
  * Reads a history file and checks it against a model.
  *
@@ -86,10 +108,9 @@ export interface CheckFileResult extends CheckResult {
  */
 export async function checkFile(options: CheckFileOptions): Promise<CheckFileResult> {
   // The other options belong to the model, which refuses those that it lacks.
-  const { file, model, format, map, independent, timeLimitMs, visualize, ...given } = options;
-  if (!(timeLimitMs > 0)) {
-    throw new BadInput(`time limit ${timeLimitMs}. Allowed: milliseconds above 0.`);
-  }
+  const { file, model, format, map, independent, timeLimitMs, visualize, minSuccesses, ...given } =
+    options;
+  refuseBadLimits(options);
   if (visualize !== undefined) refuseUnwritable(visualize);
   let evidence: LinearizableEvidence | undefined;
   const onChecked = (found: LinearizableEvidence): void => {
@@ -113,7 +134,7 @@ export async function checkFile(options: CheckFileOptions): Promise<CheckFileRes
   });
   const all = await withLostWrites(result, history, settings);
   const hinted = await withMissingInit(all, history, settings, timeLimitMs);
-  const explained = withNumberOrText(hinted, history);
+  const explained = unlessTooFew(withNumberOrText(hinted, history), history, minSuccesses);
   const { valid, ...details } = explained;
   const unwritten =
     visualize === undefined

@@ -12,10 +12,10 @@ import { checkModels, type ModelOptions, modelOptions } from '../check/models.ts
 import { folderKind } from '../store/places.ts';
 import { newCommand } from './command.ts';
 import { jsonOrText, milliseconds } from './options.ts';
-import { jsonOption } from './shared-options.ts';
+import { jsonOption, minSuccessesOption } from './shared-options.ts';
 import { exitCodeOfValid, inShell, type Outcome, type Shell } from './shell.ts';
 
-const passedOn = ['model', 'format', 'map', 'independent', 'visualize'] as const;
+const passedOn = ['minSuccesses', 'model', 'format', 'map', 'independent', 'visualize'] as const;
 
 interface Flags extends Pick<CheckFileOptions, (typeof passedOn)[number]> {
   readonly timeLimit: number;
@@ -141,6 +141,7 @@ export const checkCommand = (): Command =>
       '--visualize <file>',
       'write an HTML visualization of operations, linearizations, states and faults',
     )
+    .addOption(minSuccessesOption())
     .addOption(jsonOption())
     .addHelpText('after', modelsHelp)
     .action(inShell(run));

@@ -68,6 +68,8 @@ async function run(
   if (areStored(names, flags)) {
     if (capacity || vary)
       throw new BadInput(`--${capacity ? 'capacity' : 'vary'} needs systems, not stored runs`);
+    if (flags.minSuccesses !== undefined)
+      throw new BadInput('--min-successes needs systems, not stored runs');
     const { result, exitCode } = await compareStored(names, {
       store: flags.out,
       outageThresholdMs: flags.outageThreshold,

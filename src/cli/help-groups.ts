@@ -44,7 +44,7 @@ export const optionGroups: HelpGroups = {
   ],
   Checking: [
     ...flags('model consistency-model consistency-models known expect budget availability'),
-    ...flags('check check-timeout recovery-timeout outage-threshold'),
+    ...flags('check min-successes check-timeout recovery-timeout outage-threshold'),
   ],
   Cluster: [
     ...flags('adapter nodes node-count node nodes-file system-options machine node-cpu'),

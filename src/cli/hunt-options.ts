@@ -14,6 +14,7 @@ import {
 import { type ChosenShard, chooseShard } from './scheduler-shard.ts';
 import {
   diskProfileOption,
+  minSuccessesOption,
   nodeCpuOption,
   regionsOption,
   resumeOption,
@@ -30,6 +31,7 @@ export interface SearchFlags
     | 'consistencyModel'
     | 'fault'
     | 'check'
+    | 'minSuccesses'
     | 'recoveryTimeout'
     | 'diskProfile'
     | 'nodeCpu'
@@ -59,6 +61,7 @@ export const withSearchOptions = (command: Command): Command =>
     .addOption(regionsOption())
     .addOption(nodeCpuOption())
     .addOption(diskProfileOption())
+    .addOption(minSuccessesOption())
     .option('--bin <file>', 'maelstrom: the program that every node runs')
     .option(
       '--durable',
@@ -111,6 +114,7 @@ export function searchOptions(flags: SearchFlags) {
       'workload',
       'workloadOptions',
       'check',
+      'minSuccesses',
       'diskProfile',
       'regions',
       'nodeCpu',

@@ -17,6 +17,7 @@ export interface Flags {
   readonly algorithm: string;
   readonly electionTimeout: number;
   readonly workload: string;
+  readonly minSuccesses?: number;
   readonly nodeCount?: number;
   readonly nodes?: readonly string[];
   readonly node?: readonly string[];
@@ -116,6 +117,7 @@ function requestOf(flags: Flags, args: readonly string[]): TestRequest {
     clients: clientsOf(flags.concurrency, nodes.nodes),
     time: flags.timeLimit,
     opTimeoutMs: timeoutAcross(flags.regions, patience(flags)),
+    ...(flags.minSuccesses !== undefined && { minSuccesses: flags.minSuccesses }),
     ...(flags.nodeCpu && { nodeCpu: flags.nodeCpu }),
     ...(flags.regions && { regions: flags.regions }),
     ...(flags.nemesis === undefined ? {} : { nemesis: flags.nemesis }),

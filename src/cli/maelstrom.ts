@@ -10,6 +10,7 @@ import type { Flags } from './maelstrom-test.ts';
 import { list, milliseconds, number, seconds } from './options.ts';
 import {
   jsonOption,
+  minSuccessesOption,
   nodeCpuOption,
   outOption,
   regionsOption,
@@ -148,6 +149,7 @@ export const maelstromCommand = (): Command =>
     .addOption(seedOption('the workload and faults'))
     .addOption(regionsOption())
     .addOption(nodeCpuOption())
+    .addOption(minSuccessesOption())
     .addOption(outOption())
     .addOption(jsonOption())
     .action(inShell(run));

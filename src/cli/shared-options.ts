@@ -29,6 +29,12 @@ export const systemOptionsOption = (): Option =>
     'system options as a JSON object; see docs/options.md',
   ).argParser(jsonObject);
 
+export const minSuccessesOption = (): Option =>
+  new Option(
+    '--min-successes <n>',
+    'operations that must succeed in a test for it to pass',
+  ).argParser(number);
+
 export const outageThresholdOption = (): Option =>
   new Option(
     '--outage-threshold <ms>',

@@ -23,6 +23,7 @@ import {
 } from './options.ts';
 import {
   diskProfileOption,
+  minSuccessesOption,
   nodeCpuOption,
   outageThresholdOption,
   type RunFlags,
@@ -39,6 +40,7 @@ const passedOn = [
   'intensity',
   'interval',
   'check',
+  'minSuccesses',
   'require',
   'nodes',
   'clients',
@@ -139,6 +141,7 @@ export const withTestOptions = (command: Command): Command =>
       'time limit of each checker (default: 60000; that per half hour of a longer test)',
       milliseconds,
     )
+    .addOption(minSuccessesOption())
     .addOption(outageThresholdOption())
     .addOption(seedOption('the workload, schedule and timeouts'))
     .option('--world <world>', 'real (processes) or sim (deterministic simulation) (default: real)')

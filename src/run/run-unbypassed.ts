@@ -34,6 +34,7 @@ async function whyNotInNamespaces(
     schedule: [],
     nemesis: [],
     require: [],
+    minSuccesses: undefined,
   };
   try {
     const quiet = { ...options, summary: false, onSightings: undefined };

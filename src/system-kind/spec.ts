@@ -53,6 +53,8 @@ export const specSchema = z.strictObject({
   faultFiles: z.array(z.string()).optional(),
   /** A command that reads the history on stdin, and whose exit code is a verdict. */
   check: z.string().optional(),
+  /** The operations of the workload that must succeed, or the run is inconclusive. */
+  minSuccesses: z.int().min(1).optional(),
   /** Faults that must take effect, or the run is inconclusive: `kill` or `kill:leader`. */
   require: z
     .array(

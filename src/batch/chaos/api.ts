@@ -86,6 +86,7 @@ function commandOf(request: ChaosInput, { network }: RunOptions): string {
     'disk-profile': request.diskProfile,
     'recovery-timeout': request.recoveryTimeoutMs,
     check,
+    'min-successes': request.minSuccesses,
     corpus,
     known: request.known,
     shard: shard !== undefined && shard.of > 1 ? `${shard.index}/${shard.of}` : undefined,

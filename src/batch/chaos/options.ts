@@ -40,6 +40,7 @@ const testFields = [
   'consistencyModels',
   'faultFiles',
   'check',
+  'minSuccesses',
   'recoveryTimeoutMs',
   'diskProfile',
   'regions',

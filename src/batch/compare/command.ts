@@ -63,6 +63,7 @@ export function compareCommand(request: CompareRequest, spec: TestSpec, folder: 
     'op-timeout': request.opTimeoutMs,
     'recovery-timeout': request.recoveryTimeoutMs,
     'outage-threshold': request.outageThresholdMs,
+    'min-successes': request.minSuccesses,
     'check-timeout': request.checkTimeoutMs,
     world: worldKindOf(spec).hasHosts ? undefined : spec.world,
     network: spec.network,

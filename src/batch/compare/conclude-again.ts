@@ -85,6 +85,7 @@ const sharedFields = [
   'nemesis',
   'faultFiles',
   'check',
+  'minSuccesses',
   'oddValues',
   'nodes',
   'world',

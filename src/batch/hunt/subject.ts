@@ -28,6 +28,7 @@ const fixedFields = [
   'workloadFile',
   'faultFiles',
   'check',
+  'minSuccesses',
   'oddValues',
   'diskProfile',
   'nodes',

@@ -12,6 +12,7 @@ import { systems } from '../../systems/index.ts';
 import type { Circumstances } from '../folder/folder.ts';
 import { workloadOf } from '../folder/recorded.ts';
 import { finalClaims } from '../rules/claims.ts';
+import { minSuccesses } from '../rules/min-successes.ts';
 import type { ProbeRecord } from '../rules/probes.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { checkerClaims, faultClaims } from './claims.ts';
@@ -124,11 +125,15 @@ function checkersFor(run: FinishedRun, isBrief: boolean): readonly Checker[] {
   const standard = [...checkersOf(workloadOf(run)), ...compared].map((checker) =>
     invariants && checker.name === 'invariants' ? { ...checker, check: () => invariants } : checker,
   );
-  const command = run.spec.check === undefined ? [] : [commandCheck(run.spec.check, run)];
-  if (!isBrief) return [...standard, ...assertionCheckers(run), ...command];
+  const { check, minSuccesses: least } = run.spec;
+  const requested = [
+    ...(check === undefined ? [] : [commandCheck(check, run)]),
+    ...(least === undefined ? [] : [minSuccesses(least)]),
+  ];
+  if (!isBrief) return [...standard, ...assertionCheckers(run), ...requested];
   // Assertions cost nothing to check, and are closer to the cause.
   const decisive = standard.filter(({ judges }) => judges !== 'run');
-  return [...assertionCheckers(run), ...decisive, ...command];
+  return [...assertionCheckers(run), ...decisive, ...requested];
 }
 
 function assertionCheckers({ assertions: result, folder }: FinishedRun): readonly Checker[] {

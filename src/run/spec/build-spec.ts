@@ -69,6 +69,8 @@ export interface TestRequest {
   readonly faultFiles?: readonly string[];
   /** A shell command that also checks the history. */
   readonly check?: string;
+  /** The operations of the workload that must succeed, or the run is inconclusive. */
+  readonly minSuccesses?: number;
   /** Faults that must take effect, or the run is inconclusive: `kill`, `kill:leader`. */
   readonly require?: readonly string[];
   /** What to check once the cluster has recovered, such as `failover`. */
@@ -363,6 +365,7 @@ const ownFilesOf = ({ workloadFile }: TestRequest, { file }: SystemKind) => ({
 const extrasOf = ({
   faultFiles = [],
   check,
+  minSuccesses,
   require = [],
   finalChecks = [],
   closedLoop = false,
@@ -374,6 +377,7 @@ const extrasOf = ({
   outageThresholdMs,
 }: TestRequest) => ({
   ...(check === undefined ? {} : { check }),
+  ...(minSuccesses === undefined ? {} : { minSuccesses }),
   ...(faultFiles.length > 0 ? { faultFiles: faultFiles.map(faultInTest) } : {}),
   ...(require.length > 0 ? { require } : {}),
   ...(finalChecks.length > 0 ? { finalChecks } : {}),

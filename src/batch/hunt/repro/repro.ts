@@ -127,9 +127,11 @@ export function reproOf(run: Run, origin: Repro['origin']): Repro {
     throw new Error(`a failing test passes when it is run again: ${JSON.stringify(spec)}`);
   }
   const { by, name, explanation, signature } = verdict;
+  // A shrunk test has few operations, and the replay of its fix must be able to pass.
+  const { minSuccesses, ...unlimited } = spec;
   return {
     kind: 'dissent-repro',
-    spec,
+    spec: minSuccesses === undefined ? spec : unlimited,
     failure: { by, name, explanation, ...(signature !== undefined && { signature }) },
     ...(traceHash === undefined ? { again: notRepeated } : { traceHash }),
     ...(build && { build }),
