@@ -4,8 +4,6 @@
 
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import { algorithmOf } from '../../systems/index.ts';
-import { showing } from '../hunt/known/match.ts';
 import {
   type Amplified,
   type Calibration,
@@ -13,13 +11,16 @@ import {
   unshrunkParts,
   variationsNeeded,
 } from '../hunt/repro/calibration.ts';
-import { evidenceOf, isFullPass } from '../hunt/repro/evidence.ts';
-import type { Scenario } from '../hunt/repro/preconditions.ts';
 import { reproOf } from '../hunt/repro/repro.ts';
-import { ScenarioObserver } from '../hunt/repro/scenario-observer.ts';
 import { inconclusive } from '../hunt/run-simulated.ts';
 import type { Run } from '../hunt/runner.ts';
-import { contendersOf, type Fails, generatorOf, measured } from '../hunt/shrink/calibrate.ts';
+import {
+  calibrations,
+  contendersOf,
+  failsIn,
+  generatorOf,
+  type RunAhead,
+} from '../hunt/shrink/calibrate.ts';
 import { pooledCandidates, pooledRunner } from '../hunt/shrink/pooled.ts';
 import { strongest } from '../hunt/shrink/race.ts';
 import { shrinkFailure } from '../hunt/shrink/shrink-failure.ts';
@@ -49,13 +50,6 @@ export async function shrinkSimulated(file: ReproFile, task: ShrinkTask): Promis
     if (!task.signal.aborted) throw error;
   }
 }
-
-/**
- * A program's measurement without scenarios starts over. A built-in algorithm needs none, because
- * its repro fixes its thresholds and timeouts.
- */
-const withScenarios = (start: Calibration, { system }: TestSpec): Calibration =>
-  start.scenarios || algorithmOf(system) ? start : { ...start, runs: 0, failed: 0, scenarios: [] };
 
 class ShrinkSteps {
   readonly #file: ReproFile;
@@ -133,23 +127,11 @@ class ShrinkSteps {
     const start = await this.#toMeasure(smallest, unshrunk);
     if (start === undefined) return;
     const { repro } = this.#file;
-    const observer = new ScenarioObserver(repro.spec);
-    let latest: SimulatedOutcome;
-    const fails = this.#fails('calibrating', (outcome) => {
-      latest = outcome;
-    });
-    const reached = (wanted: readonly Scenario[]) => {
-      // Long faults are incidental to a failure without an election.
-      const isIncidental =
-        !latest.elections && showing(repro.failure.signature, latest) !== undefined;
-      const relevant = wanted.filter((one) => one !== 'election-timeout' || !isIncidental);
-      return observer.reached(latest, relevant, this.#simulate);
-    };
-    for await (const calibration of measured(
+    for await (const calibration of calibrations(
       repro,
-      withScenarios(start, repro.spec),
-      fails,
-      reached,
+      start,
+      this.#runner('calibrating'),
+      this.#simulate,
     )) {
       // Without a failure, nothing shows that these variations can fail at all.
       if (calibration.failed > 0) this.#file.save({ ...this.#file.repro, calibration }, this.#runs);
@@ -169,7 +151,7 @@ class ShrinkSteps {
     const winner = await strongest(
       this.#file.repro,
       contenders,
-      this.#fails('amplifying'),
+      failsIn(this.#file.repro, this.#runner('amplifying')),
       () => this.#task.leftMs() < lateMs,
       { tried: this.#file.repro.origin.tried, generate: generatorOf(smallest.spec) },
     );
@@ -190,16 +172,12 @@ class ShrinkSteps {
     );
   }
 
-  #fails(phase: string, onRun?: (outcome: SimulatedOutcome) => void): Fails {
+  #runner(phase: string): RunAhead {
     const ahead = pooledRunner(this.#workers, { knownFailures: this.#task.knownFailures });
     return async (spec, upcoming) => {
       if (this.#task.leftMs() <= 0) return undefined;
       this.#count(phase);
-      const [{ repro }, outcome] = [this.#file, await ahead.run(spec, upcoming)];
-      onRun?.(outcome);
-      if (outcome.verdict.kind === 'failed')
-        return showing(repro.failure.signature, outcome) !== undefined;
-      return isFullPass({ ...outcome, ...evidenceOf(repro, outcome) }) ? false : 'inconclusive';
+      return ahead.run(spec, upcoming);
     };
   }
 

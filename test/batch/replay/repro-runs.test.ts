@@ -1,6 +1,7 @@
 /** What the runs of a repro show together, and how repros share the workers. */
 
 import assert from 'node:assert/strict';
+import { calibrationSchema } from '#src/batch/hunt/repro/calibration';
 import type { Repro } from '#src/batch/hunt/repro/repro';
 import { type ReplayRun, ReproRuns } from '#src/batch/replay/repro-runs';
 import { share } from '#src/batch/replay/share';
@@ -16,6 +17,14 @@ const runOf = (verdict: Verdict): ReplayRun => ({ verdict, isEvidence: true });
 const [passed, idle] = [runOf({ kind: 'passed' }), runOf({ kind: 'idle' })];
 const undecided = runOf({ kind: 'undecided', reason: 'over budget' });
 const faultless = { ...passed, isEvidence: false };
+
+/** Half of its variations had a snapshot, and all of those failed. */
+const scenarios = [
+  { reached: ['snapshot'], runs: 8, failed: 8 },
+  { reached: [], runs: 8, failed: 0 },
+];
+const conditional = { ...simulated, calibration: { runs: 16, failed: 8, scenarios } } as Repro;
+const [reaching, lacking] = [[], ['snapshot']].map((missing) => ({ ...passed, missing }));
 
 /** A name that ends with `?` is known. */
 function failing(names: readonly string[], doubt?: string): ReplayRun {
@@ -69,6 +78,24 @@ describe('a repro of a suite', () => {
       Array(3).fill({ ...passed, gap: 'unmatched' }),
       'inconclusive 2',
     ],
+    [
+      'reaches its precondition often enough',
+      conditional,
+      [passed, reaching, lacking, reaching],
+      'passed 0',
+    ],
+    [
+      'reaches its precondition once',
+      conditional,
+      [passed, reaching, lacking, lacking],
+      'inconclusive 2',
+    ],
+    [
+      'hardly reaches its precondition any more',
+      conditional,
+      [passed, reaching, reaching, ...Array(40).fill(lacking)],
+      'inconclusive 2',
+    ],
     ['always failed on real clusters', real(3), [passed], 'passed 0'],
     ['is rare and ran twice', real(1), [passed, passed], 'inconclusive 2'],
     ['is rare and ran 12 times', real(1), Array(12).fill(passed), 'passed 0'],
@@ -90,6 +117,17 @@ describe('a repro of a suite', () => {
       repros.map(({ runs }) => runs.size - 1),
       [7, 9],
     );
+  });
+
+  it('gives up early if its precondition is out of reach', async () => {
+    const repro = ReproRuns.simulated('a', conditional, undefined);
+    await share([repro], { workers: 1, run: async (_, n) => (n ? lacking : passed) }, () => true);
+    assert.match(repro.conclude().detail, /installed snapshot, but 32 of 32 variations had none/);
+  });
+
+  it('is damaged if its scenarios contradict its rate', () => {
+    assert.ok(calibrationSchema.safeParse(conditional.calibration).success);
+    assert.ok(!calibrationSchema.safeParse({ ...conditional.calibration, runs: 17 }).success);
   });
 
   it('runs before any variation, and gets as much time as a slower one', async () => {

@@ -1,17 +1,20 @@
 /** A failure is not simulated more often than its result needs. */
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
+import { executableIn } from '#packages/core/executable';
+import { skip } from '#test/support/skip';
 
-/** Logs every job that a simulation worker is sent, from any thread. */
+/** Logs every simulation worker, and every job that it is sent, from any thread. */
 const counter = `
 const processes = require('node:child_process');
 const { fork } = processes;
 processes.fork = (...args) => {
   const child = fork(...args);
+  require('node:fs').appendFileSync('workers', '.');
   const send = child.send.bind(child);
   child.send = (request, done) => {
     if (request.job && !request.job.isTrial) require('node:fs').appendFileSync('jobs', '.');
@@ -20,7 +23,7 @@ processes.fork = (...args) => {
   return child;
 };`;
 
-describe('the executions of a failing program', function () {
+describe('the executions of a program', function () {
   this.timeout(600_000);
   let cwd = '';
   before(() => {
@@ -29,15 +32,15 @@ describe('the executions of a failing program', function () {
   });
   after(() => rmSync(cwd, { recursive: true }));
 
-  async function executionsOf(...words: string[]): Promise<number> {
-    writeFileSync(join(cwd, 'jobs'), '');
+  async function executionsOf(words: string[], expected = 1): Promise<number> {
+    for (const log of ['jobs', 'workers']) writeFileSync(join(cwd, log), '');
     const args = ['--require', './counter.cjs', resolve('bin/dissent.js'), ...words];
     const { exitCode, all } = await execa(process.execPath, args, {
       cwd,
       reject: false,
       all: true,
     });
-    assert.equal(exitCode, 1, all);
+    assert.equal(exitCode, expected, all);
     return readFileSync(join(cwd, 'jobs')).length;
   }
 
@@ -46,8 +49,22 @@ describe('the executions of a failing program', function () {
       '--world sim --workers 1 --nodes 3 --nemesis none --workload register --time 2 --rate 50 --system-options {"mode":"lossy"} --runs 1 --shrink-budget 0 --out found';
     const adapter = resolve('test/run/fixtures/storm/storm.yaml');
     // Every hunt runs its first seed twice.
-    assert.equal(await executionsOf('hunt', adapter, ...flags.split(' ')), 2 + 1);
-    assert.equal(await executionsOf('replay', 'found/storm-1.repro.json'), 1);
-    assert.equal(await executionsOf('replay', 'found/storm-1.repro.json', '--workers', '1'), 1);
+    assert.equal(await executionsOf(['hunt', adapter, ...flags.split(' ')]), 2 + 1);
+    assert.equal(await executionsOf(['replay', 'found/storm-1.repro.json']), 1);
+    assert.equal(await executionsOf(['replay', 'found/storm-1.repro.json', '--workers', '1']), 1);
+  });
+
+  const small =
+    '--world sim --workers 1 --nodes 1 --nemesis none --workload register --time 1 --rate 30 --runs 2'.split(
+      ' ',
+    );
+
+  it('share one process if it is native', async function () {
+    if (process.platform !== 'linux' || !executableIn(process.env['PATH'] ?? '', 'gcc'))
+      skip(this, 'needs gcc on Linux');
+    cpSync('test/integration/sim-native/systems', cwd, { recursive: true });
+    await execa('gcc', '-pthread -DFIXED -o store store.c'.split(' '), { cwd });
+    assert.equal(await executionsOf(['hunt', './store.yaml', ...small], 0), 2 + 1);
+    assert.equal(readFileSync(join(cwd, 'workers')).length, 1);
   });
 });

@@ -6,16 +6,21 @@
 
 import { BadInput } from '#packages/core/errors';
 import { pickFields, withoutUndefined } from '#packages/core/fields';
+import type { SimulatedOutcome } from '../../../run/outcome.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { algorithmOf } from '../../../systems/index.ts';
 import { scaleOf } from '../generate/cost.ts';
+import { showing } from '../known/match.ts';
 import {
   type Amplified,
   type Calibration,
   calibrationRunsMax,
   partsOf,
 } from '../repro/calibration.ts';
+import { evidenceOf, isFullPass } from '../repro/evidence.ts';
 import { commonTo, type Scenario, withRun } from '../repro/preconditions.ts';
+import type { Repro } from '../repro/repro.ts';
+import { ScenarioObserver, type Simulate } from '../repro/scenario-observer.ts';
 import type { Run } from '../runner.ts';
 import { drawTest } from '../strategies.ts';
 import { amplifications } from './amplify.ts';
@@ -36,6 +41,22 @@ export type Fails = (
   spec: TestSpec,
   upcoming: readonly TestSpec[],
 ) => Promise<boolean | 'inconclusive' | undefined>;
+
+/** Undefined once time is up. `upcoming` tests follow if this one passes. */
+export type RunAhead = (
+  spec: TestSpec,
+  upcoming: readonly TestSpec[],
+) => Promise<SimulatedOutcome | undefined>;
+
+export const failsIn =
+  (repro: Repro, run: RunAhead): Fails =>
+  async (spec, upcoming) => {
+    const outcome = await run(spec, upcoming);
+    if (outcome === undefined) return undefined;
+    if (outcome.verdict.kind === 'failed')
+      return showing(repro.failure.signature, outcome) !== undefined;
+    return isFullPass({ ...outcome, ...evidenceOf(repro, outcome) }) ? false : 'inconclusive';
+  };
 
 export type Contender = Pick<Calibration, 'amplified'>;
 
@@ -90,14 +111,13 @@ export function generatorOf(spec: TestSpec): ((seed: number) => Contender) | und
   };
 }
 
-/** Continues the measurement of `calibration`, and yields it after each run. `reached` tells the scenarios of the latest run. */
+/** Continues the measurement of `calibration`, and yields it after each run. */
 export async function* measured(
   repro: Varied,
   calibration: Calibration,
   fails: Fails,
-  reached?: (wanted: readonly Scenario[]) => Promise<Scenario[]>,
 ): AsyncGenerator<Calibration> {
-  let { runs, failed, scenarios } = calibration;
+  let { runs, failed } = calibration;
   const tests = Array(calibrationRunsMax)
     .keys()
     .drop(runs)
@@ -107,8 +127,39 @@ export async function* measured(
     if (hasFailed === undefined) return;
     runs += 1;
     failed += Number(hasFailed === true);
-    if (scenarios && reached)
-      scenarios = withRun(scenarios, await reached(commonTo(scenarios)), hasFailed === true);
-    yield { ...calibration, runs, failed, ...(scenarios && { scenarios }) };
+    yield { ...calibration, runs, failed };
+  }
+}
+
+/**
+ * A program's measurement without scenarios starts over. A built-in algorithm needs none, because
+ * its repro fixes its thresholds and timeouts.
+ */
+const withScenarios = (start: Calibration, { system }: TestSpec): Calibration =>
+  start.scenarios || algorithmOf(system) ? start : { ...start, runs: 0, failed: 0, scenarios: [] };
+
+/** As `measured`, with the scenarios that the runs reached. */
+export async function* calibrations(
+  repro: Repro,
+  given: Calibration,
+  run: RunAhead,
+  simulate: Simulate,
+): AsyncGenerator<Calibration> {
+  const start = withScenarios(given, repro.spec);
+  const observer = new ScenarioObserver(repro.spec);
+  let { scenarios } = start;
+  const observed: RunAhead = async (spec, upcoming) => {
+    const outcome = await run(spec, upcoming);
+    if (outcome === undefined || scenarios === undefined) return outcome;
+    const hasFailed = showing(repro.failure.signature, outcome) !== undefined;
+    // Long faults are incidental to a failure without an election.
+    const isIncidental = (one: Scenario) =>
+      one === 'election-timeout' && hasFailed && !outcome.elections;
+    const wanted = commonTo(scenarios).filter((one) => !isIncidental(one));
+    scenarios = withRun(scenarios, await observer.reached(outcome, wanted, simulate), hasFailed);
+    return outcome;
+  };
+  for await (const calibration of measured(repro, start, failsIn(repro, observed))) {
+    yield { ...calibration, ...(scenarios && { scenarios }) };
   }
 }
