@@ -187,7 +187,9 @@ export class ReproRuns {
     return [...this.runs.values()].flatMap(({ missing }) => (missing ? [missing] : []));
   }
 
-  /** `expectedMin`: how many variations should have reached the preconditions before this can tell. */
+  /**
+   * `expectedMin`: how many variations should have reached the preconditions before this can tell.
+   */
   #isOutOfReach(expectedMin: number): boolean {
     const { calibration } = this.repro;
     if (calibration === undefined) return false;

@@ -62,9 +62,9 @@ describe('the executions of a program', function () {
   it('share one process if it is native', async function () {
     if (process.platform !== 'linux' || !executableIn(process.env['PATH'] ?? '', 'gcc'))
       skip(this, 'needs gcc on Linux');
-    cpSync('test/integration/sim-native/systems', cwd, { recursive: true });
-    await execa('gcc', '-pthread -DFIXED -o store store.c'.split(' '), { cwd });
-    assert.equal(await executionsOf(['hunt', './store.yaml', ...small], 0), 2 + 1);
+    cpSync('test/integration/sim-native/systems', join(cwd, 'c'), { recursive: true });
+    await execa('gcc', '-pthread -DFIXED -o c/store c/store.c'.split(' '), { cwd });
+    assert.equal(await executionsOf(['hunt', './c/store.yaml', ...small], 0), 2 + 1);
     assert.equal(readFileSync(join(cwd, 'workers')).length, 1);
   });
 });

@@ -1,4 +1,6 @@
-/** The replay of a calibrated repro passes a fix, but not an edit that puts its bug out of reach. */
+/**
+ * The replay of a calibrated repro passes a fix, but not an edit that puts its bug out of reach.
+ */
 
 import assert from 'node:assert/strict';
 import { isolate } from '#src/batch/hunt/generate/sequence';
@@ -26,7 +28,6 @@ async function calibrated(edits: string, request: object): Promise<Repro> {
     const start = { runs: 0, failed: 0, amplified: partsOf(spec) };
     for await (const calibration of calibrations(repro, start, simulate, simulate)) {
       if (calibration.failed === 3) {
-        console.log(seed, repro.failure.signature, JSON.stringify(calibration.scenarios));
         return reproSchema.parse({ ...repro, calibration });
       }
     }
