@@ -110,6 +110,11 @@ export const specSchema = z.strictObject({
   recoveryTimeoutMs: z.number().positive(),
   /** The outages and operations that follow the recovery of the cluster. */
   finalChecks: z.array(z.enum(finalChecks)).optional(),
+  /**
+   * Whether a key is written before the faults, and read after them. Omitted in older tests, so
+   * that they replay.
+   */
+  sentinel: z.boolean().optional(),
   /** The time limit of each checker, in ms. */
   checkTimeoutMs: z.number().positive(),
   /**

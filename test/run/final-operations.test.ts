@@ -29,6 +29,7 @@ async function errorWith(mayRemove) {
     requests: [],
     own: { lastAcknowledged: () => undefined },
     electionTimeoutMs: 100,
+    patience: { opTimeoutMs: 100, recoveryTimeoutMs: 1000 },
     record: (one) => records.push(one),
   });
   assert.deepEqual(records.at(-1).nodes, nodes);

@@ -97,8 +97,35 @@ const operationCases = (rule, operation) => {
   ];
 };
 
+const sentinel = (mayBeStale, ...outcomes) =>
+  probed({
+    kind: 'sentinel',
+    step: 'healed',
+    mayBeStale,
+    reads: outcomes.map((outcome, i) => ({ node: nodes[i], outcome })),
+    ...time,
+  });
+
 /** The rule, the title, a run that satisfies it, and one that violates it. */
 const table = [
+  [
+    'old-data-survives',
+    'by one replica',
+    ...[true, false].map((mayBeStale) => sentinel(mayBeStale, 'shown', 'missing')),
+  ],
+  [
+    'old-data-survives',
+    'by all stale replicas',
+    sentinel(true, 'missing', 'failed'),
+    sentinel(true, 'missing', 'missing'),
+  ],
+  [
+    'old-data-is-read',
+    'by a stale replica',
+    sentinel(true, 'shown', 'shown'),
+    sentinel(true, 'shown', 'missing'),
+  ],
+  ['old-data-is-read', 'by a failed read', sentinel(false, 'shown'), sentinel(false, 'failed')],
   ['majority-serves', 'by a failed request', ...servedOrNot('outage', down('n1'))],
   ['majority-serves', 'only in a tolerated outage', withBackups('n2'), withBackups('n1')],
   ['returning-node-recovers', 'by a failed request', ...servedOrNot('return', down('n1'))],

@@ -24,10 +24,11 @@ export function ruleTables(): string {
   );
   return [
     table(
-      ['Rule', 'Requires', 'Checked for', 'Otherwise', 'Exit code'],
+      ['Rule', 'Requires', 'Assumes', 'Checked for', 'Otherwise', 'Exit code'],
       rules.map((rule) => [
         code(rule.name),
         rule.requires,
+        rule.assumes,
         scopeOf(rule),
         rule.otherwise === 'idle' ? 'inconclusive; a hunt skips the test' : rule.otherwise,
         String(codes[rule.otherwise]),

@@ -18,7 +18,7 @@ import type { TestSpec } from '../spec/spec.ts';
 import { checkerClaims, faultClaims } from './claims.ts';
 import { commandCheck } from './command-check.ts';
 import { type Finding, findings } from './findings.ts';
-import { readBackChecker } from './read-back.ts';
+import { readBackCheckers } from './read-back.ts';
 import { type Watched, withEarliest, withSymptoms } from './signature.ts';
 import { unlessSilent } from './silent-nodes.ts';
 import { unlessUnsupported } from './unsupported-calls.ts';
@@ -101,9 +101,9 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
     const own = checkerClaims(checker, result, history);
     claims.push(...(isLenient && result.valid === true ? own.map(asOptional) : own));
   }
-  const readBack = by?.includes('checker') === false ? undefined : readBackChecker(run);
-  // If the history shows a violation, this would only add a second signature to the same bug.
-  if (readBack !== undefined && failedChecker(checkers) === undefined) {
+  for (const readBack of by?.includes('checker') === false ? [] : readBackCheckers(run)) {
+    // If the history shows a violation, this would only add a second signature to the same bug.
+    if (failedChecker(checkers) !== undefined) break;
     const result = unlessSilent(await checkSafely(readBack, context), run.circumstances);
     if (result.valid !== true) checkers[readBack.name] = result;
     claims.push(...checkerClaims(readBack, result, history));

@@ -1,26 +1,47 @@
-/** The one safety rule, as a checker of the probes. */
+/** The safety rules, as checkers of the probes. */
 
 import type { ShippedChecker } from '#checkers/checker';
 import { evidenceIn, type RecordedRun } from '../rules/all.ts';
+import { oldDataSurvives } from '../rules/old-data.ts';
 import { recordsOf } from '../rules/probes.ts';
+import type { Rule } from '../rules/rule.ts';
 import { writesAreVisible } from '../rules/service.ts';
 import { afterHeal } from './rule-findings.ts';
 
-/** Undefined if the run read no write back. */
-export function readBackChecker(run: RecordedRun): ShippedChecker | undefined {
+/** Omits a rule for which the run read nothing back. */
+export function readBackCheckers(run: RecordedRun): ShippedChecker[] {
   const evidence = evidenceIn(run);
-  const count = recordsOf(evidence.probes, 'read-back').length;
-  if (count === 0) return undefined;
-  return {
-    name: writesAreVisible.name,
-    summary: 'reads a new write back after the heal',
-    observationIn: () => ({ kind: 'observed', counts: { 'writes read back': count } }),
+  const checkerOf = (rule: Rule, summary: string, unit: string, count: number): ShippedChecker => ({
+    name: rule.name,
+    summary,
+    observationIn: () => ({ kind: 'observed', counts: { [unit]: count } }),
     check() {
-      const [violation] = writesAreVisible.check(evidence);
+      const [violation] = rule.check(evidence);
       if (violation === undefined) return { valid: true };
       const [reason, atMs] = [afterHeal(violation), (violation.fromNs ?? 0) / 1e6];
-      const anomalies = [{ name: 'lost-write', explanation: reason, operations: [], atMs }];
+      const name = violation.anomaly ?? 'lost-write';
+      const anomalies = [{ name, explanation: reason, operations: [], atMs }];
       return { valid: false, reason, anomalies };
     },
-  };
+  });
+  const writes = recordsOf(evidence.probes, 'read-back').length;
+  const reads = recordsOf(evidence.probes, 'sentinel')
+    .flatMap((round) => round.reads)
+    .filter(({ outcome }) => outcome !== 'failed').length;
+  return [
+    writes > 0 &&
+      checkerOf(
+        writesAreVisible,
+        'reads a new write back after the heal',
+        'writes read back',
+        writes,
+      ),
+    reads > 0 &&
+      checkerOf(
+        oldDataSurvives,
+        'reads a write from before the faults',
+        'reads of old data',
+        reads,
+      ),
+  ].filter((checker) => checker !== false);
 }

@@ -10,8 +10,9 @@ import { evidenceIn, type RecordedRun, rules } from '../rules/all.ts';
 import { calmMajorityServes } from '../rules/calm-majority.ts';
 import { externalExits, failedHeal } from '../rules/external-causes.ts';
 import { finalReadsInTime } from '../rules/final-reads.ts';
+import { recordsOf } from '../rules/probes.ts';
 import type { Evidence, Rule, Violation } from '../rules/rule.ts';
-import { unservedNodes, writesAreVisible } from '../rules/service.ts';
+import { unservedNodes } from '../rules/service.ts';
 import type { FinishedRun } from './check.ts';
 import { withClockCaveat } from './clock-caveats.ts';
 import type { Finding } from './findings.ts';
@@ -49,7 +50,10 @@ export function annotationsOf(
   describeWaiting?: () => readonly string[],
 ): { readonly remarks: readonly Remark[]; readonly hasStalled: boolean } {
   const stall = firstStall(evidence);
-  const doubts = [...violationsOf(evidence, 'inconclusive'), ...writesAreVisible.check(evidence)];
+  const doubts = [
+    ...violationsOf(evidence, 'inconclusive'),
+    ...violationsOf(evidence, 'safety violation'),
+  ];
   return {
     remarks: [
       ...doubts.map((one) => ({ f: remarks.inconclusive, error: afterHeal(one) })),
@@ -87,6 +91,17 @@ const failureOf = (
   ...(only && { only }),
 });
 
+/** Probing ends at a failure, so the last limit is the one that expired. */
+function limitText({ probes, spec }: Evidence, rule: Stall['rule']): string {
+  const limits = recordsOf(probes, 'limit');
+  const limit = ['healed-cluster-serves', 'data-is-readable'].includes(rule)
+    ? limits[0]
+    : limits.at(-1);
+  if (limit === undefined || rule === 'calm-leader-stays') return '';
+  const seconds = (ms: number): number => Math.round(ms / 100) / 10;
+  return ` (recovery limit: ${seconds(limit.ms)} s, with --recovery-timeout ${seconds(spec.recoveryTimeoutMs)}s)`;
+}
+
 /** The liveness failure after the heal, if any. */
 export function stalls(run: RecordedRun, evidence = evidenceIn(run)): Finding[] {
   const { history, probes } = evidence;
@@ -104,7 +119,9 @@ export function stalls(run: RecordedRun, evidence = evidenceIn(run)): Finding[] 
     return [{ kind: 'not-recovered', valid: 'unknown', reason }];
   }
   // Traffic and state must be bounded at all times.
-  const text = rule.endsWith('-is-bounded') ? explanation : afterHeal(found);
+  const text = rule.endsWith('-is-bounded')
+    ? explanation
+    : afterHeal(found) + limitText(evidence, rule);
   const isFromStart = rule === 'healed-cluster-serves' && wasNeverWritable(run);
   const never = isFromStart ? 'no write ever succeeded: ' : '';
   const reason = [`${never}${text}`, ...(stallIn(history)?.waiting ?? [])].join('\n');

@@ -13,6 +13,7 @@ import type { RunningSystem } from '../../system-kind/system.ts';
 import { refuseDefaultValues } from '../doctor/missing-keys.ts';
 import { workloadOf } from '../folder/recorded.ts';
 import { fileRecorder, memoryRecorder } from '../interpreter/recorder.ts';
+import { Sentinel } from '../recovery/sentinel.ts';
 import { fittedTest } from '../spec/abilities.ts';
 import { allNodes } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
@@ -59,6 +60,8 @@ export async function execute(
   const plain = workloadOf({ spec });
   const workload = environment.watch?.(plain) ?? plain;
   await setUp(plain, spec, system, control.signal);
+  const sentinel = Sentinel.of(spec, plain, system);
+  if (sentinel) await sentinel.writeFirst(system, control.signal);
   if (spec.regions)
     await delayLinks(system.world.links, spec.regions, allNodes(spec), spec.firstNode);
   const recorder = historyFile === undefined ? memoryRecorder() : fileRecorder(historyFile);
@@ -67,7 +70,7 @@ export async function execute(
   try {
     const stage = await environment.open({ spec, history });
     control.startHistory(recorder, stage.timeline);
-    performed = await perform({ ...observers, spec, workload, stage, recorder, control });
+    performed = await perform({ ...observers, spec, workload, stage, recorder, control, sentinel });
   } finally {
     control.endHistory();
     try {

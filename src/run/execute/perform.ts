@@ -30,6 +30,7 @@ import { type ClientPool, onPool } from '../load/client-pool.ts';
 import { openLoopOf } from '../load/open-loop.ts';
 import type { SteppedLoad } from '../load/stepped-load.ts';
 import { probeRecovery } from '../recovery/recovery.ts';
+import type { Sentinel } from '../recovery/sentinel.ts';
 import type { ProbeRecord } from '../rules/probes.ts';
 import { nodeOfClient } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
@@ -69,6 +70,7 @@ export interface Performance extends Observers {
   readonly recorder: Recorder;
   /** If its signal is aborted, the test ends early; the history until then is sound. */
   readonly control: RunControl;
+  readonly sentinel?: Sentinel | undefined;
 }
 
 export type OnProgress = (
@@ -98,6 +100,7 @@ export async function perform(run: Performance): Promise<Performed> {
     startSampler(stage.system, stage.clock, onSamples, stage.sampleEveryMs, usage?.tick);
   const throttling = throttlingOf(run, usage);
   const nemesis = startNemesis(run);
+  const stopSentinel = run.sentinel?.keepWriting(stage);
   let interpreted: Interpreted;
   let probes: readonly ProbeRecord[] = [];
   try {
@@ -112,6 +115,7 @@ export async function perform(run: Performance): Promise<Performed> {
       backoff,
       onUnread: (keys) => void unread.push(keys),
       beforeHealing() {
+        void stopSentinel?.();
         usage?.sample();
         throttling?.end();
       },
@@ -127,6 +131,7 @@ export async function perform(run: Performance): Promise<Performed> {
       onProgress: (progress) =>
         run.onProgress?.(progress, nemesis.active().concat(load?.status ?? []), sampler?.leader()),
     });
+    if (stopSentinel) await stopSentinel();
     // Refreshes the members: a membership change may have committed after the last client request.
     await world.leaders().catch(() => []);
     markMembers();
@@ -141,6 +146,7 @@ export async function perform(run: Performance): Promise<Performed> {
     run.onPhase?.('healing');
     nemesis.healNow();
     await nemesis.over;
+    if (stopSentinel) await stopSentinel();
     await sampler?.stop();
     if (usage) await usage.flushed();
   }

@@ -1,32 +1,43 @@
 /** Watches nodes catch up after an outage. */
 
-import { probeNodes, serviceRequests, wait } from './node-probes.ts';
+import { promptNewLeader } from './new-leader.ts';
+import { probeNodes, probeWrite, wait } from './node-probes.ts';
 import type { Recovery } from './recovery.ts';
-import { retryEach } from './retry.ts';
 
 /** In election timeouts. */
 const pollTimeouts = 0.25;
 
-/** The highest commit index, or -1 if it is not known. */
-export async function highestCommit({ core, evidence }: Recovery): Promise<number> {
+export interface Goal {
+  /** The highest commit index, or -1 if it is not known. */
+  readonly index: number;
+  readonly leaders: readonly string[];
+}
+
+export async function currentGoal({ core, evidence }: Recovery): Promise<Goal> {
   const statuses = evidence.traits.declared.reportsCommits ? await core.statuses() : [];
-  return Math.max(-1, ...statuses.map(({ commitIndex = -1 }) => commitIndex));
+  return {
+    index: Math.max(-1, ...statuses.map(({ commitIndex = -1 }) => commitIndex)),
+    leaders: statuses.flatMap(({ node, role }) => (role === 'leader' ? node : [])),
+  };
 }
 
 /**
- * Waits until each node has rejoined and reached the commit index `goal`, which is -1 if it is not
- * known. The limit counts from the node's last progress. Clients write at `loaded` meanwhile.
+ * Waits until each node has rejoined and reached the goal. The limit counts from the node's last
+ * progress. Clients write at `loaded` meanwhile.
  */
 export async function probeCatchUp(
   recovery: Recovery,
   nodes: readonly string[],
-  goal: number,
+  { index: goal, leaders }: Goal,
   loaded: readonly string[],
 ): Promise<boolean> {
   const { core, patience, run } = recovery;
   const { world } = run.stage.system;
   const fromNs = core.clock.nowNs();
+  // If no other node took over, a returning node may only believe that it still leads.
+  const unelected = leaders.every((one) => nodes.includes(one)) ? nodes : [];
   for (const node of nodes) {
+    const prompt = promptNewLeader(recovery, [node], unelected);
     const hasIndex = goal >= 0 && core.nodes.includes(node);
     let [index, grewNs] = [-1, fromNs];
     for (;;) {
@@ -36,6 +47,7 @@ export async function probeCatchUp(
       if (now > index) [index, grewNs] = [now, core.clock.nowNs()];
       const isBack = hasIndex ? index >= goal : !(await world.notJoined?.())?.includes(node);
       if (isBack || core.clock.nowNs() - grewNs >= patience.recoveryTimeoutMs * 1e6) break;
+      await prompt(statuses, goal);
       await wait(recovery, pollTimeouts);
     }
     if (!hasIndex) continue;
@@ -62,9 +74,8 @@ export async function probeNextEntry(
   returned: readonly string[],
   node: string,
 ): Promise<boolean> {
-  const writes = serviceRequests(recovery).flatMap((one) => (one.isRead ? [] : { ...one, node }));
   return (
-    (await retryEach(recovery, 'return', writes.slice(0, 1))) &&
-    probeCatchUp(recovery, returned, await highestCommit(recovery), [])
+    (await probeWrite(recovery, 'return', node)) &&
+    probeCatchUp(recovery, returned, await currentGoal(recovery), [])
   );
 }

@@ -2,10 +2,10 @@
 
 import { BadInput, HarnessFailure, messageOf } from '#packages/core/errors';
 import type { Miss } from '#packages/core/observation';
-import { stallMsOf } from '../../system-kind/stall.ts';
 import { type FinalCheck, finalChecksOf } from '../../system-kind/tolerance.ts';
 import { appliesTo } from '../rules/all.ts';
 import { calmLeaderStays } from '../rules/replication.ts';
+import { withRecoveryLimit } from './limit.ts';
 import { serviceRequests } from './node-probes.ts';
 import { probeReconfiguration, probeTransfers } from './operations.ts';
 import { type OutageCheck, probeOutages } from './outages.ts';
@@ -48,18 +48,12 @@ const checks: Readonly<Record<FinalCheck, Check>> = {
   reconfiguration: probeReconfiguration,
 };
 
-export async function runFinalChecks(given: Recovery): Promise<boolean> {
-  const { run, patience, record } = given;
-  // These checks cause elections, which a short recovery timeout need not allow for.
-  const recoveryTimeoutMs = Math.max(
-    patience.recoveryTimeoutMs,
-    stallMsOf(given.electionTimeoutMs, given.isStrict),
-  );
-  const recovery = { ...given, patience: { opTimeoutMs: patience.opTimeoutMs, recoveryTimeoutMs } };
+export async function runFinalChecks(recovery: Recovery): Promise<boolean> {
+  const { run, record } = recovery;
   for (const name of finalChecksOf(run.spec)) {
     run.onPhase?.(`final check: ${name}`);
     record({ kind: 'check', name });
-    const result = await checks[name](recovery).catch((error: unknown) => {
+    const result = await checks[name](withRecoveryLimit(recovery)).catch((error: unknown) => {
       if (error instanceof HarnessFailure || error instanceof BadInput) throw error;
       record({ kind: 'check-error', name, error: messageOf(error) });
       return false;

@@ -2,7 +2,6 @@
 
 import { membership } from '#nemesis/membership';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
-import { stallMsOf } from '../../system-kind/stall.ts';
 import { recordsOf } from '../rules/probes.ts';
 import { distinctViews } from '../rules/replication.ts';
 import { wait } from './node-probes.ts';
@@ -25,7 +24,7 @@ export const hasUnfinishedChange = (recovery: Recovery): boolean =>
 
 /** Waits until the members agree on the voters. Resolves with whether to go on. */
 export async function probeMembers(recovery: Recovery): Promise<boolean> {
-  const { run, core, patience, electionTimeoutMs } = recovery;
+  const { run, core, patience } = recovery;
   const { operator } = run.stage.system.world;
   if (operator?.memberViews === undefined) return true;
   if (hasUnfinishedChange(recovery)) await core.learnMembers();
@@ -33,7 +32,7 @@ export async function probeMembers(recovery: Recovery): Promise<boolean> {
   if (!confirmations(recovery).includes(true)) return true;
   if (core.nodes.length < 2) return true;
   const fromNs = core.clock.nowNs();
-  const limitMs = Math.max(patience.recoveryTimeoutMs, stallMsOf(electionTimeoutMs, false));
+  const limitMs = patience.recoveryTimeoutMs;
   while (!core.signal.aborted) {
     const views = await operator.memberViews();
     const [isAgreed, untilNs] = [distinctViews(views).length < 2, core.clock.nowNs()];

@@ -49,3 +49,9 @@ export async function probeNodes(
   const prober = step === 'outage' ? { ...recovery, core: { ...core, nodes } } : recovery;
   return (await retryEach(prober, step, requests)) && !core.signal.aborted;
 }
+
+/** Resolves with whether one write at this node was served. */
+export function probeWrite(recovery: Recovery, step: Step, node: string): Promise<boolean> {
+  const write = serviceRequests(recovery).find(({ isRead }) => !isRead);
+  return retryEach(recovery, step, write ? [{ ...write, node }] : []);
+}

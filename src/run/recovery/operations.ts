@@ -4,17 +4,20 @@ import { membership, transfer } from '#nemesis/index';
 import { type Operator, type Said, Unavailable } from '#nemesis/world/world';
 import type { Miss } from '#packages/core/observation';
 import { systems } from '../../systems/index.ts';
-import { operationTimeouts } from '../rules/fault-tolerance.ts';
 import type { RecordOf } from '../rules/probes.ts';
 import { isExcluded } from '../spec/possible-faults.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { probeNodes, wait } from './node-probes.ts';
+import { probeOldData } from './old-data.ts';
 import type { Recovery } from './recovery.ts';
 
 /**
  * A request that the cluster accepted may still be abandoned, and is not resent by the operator.
  */
 const fewestAttempts = 3;
+
+/** In election timeouts. One attempt may time out, and a new member has to catch up first. */
+const operationTimeouts = 60;
 
 const operatorFor = ({ run: { spec, stage } }: Recovery, kind: string): Operator | undefined =>
   systems.get(spec.system)?.offers?.includes(kind) && !isExcluded(kind, [spec.system])
@@ -29,11 +32,17 @@ async function complete(
 ): Promise<boolean> {
   const { clock, signal } = recovery.core;
   const fromNs = clock.nowNs();
-  const deadlineNs = fromNs + operationTimeouts * recovery.electionTimeoutMs * 1e6;
+  const { patience, electionTimeoutMs, isStrict } = recovery;
+  const limitMs = Math.max(
+    operationTimeouts * electionTimeoutMs,
+    isStrict ? 0 : patience.recoveryTimeoutMs,
+  );
+  const deadlineNs = fromNs + limitMs * 1e6;
   for (let attempts = 1; !signal.aborted; attempts += 1) {
     const said = await request();
     const error = said.kind === 'confirmed' ? undefined : said.why;
     if (error === undefined || (clock.nowNs() >= deadlineNs && attempts >= fewestAttempts)) {
+      if (error !== undefined && !isStrict) recovery.record({ kind: 'limit', ms: limitMs });
       recovery.record({ kind: 'operation', ...what, error, fromNs, untilNs: clock.nowNs() });
       return error === undefined;
     }
@@ -114,6 +123,7 @@ export async function probeTransfers(recovery: Recovery): Promise<boolean | Miss
   for (const node of nodes) {
     if (!(await transferTo(recovery, node))) return false;
     if (!(await probeNodes(recovery, 'operation', recovery.core.nodes))) return false;
+    if (!(await probeOldData(recovery, 'operation'))) return false;
   }
   return true;
 }
@@ -130,6 +140,7 @@ export async function probeReconfiguration(recovery: Recovery): Promise<boolean 
     };
   }
   if (!(await transferTo(recovery, (await candidates(recovery))[0]))) return false;
+  if (!(await probeOldData(recovery, 'operation'))) return false;
   const before = world.nodes;
   const skipped = (cause: string): Miss => ({
     cause,
@@ -142,12 +153,15 @@ export async function probeReconfiguration(recovery: Recovery): Promise<boolean 
     return skipped('a member was down');
   try {
     const added = await operator.startSpare();
-    const canLead = rolesOf(run.spec, [...before, added]).voters.includes(added);
+    const { voters, servers } = rolesOf(run.spec, [...before, added]);
+    const readers = servers.includes(added) ? [added, ...core.nodes] : core.nodes;
     return (
       (await changeTo(recovery, operator, [...before, added])) &&
-      (await transferTo(recovery, canLead ? added : undefined)) &&
+      (await transferTo(recovery, voters.includes(added) ? added : undefined)) &&
+      (await probeOldData(recovery, 'operation', readers)) &&
       (await changeTo(recovery, operator, before)) &&
-      (await probeNodes(recovery, 'operation', core.nodes))
+      (await probeNodes(recovery, 'operation', core.nodes)) &&
+      (await probeOldData(recovery, 'operation'))
     );
   } catch (error) {
     // No spare is left, or the change would leave too few undamaged members.

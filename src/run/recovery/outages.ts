@@ -12,10 +12,12 @@ import { known } from '../spec/known.ts';
 import { isExcluded, possibleKinds } from '../spec/possible-faults.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn, type TestSpec } from '../spec/spec.ts';
-import { highestCommit, probeCatchUp, probeNextEntry } from './catch-up.ts';
+import { currentGoal, type Goal, probeCatchUp, probeNextEntry } from './catch-up.ts';
 import { isolate } from './isolation.ts';
+import { withRecoveryLimit } from './limit.ts';
 import { hasUnfinishedChange } from './members.ts';
 import { probeNodes, wait } from './node-probes.ts';
+import { probeOldData } from './old-data.ts';
 import { requestFutileTransfer } from './operations.ts';
 import type { Recovery } from './recovery.ts';
 
@@ -115,7 +117,7 @@ async function probeOutage(recovery: Recovery, outage: Outage): Promise<boolean 
   const fromNs = core.clock.nowNs();
   const [begun, ended] = outageRemarks[fault];
   remark(begun);
-  let goal: number;
+  let goal: Goal;
   let observe: Observe | undefined;
   let seen: Observation | undefined;
   try {
@@ -125,9 +127,10 @@ async function probeOutage(recovery: Recovery, outage: Outage): Promise<boolean 
     if (!(await servesThrough(recovery, up, length))) return false;
     const isRequested = outage.hasTransfer && (await requestFutileTransfer(recovery, down));
     if (isRequested && !(await probeNodes(recovery, 'outage', up))) return false;
-    goal = await highestCommit(recovery);
-    // The return may cause an election, and a new leader need not commit without a write. So every
-    // possible successor first learns that commit index.
+    if (!(await probeOldData(recovery, 'outage', up))) return false;
+    goal = await currentGoal(recovery);
+    // The return is likely to cause an election. A successor that knows this commit index needs no
+    // write to reach it, so the cluster can stay idle.
     if (fault === 'partition') await wait(recovery, 1);
   } finally {
     if (!core.signal.aborted) {
@@ -140,16 +143,14 @@ async function probeOutage(recovery: Recovery, outage: Outage): Promise<boolean 
     const { cause, remedy, isOptional } = seen;
     return { cause, remedy, ...(isOptional && { isOptional }) };
   }
-  // Peers that reconnect with exponential backoff may wait about as long as the outage lasted.
-  const recoveryTimeoutMs =
-    recovery.patience.recoveryTimeoutMs + (core.clock.nowNs() - fromNs) / 1e6;
-  const patient = { ...recovery, patience: { ...recovery.patience, recoveryTimeoutMs } };
-  const [writer] = fault === 'partition' && goal >= 0 ? up : [];
-  if (goal < 0) await wait(recovery, timeouts.rejoin);
+  const patient = withRecoveryLimit(recovery, (core.clock.nowNs() - fromNs) / 1e6);
+  const [writer] = fault === 'partition' && goal.index >= 0 ? up : [];
+  if (goal.index < 0) await wait(recovery, timeouts.rejoin);
   return (
     (await probeCatchUp(patient, down, goal, isUnderLoad ? up.slice(0, 1) : [])) &&
     (writer === undefined || (await probeNextEntry(patient, down, writer))) &&
-    probeNodes(patient, 'return', core.nodes)
+    (await probeNodes(patient, 'return', core.nodes)) &&
+    probeOldData(patient, 'return')
   );
 }
 
@@ -179,7 +180,7 @@ export async function probeOutages(recovery: Recovery, name: OutageCheck): Promi
     const others = [...open, ...order].filter((node) => name !== 'pauses' || node !== primary);
     const down = tolerated(recovery, [...new Set([...first, ...others])], primary);
     if (!down.some((node) => open.has(node))) break;
-    const isServed = await probeOutage(recovery, {
+    const isServed = await probeOutage(withRecoveryLimit(recovery), {
       down,
       primary,
       fault,

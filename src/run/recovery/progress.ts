@@ -13,15 +13,8 @@ import type { NodeStatus } from '#packages/core/node-status';
 import type { Stage } from '../../system-kind/stage.ts';
 import { type Core, stallMsOf, stallTimeouts, stallTimer } from '../../system-kind/stall.ts';
 import { laggingNodes, leaderChangesMax } from '../rules/replication.ts';
-import {
-  once,
-  type Probe,
-  type Prober,
-  plainProbe,
-  type Result,
-  retryEach,
-  send,
-} from './retry.ts';
+import type { OnStatuses } from './new-leader.ts';
+import { type Probe, type Prober, plainProbe, type Result, retryEach, send } from './retry.ts';
 
 /**
  * In election timeouts: without progress, for the second round of probes, in total, and of an idle
@@ -121,8 +114,8 @@ export async function probeService(prober: ProgressProber, isRepeat = false): Pr
 }
 
 /**
- * A leader change after the heal may lose a request, so each probe is sent once more. Its usual
- * timeout also reveals endless refusals, which look like silence.
+ * A leader change after the heal may lose a request, so each probe is sent again, for the rest of
+ * the recovery timeout. Its usual timeout also reveals endless refusals, which look like silence.
  */
 async function retrySilent(
   prober: ProgressProber,
@@ -133,11 +126,17 @@ async function retrySilent(
     if (outcome.kind === 'ok') return undefined;
     return outcome.kind === 'fail' ? outcome.error : '';
   };
+  const { core, patience } = prober;
+  const recoveryTimeoutMs = Math.max(
+    0,
+    patience.recoveryTimeoutMs - (core.clock.nowNs() - fromNs) / 1e6,
+  );
+  const rest = { core, patience: { opTimeoutMs: patience.opTimeoutMs, recoveryTimeoutMs } };
   let isServed = true;
   for (const sent of silent) {
     const result: Result =
       isServed && !prober.isStrict
-        ? await send(once(prober), sent.node, [{ request: sent.call, errorOf }])
+        ? await send(rest, sent.node, [{ request: sent.call, errorOf }])
         : { outcome: 'failed', attempts: 0 };
     isServed &&= result.outcome !== 'failed';
     prober.record({
@@ -183,10 +182,16 @@ export async function settle(
   return { ...left, statuses: last };
 }
 
-export async function probeConvergence(prober: ProgressProber): Promise<boolean> {
-  const { core } = prober;
+export async function probeConvergence(
+  prober: ProgressProber,
+  onStatuses?: OnStatuses,
+): Promise<boolean> {
+  const { core, patience, isStrict } = prober;
+  const usual = limitOf(prober, progressLimits.stall);
+  const stallMs = isStrict ? usual.stallMs : patience.recoveryTimeoutMs;
+  const totalMs = Math.max(usual.totalMs, 2 * stallMs);
   const fromNs = core.clock.nowNs();
-  const found = await settle(core, limitOf(prober, progressLimits.stall));
+  const found = await settle(core, { stallMs, totalMs, onStatuses });
   const time = { fromNs, untilNs: core.clock.nowNs() };
   if (found.behind.length + found.owing.length > 0) await core.learnMembers();
   const indices = commitIndicesOf(core, found.statuses);
@@ -221,10 +226,15 @@ function newestLeader(statuses: readonly NodeStatus[]): string {
 
 const usualPollMs = 20;
 
+/** Polls of a program are costly, and the recovery limit may be minutes. */
+const slowPolls = { afterMs: 8000, ms: 500 };
+
 interface Limit {
   /** The limit without progress. */
   readonly stallMs: number;
   readonly totalMs: number;
+  /** Called after each poll that does not end the wait. */
+  readonly onStatuses?: OnStatuses | undefined;
 }
 
 const limitOf = ({ electionTimeoutMs, isStrict }: ProgressProber, stall: number): Limit => ({
@@ -238,7 +248,7 @@ const limitOf = ({ electionTimeoutMs, isStrict }: ProgressProber, stall: number)
  */
 async function untilStall(
   core: Core,
-  { stallMs, totalMs }: Limit,
+  { stallMs, totalMs, onStatuses }: Limit,
   countLeft: (statuses: readonly NodeStatus[]) => number,
   done?: AbortSignal,
 ): Promise<boolean> {
@@ -256,7 +266,9 @@ async function untilStall(
     const indices = commitIndicesOf(core, now).map(([, index]) => index);
     const idleNs = Math.min(stalledNs(indices), nowNs - fewest.sinceNs);
     if (idleNs >= stallMs * 1e6 || nowNs - fromNs >= totalMs * 1e6) return false;
-    await clock.sleepUntil(nowNs + pollMs * 1e6, signal);
+    if (onStatuses) await onStatuses(now, Math.max(...indices));
+    const isSlow = onStatuses !== undefined && idleNs > slowPolls.afterMs * 1e6;
+    await clock.sleepUntil(nowNs + Math.max(pollMs, isSlow ? slowPolls.ms : 0) * 1e6, signal);
     if (done?.aborted) return true;
   }
 }

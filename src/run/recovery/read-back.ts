@@ -15,6 +15,9 @@ const usualValue = 1;
 const firstValue = 100;
 const excerptLength = 100;
 
+export const excerptOf = (result: unknown): string =>
+  inspect(result, { breakLength: Infinity }).slice(0, excerptLength);
+
 /**
  * These reads need not show the latest write: a decision is final, and a poll returns one batch.
  */
@@ -55,7 +58,7 @@ async function readBackAt(
     );
     const untilNs = clock.nowNs();
     if (seen !== undefined || (untilNs >= deadlineNs && written.length >= fewestInvisibleWrites)) {
-      const lastRead = inspect(result, { breakLength: Infinity }).slice(0, excerptLength);
+      const lastRead = excerptOf(result);
       recovery.record({ kind: 'read-back', node, written, seen, lastRead, fromNs, untilNs });
       return seen === undefined ? undefined : written.length;
     }

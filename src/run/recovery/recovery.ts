@@ -22,7 +22,10 @@ import { toleranceOf } from '../rules/traits.ts';
 import { known } from '../spec/known.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { runFinalChecks } from './final-checks.ts';
+import { longestOutageMs, withRecoveryLimit } from './limit.ts';
 import { probeMembers } from './members.ts';
+import { promptNewLeader } from './new-leader.ts';
+import { probeOldDataAfterHeal } from './old-data.ts';
 import {
   coreOf,
   type ProgressProber,
@@ -74,6 +77,7 @@ function startRecovery(run: Performance, nodes: readonly string[]): Recovery {
     reportsCommits: stage.system.hasLog ?? kind.hasLog ?? kind.leaderless !== true,
   };
   record({ kind: 'start', nodes: core.nodes, declared });
+  if (!stage.isStrict) record({ kind: 'limit', ms: spec.recoveryTimeoutMs });
   return {
     run,
     running: nodes,
@@ -103,6 +107,22 @@ const inspectNodes: Step = async ({ run, core, record }) => {
   return defect === undefined;
 };
 
+/** For a step that waits for every replica, including one whose peers have yet to reconnect. */
+const afterFaults =
+  (step: Step): Step =>
+  (recovery) =>
+    step(
+      recovery.isStrict
+        ? recovery
+        : withRecoveryLimit(recovery, longestOutageMs(recovery.evidence.history)),
+    );
+
+const converge: Step = (recovery) =>
+  probeConvergence(
+    recovery,
+    recovery.isStrict ? undefined : promptNewLeader(recovery, recovery.core.nodes),
+  );
+
 function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): readonly Step[] {
   const { requests, isStrict } = recovery;
   const { spec, traits } = recovery.evidence;
@@ -118,11 +138,12 @@ function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): readonly St
     repeatsWorkload && probeFailedOperations,
     () => probeService(recovery, true),
     appliesTo(writesAreVisible, spec) && probeReadBack,
-    probeMembers,
-    traits.declared.reportsCommits === true && probeConvergence,
+    probeOldDataAfterHeal,
+    afterFaults(probeMembers),
+    traits.declared.reportsCommits === true && afterFaults(converge),
     isStrict && probeIdleLeader,
     runFinalChecks,
-    spec.finalChecks !== undefined && probeMembers,
+    spec.finalChecks !== undefined && afterFaults(probeMembers),
     inspectNodes,
   ].filter((step) => step !== false);
 }

@@ -14,7 +14,7 @@ export interface Probe {
    */
   readonly reach?: 'own' | 'refused' | 'any';
   /** Undefined if the outcome shows service. */
-  readonly errorOf: (outcome: Outcome) => string | undefined;
+  readonly errorOf: (outcome: Outcome, sentTo: string) => string | undefined;
 }
 
 export interface Patience {
@@ -33,9 +33,9 @@ export const plainProbe = (request: unknown): Probe => ({
 export const directly = ({ request, errorOf }: Probe): Probe => ({
   request,
   reach: 'own',
-  errorOf: (outcome) =>
+  errorOf: (outcome, sentTo) =>
     outcome.node === undefined
-      ? errorOf(outcome)
+      ? errorOf(outcome, sentTo)
       : (outcome.refusal ?? `redirected to ${outcome.node}`),
 });
 
@@ -64,7 +64,7 @@ function sender(core: Core, node: string) {
       for (const next of reach === 'own' ? [node] : new Set([node, ...core.nodes])) {
         const connection = getOrCreate(connections, next, () => core.connect(next));
         const outcome = await connection.call(request, timeoutMs);
-        error = errorOf(outcome);
+        error = errorOf(outcome, next);
         if (error === undefined || core.signal.aborted) break;
         if (reach === 'refused' && (outcome.kind === 'fail' || outcome.node !== undefined))
           continue;
@@ -88,7 +88,7 @@ export type Result = Pick<RequestRecord, 'outcome' | 'attempts' | 'error'>;
 
 /** Sends the probes in turn until one is served. The error is the last one of the first probe. */
 export async function send(
-  { core, patience: { opTimeoutMs, recoveryTimeoutMs } }: Prober,
+  { core, patience: { opTimeoutMs, recoveryTimeoutMs } }: Pick<Prober, 'core' | 'patience'>,
   node: string,
   probes: readonly Probe[],
 ): Promise<Result> {

@@ -71,6 +71,7 @@ const violationOf = (explanation: string | undefined): Violation[] =>
 export const someWriteSucceeds: Rule = {
   name: 'some-write-succeeds',
   requires: 'At least one write of the workload succeeds.',
+  assumes: 'Nothing.',
   otherwise: 'idle',
   check: (run) => violationOf(noWrite(run)),
 };
@@ -78,6 +79,7 @@ export const someWriteSucceeds: Rule = {
 export const quorumRemains: Rule = {
   name: 'quorum-remains',
   requires: 'The faults leave enough nodes for the final reads.',
+  assumes: 'Nothing.',
   otherwise: 'idle',
   check: (run) => violationOf(noFinalOperation(run)),
 };

@@ -14,6 +14,7 @@ import {
 } from './fault-tolerance.ts';
 import { dataIsReadable, finalReadsInTime, replicasServeReads } from './final-reads.ts';
 import { inspectedRules, trafficIsBounded } from './monitored.ts';
+import { oldDataIsRead, oldDataSurvives } from './old-data.ts';
 import {
   calmLeaderStays,
   newNodesJoin,
@@ -31,6 +32,7 @@ import { type Records, Traits } from './traits.ts';
 
 export const rules: readonly Rule[] = [
   writesAreVisible,
+  oldDataSurvives,
   healedClusterServes,
   dataIsReadable,
   nodesEndAlike,
@@ -49,6 +51,7 @@ export const rules: readonly Rule[] = [
   replicasServeReads,
   followersServe,
   failedOperationsRecover,
+  oldDataIsRead,
   someWriteSucceeds,
   quorumRemains,
   finalReadsInTime,

@@ -6,7 +6,7 @@ import { quotedError } from '#packages/core/metrics/client-errors';
 import { playedFaultsOf } from '#packages/core/metrics/fault-windows';
 import { type PlayedFault, standstills } from '#packages/core/metrics/standstills';
 import { stallMsOf } from '../../system-kind/stall.ts';
-import { systems } from '../../systems/index.ts';
+import { algorithmOf, systems } from '../../systems/index.ts';
 import { membersAt } from '../execute/member-marks.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
 import { workloadOf } from '../folder/recorded.ts';
@@ -20,6 +20,16 @@ import type { Evidence, Rule, Violation } from './rule.ts';
 const asKillIfStopping = ({ kind, ...fault }: PlayedFault): PlayedFault =>
   kind === undefined || faults.get(kind)?.stopsNodes === true ? fault : { kind, ...fault };
 
+/** Peers that reconnect with exponential backoff may wait about as long as a fault lasted. */
+const mayBeBackoff = (
+  { fromNs, untilNs }: { readonly fromNs: number; readonly untilNs: number },
+  played: readonly PlayedFault[],
+): boolean =>
+  played.some(
+    ({ startNs, endNs, outcome }) =>
+      outcome.kind === 'installed' && endNs <= fromNs && untilNs - endNs < endNs - startNs,
+  );
+
 /**
  * Intervals of stable faults in which a healthy, connected majority had requests and served none.
  */
@@ -31,7 +41,10 @@ function stallsUnderFaults({ history, spec, traits }: Evidence): Violation[] {
   const limitMs = Math.min(spec.recoveryTimeoutMs, stallMsOf(timeoutMs, false));
   const endNs = phaseStartNs(history, 'heal') ?? history.at(-1)?.time ?? 0;
   const nodes = nodesOf(spec);
-  const found = standstills(history, playedFaultsOf(history).map(asKillIfStopping), {
+  const played = playedFaultsOf(history);
+  const isProgram = algorithmOf(spec.system) === undefined;
+  const setting = limitMs < spec.recoveryTimeoutMs ? '`electionTimeoutMs`' : '--recovery-timeout';
+  const found = standstills(history, played.map(asKillIfStopping), {
     nodes,
     membersAt: (ns) => membersAt(history, nodes, ns),
     rolesOf: (members) => rolesOf(spec, members),
@@ -46,6 +59,7 @@ function stallsUnderFaults({ history, spec, traits }: Evidence): Violation[] {
     membersAt(history, nodes, ns).filter((node) => !core.includes(node));
   return found
     .filter(({ core, fromNs }) => !traits.excuses(absent(core, fromNs)))
+    .filter((stall) => !isProgram || !mayBeBackoff(stall, played))
     .map(({ core, fromNs, untilNs, asked, only, error }) => ({
       fromNs,
       untilNs,
@@ -53,6 +67,7 @@ function stallsUnderFaults({ history, spec, traits }: Evidence): Violation[] {
       explanation:
         `${core.join(', ')} ${core.length === 1 ? 'was healthy' : 'were healthy and connected'} from ${(fromNs / 1e9).toFixed(1)} to ${(untilNs / 1e9).toFixed(1)} s, ` +
         `but completed none of ${asked} ${only ?? 'requests'}${error === undefined ? '' : `: ${quotedError(error)}`}` +
+        (isProgram ? ` (limit: ${limitMs / 1000} s, from ${setting})` : '') +
         (absent(core, fromNs).length > 0 ? traits.toleranceAdvice : ''),
     }));
 }
@@ -61,6 +76,7 @@ export const calmMajorityServes: Rule = {
   name: 'calm-majority-serves',
   requires:
     'During the workload, neither reads nor writes [stall](liveness.md#during-faults) while a quorum is healthy.',
+  assumes: 'Once peers have reconnected, a quorum serves within 30 times `electionTimeoutMs`.',
   otherwise: 'liveness failure',
   check: stallsUnderFaults,
 };

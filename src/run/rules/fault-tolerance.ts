@@ -9,6 +9,19 @@ export const outageChecks = ['failover', 'pauses', 'isolation', 'long-outage'] a
 
 const states = { kill: 'down', pause: 'paused', partition: 'isolated' } as const;
 
+export const duringOutage = ({ down, fault }: RecordOf<'outage'>): string =>
+  ` while only ${listed(down)} ${down.length === 1 ? 'was' : 'were'} ${states[fault]}`;
+
+export const afterOutage = ({ down }: RecordOf<'outage'>): string =>
+  ` after the outage of ${listed(down)} had ended`;
+
+const nameOf = ({ operation, nodes }: RecordOf<'operation'>): string =>
+  operation === 'transfer'
+    ? `the leadership transfer to ${nodes.join()}`
+    : `the membership change to {${nodes.join(', ')}}`;
+
+export const afterOperation = (done: RecordOf<'operation'>): string => ` after ${nameOf(done)}`;
+
 /** Probing ends at the first failure, so only the last outage can have one. */
 function lastOutage({ probes, traits }: Evidence): RecordOf<'outage'> | undefined {
   const outage = recordsOf(probes, 'outage').at(-1);
@@ -18,19 +31,19 @@ function lastOutage({ probes, traits }: Evidence): RecordOf<'outage'> | undefine
 export const majorityServes: Rule = {
   name: 'majority-serves',
   requires: 'While nodes are down that the system `tolerates`, the others serve reads and writes.',
+  assumes: 'Failover needs no operator.',
   otherwise: 'liveness failure',
   finalChecks: outageChecks,
   check(evidence) {
-    const { down, fault } = lastOutage(evidence) ?? {};
-    if (down === undefined || fault === undefined) return [];
-    const state = `${down.length === 1 ? 'was' : 'were'} ${states[fault]}`;
+    const outage = lastOutage(evidence);
+    if (outage === undefined) return [];
     const last = evidence.probes.findLast(({ kind }) =>
       ['outage', 'futile-transfer'].includes(kind),
     );
     const after =
       last?.kind === 'futile-transfer' ? `, after a leadership transfer to ${last.node}` : '';
     return violationBy(unservedIn(evidence.probes, 'outage'), evidence.traits.toleranceAdvice).map(
-      (one) => ({ ...one, when: ` while only ${listed(down)} ${state}${after}` }),
+      (one) => ({ ...one, when: duringOutage(outage) + after }),
     );
   },
 };
@@ -49,12 +62,13 @@ export const returningNodeRecovers: Rule = {
   name: 'returning-node-recovers',
   requires:
     'A node that returns to an idle cluster catches up before any write, if it reports its commit index. Then all nodes serve.',
+  assumes: 'As `nodes-end-alike`. Omit `committed` if replicas catch up only on demand.',
   otherwise: 'liveness failure',
   finalChecks: outageChecks,
   check(evidence) {
-    const { down } = lastOutage(evidence) ?? {};
-    if (down === undefined) return [];
-    const when = ` after the outage of ${listed(down)} had ended`;
+    const outage = lastOutage(evidence);
+    if (outage === undefined) return [];
+    const when = afterOutage(outage);
     const unserved = violationBy(unservedIn(evidence.probes, 'return'));
     return [...lagging(evidence, false), ...unserved.map((one) => ({ ...one, when }))];
   },
@@ -63,6 +77,7 @@ export const returningNodeRecovers: Rule = {
 export const followerCatchesUp: Rule = {
   name: 'follower-catches-up',
   requires: 'A node that returns while clients write catches up, if it reports its commit index.',
+  assumes: 'Writes at one node reach every replica, not just a quorum.',
   otherwise: 'liveness failure',
   finalChecks: ['failover'],
   check: (evidence) => [
@@ -75,6 +90,7 @@ export const followerCatchesUp: Rule = {
 export const finalChecksFinish: Rule = {
   name: 'final-checks-finish',
   requires: 'The nodes of a final check can be stopped and started.',
+  assumes: 'A node restarts within `startTimeoutMs`.',
   otherwise: 'inconclusive',
   check: ({ probes }) =>
     recordsOf(probes, 'check-error').map(({ name, error }) => ({
@@ -83,33 +99,27 @@ export const finalChecksFinish: Rule = {
     })),
 };
 
-/** In election timeouts. One attempt may time out, and a new member has to catch up first. */
-export const operationTimeouts = 60;
-
 function failedOperations(
   { probes }: Evidence,
   kind: RecordOf<'operation'>['operation'],
 ): Violation[] {
   const last = recordsOf(probes, 'operation').at(-1);
   if (last?.operation !== kind) return [];
-  const { nodes, error, fromNs, untilNs } = last;
-  const what =
-    kind === 'transfer'
-      ? `the leadership transfer to ${nodes.join()}`
-      : `the membership change to {${nodes.join(', ')}}`;
+  const { error, fromNs, untilNs } = last;
   if (error === undefined) {
     return violationBy(unservedIn(probes, 'operation')).map((one) => ({
       ...one,
-      when: ` after ${what}`,
+      when: afterOperation(last),
     }));
   }
-  const explanation = `${what} did not complete within ${operationTimeouts} election timeouts (last response: ${error})`;
+  const explanation = `${nameOf(last)} did not complete (last response: ${error})`;
   return [{ explanation, fromNs, untilNs }];
 }
 
 export const transferCompletes: Rule = {
   name: 'transfer-completes',
-  requires: `A leadership transfer completes within ${operationTimeouts} election timeouts, and the cluster then serves.`,
+  requires: 'A leadership transfer completes, and the cluster then serves.',
+  assumes: 'A request may be repeated. Any successor counts.',
   otherwise: 'liveness failure',
   finalChecks: ['transfers', 'reconfiguration'],
   check: (evidence) => [
@@ -120,7 +130,8 @@ export const transferCompletes: Rule = {
 
 export const membershipChangeCompletes: Rule = {
   name: 'membership-change-completes',
-  requires: `A membership change completes within ${operationTimeouts} election timeouts, and the cluster then serves.`,
+  requires: 'A membership change completes, and the cluster then serves.',
+  assumes: 'A request may be repeated. A leader may refuse its own removal.',
   otherwise: 'liveness failure',
   finalChecks: ['reconfiguration'],
   check: (evidence) => failedOperations(evidence, 'membership'),

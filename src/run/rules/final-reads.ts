@@ -27,6 +27,7 @@ const unreadKeys = (
 export const dataIsReadable: Rule = {
   name: 'data-is-readable',
   requires: 'The clients of every node can read every key of the run.',
+  assumes: 'Only a corrupted node may refuse a key.',
   otherwise: 'liveness failure',
   check: (evidence) => unreadKeys(evidence, 'failed'),
 };
@@ -34,6 +35,7 @@ export const dataIsReadable: Rule = {
 export const finalReadsInTime: Rule = {
   name: 'final-reads-in-time',
   requires: '`--op-timeout` suffices for the final reads.',
+  assumes: 'Nothing.',
   otherwise: 'idle',
   check: (evidence) =>
     unreadKeys(evidence, 'served').map(({ explanation }) => ({
@@ -45,6 +47,7 @@ export const replicasServeReads: Rule = {
   name: 'replicas-serve-reads',
   requires:
     'Under `eventual` consistency, every node serves its final reads itself, unless only the leader serves reads.',
+  assumes: 'Every node has every key.',
   otherwise: 'inconclusive',
   check: ({ probes }) =>
     recordsOf(probes, 'unread').flatMap((unread) =>

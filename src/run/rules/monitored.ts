@@ -8,6 +8,7 @@ export const trafficIsBounded: Rule = {
   name: 'traffic-is-bounded',
   requires:
     'There is no [message storm](liveness.md#message-storms-and-the-work-budget) at any time.',
+  assumes: 'Retries are paced.',
   otherwise: 'liveness failure',
   limit: { to: 'simulation', reason: 'Only the simulator counts every message.' },
   check({ history }) {
@@ -22,6 +23,7 @@ export const inspections = ({ probes }: Evidence, name: Stall['rule']): readonly
 const inspected = (name: Stall['rule'], requires: string): Rule => ({
   name,
   requires,
+  assumes: 'The node compacts its log.',
   otherwise: 'liveness failure',
   limit: {
     to: 'simulated built-in algorithms',

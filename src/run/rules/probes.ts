@@ -36,11 +36,15 @@ const steps = [
   'outage',
   'return',
   'operation',
+  /** A write that lets a new leader commit the entries of earlier terms. */
+  'new-leader',
 ] as const;
 
 export const probeSchema = z.discriminatedUnion('kind', [
   /** `nodes` must make progress. */
   z.object({ kind: z.literal('start'), nodes, declared: declaredSchema }),
+  /** The recovery limit of the records that follow. */
+  z.object({ kind: z.literal('limit'), ms: z.number() }),
   /** A request with all of its retries. */
   z.object({
     kind: z.literal('request'),
@@ -73,6 +77,22 @@ export const probeSchema = z.discriminatedUnion('kind', [
     /** The written value that the last read returned, if any. */
     seen: z.number().optional(),
     lastRead: z.string(),
+    ...interval,
+  }),
+  /** One round of reads of the sentinel. `text` is what a read returned instead, or its error. */
+  z.object({
+    kind: z.literal('sentinel'),
+    step: z.enum(['healed', 'outage', 'return', 'operation']),
+    reads: z.array(
+      z.object({
+        node: z.string(),
+        outcome: z.enum(['shown', 'missing', 'failed']),
+        text: z.string().optional(),
+        /** It was missing, but a later read showed it. */
+        isStale: z.boolean().optional(),
+      }),
+    ),
+    mayBeStale: z.boolean(),
     ...interval,
   }),
   /** The state of the replicas when they had converged or stalled. -1: no index was reported. */

@@ -19,6 +19,8 @@ export const distinctViews = (views: RecordOf<'members'>['views']): string[] =>
 export const nodesEndAlike: Rule = {
   name: 'nodes-end-alike',
   requires: 'The replicas converge on one commit index and one membership, if they report them.',
+  assumes:
+    "Followers learn their leader's commit index without requests. A new leader may need a write first.",
   otherwise: 'liveness failure',
   check: ({ probes }) => [
     ...recordsOf(probes, 'commits').flatMap(({ indices, fromNs, untilNs }) => {
@@ -37,6 +39,7 @@ export const nodesEndAlike: Rule = {
 export const requestsAreAnswered: Rule = {
   name: 'requests-are-answered',
   requires: 'Every request that reached a node gets a response.',
+  assumes: 'A node responds even after it has lost its leadership.',
   otherwise: 'liveness failure',
   limit: {
     to: 'simulated built-in algorithms',
@@ -59,6 +62,7 @@ export const calmLeaderStays: Rule = {
   name: 'calm-leader-stays',
   requires:
     'An idle cluster does not change its leader in two consecutive periods of 20 election timeouts. Programs need the final check `idle`.',
+  assumes: 'Leadership does not rotate by design.',
   otherwise: 'liveness failure',
   limit: { to: 'simulation', reason: 'A busy host can cause elections.' },
   check: ({ probes }) =>
@@ -75,6 +79,7 @@ export const calmLeaderStays: Rule = {
 export const newNodesJoin: Rule = {
   name: 'new-nodes-join',
   requires: 'A new node that could not join during the faults can start after them.',
+  assumes: 'A join may be repeated.',
   otherwise: 'inconclusive',
   check: ({ probes }) =>
     recordsOf(probes, 'failed-join').map(({ node, line }) => ({

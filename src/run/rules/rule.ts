@@ -16,6 +16,8 @@ export interface Violation extends Partial<Pick<Stall, 'fromNs' | 'untilNs' | 'o
   readonly when?: string;
   /** Follows that, with its own punctuation. */
   readonly suffix?: string;
+  /** Of a safety violation. By default `lost-write`. */
+  readonly anomaly?: 'stale-read';
 }
 
 /** Why a rule cannot be checked for some kinds of system. */
@@ -32,6 +34,8 @@ type Consequence =
 export type Rule = Consequence & {
   /** One sentence of Markdown for the manual. */
   readonly requires: string;
+  /** What must be true of a correct system for it to pass, in the same form. */
+  readonly assumes: string;
   /** If omitted, it applies to every system in both worlds. */
   readonly limit?: Limit;
   /** If given, only tests with one of these can violate it. */

@@ -63,6 +63,7 @@ export const healedClusterServes: Rule = {
   name: 'healed-cluster-serves',
   requires:
     'The clients of every node can read and write. If every node served before the first fault, none may keep refusing.',
+  assumes: 'A node that does not serve a request forwards, redirects or refuses it.',
   otherwise: 'liveness failure',
   check: (evidence) => [
     ...unservedClients(evidence),
@@ -75,6 +76,7 @@ export const healedClusterServes: Rule = {
 export const followersServe: Rule = {
   name: 'followers-serve',
   requires: 'No node keeps refusing a request that two other nodes serve.',
+  assumes: 'Followers have the same role.',
   otherwise: 'inconclusive',
   limit: programsOnly,
   check: (evidence) =>
@@ -93,6 +95,7 @@ export const failedOperationsRecover: Rule = {
   name: 'failed-operations-recover',
   requires:
     'Writes succeed that had failed the last two times on a key, or the last five times on any.',
+  assumes: 'Values up to `maxValueSize` are accepted.',
   otherwise: 'inconclusive',
   limit: programsOnly,
   check: ({ spec, probes }) =>
@@ -108,6 +111,7 @@ export const fewestInvisibleWrites = 3;
 export const writesAreVisible: Rule = {
   name: 'writes-are-visible',
   requires: 'A write that a node acknowledges can be read back there.',
+  assumes: 'A stale read catches up within the recovery limit.',
   otherwise: 'safety violation',
   limit: programsOnly,
   check: ({ probes }) =>

@@ -260,6 +260,7 @@ export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
     nemesis: kinds,
     ...ownFilesOf(request, system),
     ...extrasOf(request),
+    ...sentinelOf(request, system, kinds),
     ...size,
     ...timeoutsOf(request),
     seed,
@@ -360,6 +361,16 @@ const ownFilesOf = ({ workloadFile }: TestRequest, { file }: SystemKind) => ({
   ...(file === undefined ? {} : { systemFile: file }),
   ...(workloadFile === undefined ? {} : { workloadFile: pathInTest(workloadFile) }),
 });
+
+/** The invariants of a built-in algorithm cover its old data. */
+function sentinelOf(
+  { schedule, finalChecks = [] }: TestRequest,
+  { algorithm }: SystemKind,
+  kinds: readonly string[],
+) {
+  const isDisturbed = (schedule ?? kinds).length + finalChecks.length > 0;
+  return algorithm === undefined && isDisturbed ? { sentinel: true } : {};
+}
 
 /** Fields that are omitted from the spec when they have their defaults. */
 const extrasOf = ({

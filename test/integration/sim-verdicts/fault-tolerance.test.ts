@@ -70,12 +70,18 @@ describe('fault tolerance', function () {
   for (const [defect, [check, expected]] of Object.entries({
     'needs-n1': [
       'failover',
-      /^majority-serves: write at n2, n3 .*no quorum.* while only n1 was down$/,
+      /^majority-serves: write at n2, n3 .*no quorum.* while only n1 was down \(recovery limit/,
     ],
-    'needs-n3': ['failover', /^majority-serves: .* while only n3 was down$/],
+    'needs-n3': ['failover', /^majority-serves: .* while only n3 was down \(recovery limit/],
     'gives-up': ['long-outage', /^majority-serves: /],
-    'no-idle-catch-up': ['failover', /^returning-node-recovers: n1 stayed at .* idle cluster$/],
-    'no-retry': ['isolation', /^returning-node-recovers: n1 stayed at .* idle cluster$/],
+    'no-idle-catch-up': [
+      'failover',
+      /^returning-node-recovers: n1 stayed at .* idle cluster \(recovery limit/,
+    ],
+    'no-retry': [
+      'isolation',
+      /^returning-node-recovers: n1 stayed at .* idle cluster \(recovery limit/,
+    ],
     'deaf-after-catch-up': ['isolation', /^returning-node-recovers: n1 stayed at /],
     'broken-restart': ['failover', /^returning-node-recovers: write at n1 .*still recovering/],
     'n3-cannot-lead': ['transfers', /^transfer-completes: .* to n3 .*a transfer is in progress/],
@@ -92,7 +98,7 @@ describe('fault tolerance', function () {
     const system = await systemWith();
     assert.equal(await verdictOf(system, 'waits-for-all', failover), 'passed');
     const verdict = await verdictOf(system, 'waits-for-all', { finalChecks: ['pauses'] });
-    assert.match(verdict, /^majority-serves: .* while only n[23] was paused$/);
+    assert.match(verdict, /^majority-serves: .* while only n[23] was paused \(recovery limit/);
   });
 
   it('does not blame a follower whose clients look for the leader at a paused node', async () => {
@@ -112,7 +118,7 @@ describe('fault tolerance', function () {
     );
     assert.match(
       await verdictWith('pauses', 'transfers'),
-      /paused, after a leadership transfer to n[23]$/,
+      /paused, after a leadership transfer to n[23] \(recovery limit/,
     );
   });
 

@@ -10,7 +10,7 @@ import {
 } from '../../../run/spec/build-spec.ts';
 import { warnOfIgnoredOptions } from '../../../run/spec/sim-options.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { adapterOf, systems } from '../../../systems/index.ts';
+import { adapterOf, algorithmOf, systems } from '../../../systems/index.ts';
 import { fixedPartsOf, type HuntSubject } from '../subject.ts';
 
 /**
@@ -34,7 +34,9 @@ export function buildTest(
   };
   const spec = buildGeneratedSpec(request, seed);
   warnOfIgnoredOptions(sim, spec);
-  return { ...spec, independentDraws: true };
+  // The faults and final checks are added later.
+  const isProgram = algorithmOf(system) === undefined;
+  return { ...spec, independentDraws: true, ...(isProgram && { sentinel: true }) };
 }
 
 /**
