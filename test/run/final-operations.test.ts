@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { probeReconfiguration } from '#src/run/recovery/operations';
 import { buildSpec } from '#src/run/spec/build-spec';
 
-/** The error of the last operation. `mayRemove` gets whether the node leads. */
-async function errorWith(mayRemove) {
+/** `mayRemove` gets whether the node leads, and `valueAt` the leader that reads the sentinel. */
+async function lastRecords(mayRemove, valueAt = (_leader) => 77, consistencyModels?) {
   let [leader, nowNs] = ['n1', 0];
   const operator = {
     startSpare: async () => 'n4',
@@ -22,9 +22,13 @@ async function errorWith(mayRemove) {
   const world = { nodes, operator, leaders: async () => [leader] };
   const clock = { nowNs: () => nowNs, sleepUntil: async (ns) => (nowNs = ns) };
   const records = [];
+const connect = () => ({ call: async () => ({ kind: 'ok', result: valueAt(leader), node: leader }), close() {} });
+const resultOf = ({ result }) => ({ value: result, isShown: result === 77 });
+const sentinel = { isStored: true, requests: { resultOf } };
   await probeReconfiguration({
-    run: { spec: buildSpec({ system: 'raft', nodes: 3 }, 1), stage: { system: { world } } },
-    core: { nodes, clock, signal: new AbortController().signal },
+    run: { spec: buildSpec({ system: 'raft', nodes: 3, consistencyModels }, 1), stage: { system: { world } }, workload: {}, sentinel },
+evidence: { history: [], probes: records },
+    core: { nodes, clock, connect, signal: new AbortController().signal },
     running: nodes,
     requests: [],
     own: { lastAcknowledged: () => undefined },
@@ -32,8 +36,13 @@ async function errorWith(mayRemove) {
     patience: { opTimeoutMs: 100, recoveryTimeoutMs: 1000 },
     record: (one) => records.push(one),
   });
-  assert.deepEqual(records.at(-1).nodes, nodes);
-  return records.at(-1).error;
+return Object.fromEntries(records.map((one) => [one.kind, one]));
+}
+
+async function errorWith(mayRemove) {
+const { operation } = await lastRecords(mayRemove);
+assert.deepEqual(operation.nodes, ['n1', 'n2', 'n3']);
+return operation.error;
 }
 
 describe('the final membership change of a program', () => {
@@ -41,4 +50,19 @@ describe('the final membership change of a program', () => {
     assert.equal(await errorWith((leads) => !leads), undefined);
     assert.equal(await errorWith(() => false), 'refused');
   });
+
+it('reads old data while the new member leads', async () => {
+const { sentinel } = await lastRecords(() => true, (leader) => (leader === 'n4' ? null : 77));
+assert.deepEqual(sentinel.reads[0], { node: 'n4', outcome: 'missing', text: 'null' });
+});
+
+it('tells a stale read from a lost write, and allows it under a weak guarantee', async () => {
+const lastRead = async (consistencyModels) => {
+let reads = 0;
+const valueAt = (leader) => (leader === 'n4' && reads++ < 3 ? null : 77);
+return (await lastRecords(() => true, valueAt, consistencyModels)).sentinel.reads[0];
+};
+assert.equal((await lastRead(undefined)).isStale, true);
+assert.equal((await lastRead(['sequential'])).outcome, 'shown');
+});
 });
