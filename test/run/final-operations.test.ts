@@ -22,12 +22,20 @@ async function lastRecords(mayRemove, valueAt = (_leader) => 77, consistencyMode
   const world = { nodes, operator, leaders: async () => [leader] };
   const clock = { nowNs: () => nowNs, sleepUntil: async (ns) => (nowNs = ns) };
   const records = [];
-const connect = () => ({ call: async () => ({ kind: 'ok', result: valueAt(leader), node: leader }), close() {} });
-const resultOf = ({ result }) => ({ value: result, isShown: result === 77 });
-const sentinel = { isStored: true, requests: { resultOf } };
+  const connect = () => ({
+    call: async () => ({ kind: 'ok', result: valueAt(leader), node: leader }),
+    close() {},
+  });
+  const resultOf = ({ result }) => ({ value: result, isShown: result === 77 });
+  const sentinel = { isStored: true, requests: { resultOf } };
   await probeReconfiguration({
-    run: { spec: buildSpec({ system: 'raft', nodes: 3, consistencyModels }, 1), stage: { system: { world } }, workload: {}, sentinel },
-evidence: { history: [], probes: records },
+    run: {
+      spec: buildSpec({ system: 'raft', nodes: 3, consistencyModels }, 1),
+      stage: { system: { world } },
+      workload: {},
+      sentinel,
+    },
+    evidence: { history: [], probes: records },
     core: { nodes, clock, connect, signal: new AbortController().signal },
     running: nodes,
     requests: [],
@@ -36,13 +44,13 @@ evidence: { history: [], probes: records },
     patience: { opTimeoutMs: 100, recoveryTimeoutMs: 1000 },
     record: (one) => records.push(one),
   });
-return Object.fromEntries(records.map((one) => [one.kind, one]));
+  return Object.fromEntries(records.map((one) => [one.kind, one]));
 }
 
 async function errorWith(mayRemove) {
-const { operation } = await lastRecords(mayRemove);
-assert.deepEqual(operation.nodes, ['n1', 'n2', 'n3']);
-return operation.error;
+  const { operation } = await lastRecords(mayRemove);
+  assert.deepEqual(operation.nodes, ['n1', 'n2', 'n3']);
+  return operation.error;
 }
 
 describe('the final membership change of a program', () => {
@@ -51,18 +59,21 @@ describe('the final membership change of a program', () => {
     assert.equal(await errorWith(() => false), 'refused');
   });
 
-it('reads old data while the new member leads', async () => {
-const { sentinel } = await lastRecords(() => true, (leader) => (leader === 'n4' ? null : 77));
-assert.deepEqual(sentinel.reads[0], { node: 'n4', outcome: 'missing', text: 'null' });
-});
+  it('reads old data while the new member leads', async () => {
+    const { sentinel } = await lastRecords(
+      () => true,
+      (leader) => (leader === 'n4' ? null : 77),
+    );
+    assert.deepEqual(sentinel.reads[0], { node: 'n4', outcome: 'missing', text: 'null' });
+  });
 
-it('tells a stale read from a lost write, and allows it under a weak guarantee', async () => {
-const lastRead = async (consistencyModels) => {
-let reads = 0;
-const valueAt = (leader) => (leader === 'n4' && reads++ < 3 ? null : 77);
-return (await lastRecords(() => true, valueAt, consistencyModels)).sentinel.reads[0];
-};
-assert.equal((await lastRead(undefined)).isStale, true);
-assert.equal((await lastRead(['sequential'])).outcome, 'shown');
-});
+  it('tells a stale read from a lost write, and allows it under a weak guarantee', async () => {
+    const lastRead = async (consistencyModels) => {
+      let reads = 0;
+      const valueAt = (leader) => (leader === 'n4' && reads++ < 3 ? null : 77);
+      return (await lastRecords(() => true, valueAt, consistencyModels)).sentinel.reads[0];
+    };
+    assert.equal((await lastRead(undefined)).isStale, true);
+    assert.equal((await lastRead(['sequential'])).outcome, 'shown');
+  });
 });
