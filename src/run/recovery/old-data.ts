@@ -77,7 +77,7 @@ export async function probeOldData(
   const { clock } = recovery.core;
   const fromNs = clock.nowNs();
   const isFresh = !mayBeStale && registerWorkloads.includes(spec.workload);
-  const staleUntilNs = fromNs + (isFresh ? freshWaitMs : given.patience.recoveryTimeoutMs * 1e6);
+  const staleUntilNs = fromNs + (isFresh ? freshWaitMs : given.patience.recoveryTimeoutMs) * 1e6;
   const reads: Read[] = [];
   for (const node of nodes) {
     const read = await readAt(recovery, sentinel, node, { staleUntilNs, isFresh });

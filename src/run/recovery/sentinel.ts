@@ -59,10 +59,8 @@ function registerRequests(workload: Workload<unknown>): Requests {
 }
 
 /** The system may then be a single register that ignores keys. */
-const usesOneKey = ({ workloadOptions, rate, time, focus }: TestSpec): boolean =>
-  focus === undefined &&
-  workloadOptions['activeKeys'] === 1 &&
-  Number(workloadOptions['operationsPerKey']) >= rate * time;
+const usesOneKey = ({ workloadOptions, rate, time }: TestSpec): boolean =>
+  workloadOptions['activeKeys'] === 1 && Number(workloadOptions['operationsPerKey']) >= rate * time;
 
 type System = Pick<Stage['system'], 'world' | 'connect' | 'marker'>;
 
