@@ -1,0 +1,157 @@
+/** Correct designs pass, and a bug with the same symptom fails (test/fixtures/designs). */
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { huntSummary } from '#reports/hunt/console';
+import { drawTest } from '#src/batch/hunt/strategies';
+import { runInMemory } from '#src/run/run-in-memory';
+import { runTest } from '#src/run/run-test';
+import { buildSpec } from '#src/run/spec/build-spec';
+import { loadSystemFile } from '#src/run/spec/system-files';
+import { loadDesigns } from '../../fixtures/designs/adapter.ts';
+import { designOf, huntFamily } from '../../fixtures/designs/matrix.ts';
+import { temporaryStore } from './support.ts';
+
+const plain = (name: string): string => join(import.meta.dirname, '../../fixtures/verdicts', name);
+const scheduleIn = (name: string) => JSON.parse(readFileSync(plain(name), 'utf8'));
+const kill = (target, at, length) => ({ at, for: length, target, fault: { kind: 'kill' } });
+
+const textOf = ({ verdict }) =>
+  verdict.kind === 'failed'
+    ? `${verdict.signature}: ${verdict.explanation}`
+    : (verdict.reason ?? verdict.kind);
+
+describe('designs of Raft and Paxos', function () {
+  this.timeout(600_000);
+  const store = temporaryStore();
+
+  const design = async (switches) => ({
+    system: await loadDesigns([switches], join(store(), switches)),
+  });
+  const figure2 = async (edits) => ({
+    system: await loadSystemFile(plain('raft.yaml')),
+    systemOptions: { edits },
+  });
+  const sim = { statusMs: 1000, shortFinalPhase: true };
+  const run = async (subject, request, seed = 1) =>
+    runInMemory(buildSpec({ ...(await subject), world: 'sim', time: 1, sim, ...request }, seed));
+  const verdictOf = async (subject, request, seed = 1) => textOf(await run(subject, request, seed));
+
+  describe('old data', () => {
+    const lost = /^checker old-data-survives: lost-write: n\d returned null for k9999999 /;
+    const failover = { finalChecks: ['failover'] };
+    const forgetful = 'no-op+only-leader-applies';
+
+    it('is read during an outage', async () => {
+      assert.match(await verdictOf(figure2(forgetful), failover), lost);
+    });
+
+    it('is read on real processes', async () => {
+      const request = {
+        ...(await figure2(`${forgetful}+timeout=1500`)),
+        ...failover,
+        time: 1,
+        opTimeoutMs: 5000,
+      };
+      const { results } = await runTest(buildSpec(request, 1), { store: store() });
+      assert.equal(results.exitCode, 1, results.reasons.join());
+    });
+
+    it('is read after the heal, when the workload has overwritten its own keys', async () => {
+      const workloadOptions = { activeKeys: 2, readShare: 0, dedicatedReaders: false };
+      const request = { schedule: scheduleIn('kill.json'), time: 3, workloadOptions };
+      assert.match(await verdictOf(figure2(forgetful), request), lost);
+    });
+
+    it('is read after a transfer', async () => {
+      const request = { finalChecks: ['transfers'] };
+      const verdict = await verdictOf(design('raft+transfers+bug:only-leader-applies'), request);
+      assert.match(verdict, /k9999999 after the leadership transfer to n\d/);
+    });
+
+    it('need not survive a fault that the system excludes', async () => {
+      const request = { schedule: [kill('all', 0, 100)], time: 2 };
+      assert.equal(await verdictOf(design('raft+in-memory'), request), 'passed');
+      assert.match(await verdictOf(design('raft+bug:stores-nothing'), request), lost);
+    });
+  });
+
+  describe('a leader without a no-op entry', () => {
+    const pauses = { finalChecks: ['pauses'], rate: 5 };
+
+    it('gets a write if its predecessor had not announced a commit', async () => {
+      for (let seed = 1; seed <= 60; seed += 1) {
+        const tested = await run(figure2(''), pauses, seed);
+        assert.equal(textOf(tested), 'passed');
+        if (tested.probes.some(({ step }) => step === 'new-leader')) return;
+      }
+      assert.fail('no leader was deposed in time');
+    });
+
+    it('must still pass its own commit index on', async () => {
+      const verdict = await verdictOf(design('raft+bug:heartbeats-do-not-commit'), pauses);
+      assert.match(verdict, /^liveness: nodes-end-alike/);
+    });
+  });
+
+  describe('the recovery limit', () => {
+    const outage = { schedule: scheduleIn('outage.json'), time: 29, rate: 2 };
+
+    it('allows for backoff, but not for a peer that stops reconnecting', async () => {
+      assert.equal(await verdictOf(figure2('no-op+pre-vote+backoff'), outage), 'passed');
+      assert.match(
+        await verdictOf(design('raft+pre-vote+bug:stops-reconnecting'), outage),
+        /^liveness: nodes-end-alike: .*\(recovery limit: 43(\.\d)? s, with --recovery-timeout 15s\)$/,
+      );
+    });
+
+    it('allows for backoff while a later fault lasts', async () => {
+      const twice = (length) => ({
+        schedule: [kill('n3', 500, 28_000), kill('n2', 28_600, length)],
+        time: 29 + length / 1000,
+        rate: 2,
+      });
+      assert.equal(await verdictOf(design('raft+one-way+backoff'), twice(12_000)), 'passed');
+      const { verdict } = await run(design('raft+one-way+bug:stops-reconnecting'), twice(30_000));
+      const stall = verdict.symptoms.find(({ name }) => name === 'calm-majority-serves');
+      assert.match(stall.explanation, /\(limit: 9 s, from `electionTimeoutMs`\)/);
+    });
+
+    it('can be set for a slow snapshot, but not for one that never loads', async () => {
+      const slow = 'raft+pre-vote+snapshots+slow-snapshots';
+      const within = (recoveryTimeoutMs) => ({
+        schedule: [kill('follower', 100, 800)],
+        rate: 40,
+        recoveryTimeoutMs,
+      });
+      assert.match(await verdictOf(design(slow), within(5000)), /--recovery-timeout 5s/);
+      assert.equal(await verdictOf(design(slow), within(20_000)), 'passed');
+      assert.match(
+        await verdictOf(design(`${slow}+bug:load-hangs`), within(20_000)),
+        /^liveness: nodes-end-alike/,
+      );
+    });
+  });
+
+  it('only a decided slot may grant any ballot', async () => {
+    const lenient = 'paxos+messages+decided-responds+decided-is-ok';
+    assert.equal(await verdictOf(design(lenient), { rate: 100 }), 'passed');
+    assert.match(await verdictOf(design(`${lenient}+bug:any-ballot`), { rate: 100 }), /^invariant/);
+  });
+
+  // A hunt for each would spend most of its time on starting workers.
+  for (let family = 1; family <= 6; family += 1) {
+    it(`${designOf(family, 0)} passes a generated test`, async () => {
+      const subject = { ...(await design(designOf(family, 0))), workload: 'register' };
+      assert.equal(textOf(await runInMemory(drawTest(subject, family))), 'passed');
+    });
+  }
+
+  for (let family = 1; family <= 12; family += 1) {
+    it(`family ${family} passes a default hunt @nightly`, async () => {
+      const result = await huntFamily(family, 40, store());
+      assert.equal(result.valid, true, huntSummary(result).join('\n'));
+    });
+  }
+});
