@@ -3,8 +3,8 @@
  *
  *     node bench/designs.ts [--from 1] [--to 20] [--runs 100] [--out store/designs]
  *
- * It uses one worker, and exits with 1 unless every hunt passes. The folder of each family of designs has its
- * adapter and its repros.
+ * It uses one worker, and exits with 1 unless every hunt passes. The folder of each family of
+ * designs has its adapter and its repros.
  */
 
 import { join } from 'node:path';

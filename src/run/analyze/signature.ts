@@ -16,6 +16,7 @@ import { exitCodes } from '#packages/core/errors';
 import { asLine, stableText } from '#packages/core/stable-text';
 import type { Results } from '#reports/run/results';
 import type { NodeEnd } from '../../sim/process.ts';
+import { oldDataSurvives } from '../rules/old-data.ts';
 import type { FinishedRun } from './check.ts';
 import { crashesIn, crashSignature } from './crash.ts';
 import type { Finding } from './findings.ts';
@@ -36,6 +37,10 @@ function signatureOf(checker: string, anomaly: Anomaly): string {
   return asLine(`checker ${checker}: ${signature}`);
 }
 
+/** A known failure of the workload's keys also covers the sentinel. */
+const signatureInHistory = (anomaly: Anomaly): string =>
+  signatureOf(anomaly.name === 'lost-write' ? 'lost-writes' : 'linearizable', anomaly);
+
 function symptomsOf(checker: string, result: CheckResult): Symptom[] {
   const { reason = '', anomalies = [] } = result;
   const by = checker === 'invariants' ? 'invariant' : 'checker';
@@ -53,6 +58,7 @@ function symptomsOf(checker: string, result: CheckResult): Symptom[] {
         name: by === 'invariant' ? anomaly.name : checker,
         explanation: anomaly.explanation,
         signature: signatureOf(checker, anomaly),
+        ...(checker === oldDataSurvives.name && { formerSignature: signatureInHistory(anomaly) }),
       }),
     ),
     // A checker lists only its first anomalies, but may count all.

@@ -32,7 +32,8 @@ export interface Symptom {
   /** Identifies it across seeds, nodes and shrinking. */
   readonly signature: string;
   /**
-   * Of a panic in a library: its signature without the application's frame, as older files have it.
+   * Its signature in older files, such as that of a library's panic without the application's
+   * frame.
    */
   readonly formerSignature?: string;
   /** In a hunt: the entry of the known failures that mutes it. */

@@ -131,7 +131,6 @@ export async function perform(run: Performance): Promise<Performed> {
       onProgress: (progress) =>
         run.onProgress?.(progress, nemesis.active().concat(load?.status ?? []), sampler?.leader()),
     });
-    if (stopSentinel) await stopSentinel();
     // Refreshes the members: a membership change may have committed after the last client request.
     await world.leaders().catch(() => []);
     markMembers();

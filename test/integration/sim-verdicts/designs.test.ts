@@ -44,7 +44,10 @@ describe('designs of Raft and Paxos', function () {
     const forgetful = 'no-op+only-leader-applies';
 
     it('is read during an outage', async () => {
-      assert.match(await verdictOf(figure2(forgetful), failover), lost);
+      const tested = await run(figure2(forgetful), failover);
+      assert.match(textOf(tested), lost);
+      // Known failures match this too.
+      assert.equal(tested.verdict.symptoms[0].formerSignature, 'checker lost-writes: lost-write');
     });
 
     it('is read on real processes', async () => {
