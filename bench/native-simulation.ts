@@ -17,7 +17,6 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { executableIn } from '#packages/core/executable';
@@ -31,7 +30,7 @@ import { systemNamed } from '#src/run/spec/system-files';
 import { systems } from '#src/systems/index';
 import { compare } from './sim/against.ts';
 import { electionTest } from './sim/elections.ts';
-import { ownCpuSeconds } from './tree-cpu.ts';
+import { childrenOf, ownCpuSeconds } from './tree-cpu.ts';
 
 const count = (fallback: number) => ({ type: 'string', default: String(fallback) }) as const;
 const { values } = parseArgs({
@@ -130,9 +129,6 @@ async function huntSeeds(subject: HuntSubject, tests: number): Promise<string> {
   }
   return `${equal} of ${tests} hunt seeds ran to their end and repeated`;
 }
-
-const childrenOf = (pid: string | number): string[] =>
-  readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
 
 async function memory(subject: HuntSubject, tests: number): Promise<string> {
   using worker = new SimWorker();

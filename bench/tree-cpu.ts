@@ -10,6 +10,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 const ticksPerSecond = 100;
 const sampleMs = 200;
 
+export const childrenOf = (pid: number): number[] =>
+  readdirSync(`/proc/${pid}/task`).flatMap((task) =>
+    readFileSync(`/proc/${pid}/task/${task}/children`, 'utf8')
+      .split(' ')
+      .filter(Boolean)
+      .map(Number),
+  );
+
 /**
  * Records the ticks of a process and its descendants. A process loses at most its last `sampleMs`.
  */
@@ -24,10 +32,7 @@ function sample(pid: number, ticks: Map<number, number>): void {
       times.reduce((sum, one) => sum + Number(one), 0),
     );
     if (isLauncher) return;
-    for (const task of readdirSync(`/proc/${pid}/task`)) {
-      const children = readFileSync(`/proc/${pid}/task/${task}/children`, 'utf8');
-      for (const child of children.split(' ').filter(Boolean)) sample(Number(child), ticks);
-    }
+    for (const child of childrenOf(pid)) sample(child, ticks);
   } catch {
     // It has just exited.
   }

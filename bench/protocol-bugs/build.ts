@@ -103,11 +103,15 @@ function adapters(): Files {
  * Returns a folder with `control` and `planted`, each holding `server` and its adapters. It is
  * named after its sources, so checkouts can share a cache if only one compiles at a time.
  */
-export function build(cache: string, bugs: readonly Bug[]): string {
+export function build(
+  cache: string,
+  bugs: readonly Bug[],
+  variants: readonly Variant[] = ['control', 'planted'],
+): string {
   const server = readCrate('server', join(import.meta.dirname, 'server'));
   const inputs = JSON.stringify([...server, ...adapters(), bugs]);
   const folder = join(cache, createHash('sha256').update(inputs).digest('hex').slice(0, 12));
-  for (const variant of ['control', 'planted'] as const) {
+  for (const variant of variants) {
     const binary = join(folder, variant, 'server');
     if (existsSync(binary)) continue;
     console.error(`building ${binary}`);

@@ -21,11 +21,11 @@ export async function huntJobs(other: string, system: string, tests: number): Pr
   }));
 }
 
-function ask(side: ChildProcess, job: Job): Promise<Done> {
+export function ask<Response = Done>(side: ChildProcess, job: object): Promise<Response> {
   return new Promise((resolve, reject) => {
     const exited = (code: number | null): void => reject(new Error(`a side exited with ${code}`));
     side.once('exit', exited);
-    side.once('message', (done: Done) => {
+    side.once('message', (done: Response) => {
       side.off('exit', exited);
       resolve(done);
     });

@@ -13,6 +13,7 @@ interface Modules {
   'src/batch/pool.ts': typeof import('#src/batch/pool');
   'src/batch/hunt/strategies.ts': typeof import('#src/batch/hunt/strategies');
   'src/batch/hunt/run-simulated.ts': typeof import('#src/batch/hunt/run-simulated');
+  'src/run/programs/worker.ts': typeof import('#src/run/programs/worker');
   'src/run/spec/build-spec.ts': typeof import('#src/run/spec/build-spec');
   'src/run/spec/system-files.ts': typeof import('#src/run/spec/system-files');
   'src/run/execute/simulate.ts': typeof import('#src/run/execute/simulate');

@@ -72,7 +72,7 @@ export const stacks: readonly Stack[] = [
   {
     name: 'erlang',
     title: 'Erlang/OTP 25',
-    uses: '`gen_tcp`, but not distributed Erlang',
+    uses: '`gen_tcp`',
     source: 'erlang',
     tool: 'erlc',
     build: 'erlc store.erl',

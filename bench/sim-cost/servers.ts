@@ -1,0 +1,33 @@
+/** The simulated test that the manual gives for each shipped server. */
+
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { executableIn } from '#packages/core/executable';
+import { systems } from '#src/systems/index';
+import { simulatedAdapterFile } from '#src/systems/simulated';
+import { withCpuTime } from '../tree-cpu.ts';
+
+const root = join(import.meta.dirname, '..', '..');
+
+/** Without a binary, these would be compiled to WebAssembly. */
+const goServers: Readonly<Record<string, string>> = { etcd: 'etcd', nats: 'nats-server' };
+
+export const servers: readonly string[] = [...systems.keys()].filter(simulatedAdapterFile);
+
+export function documentedTest(server: string): readonly string[] {
+  const page = readFileSync(join(root, 'docs', `${server}.md`), 'utf8');
+  const [, command] = /^dissent (test \w+ --world sim .*)/m.exec(page) ?? [];
+  if (command === undefined) throw new Error(`docs/${server}.md gives no simulated test`);
+  return command.split(' ');
+}
+
+/** The command simulates twice, and is inconclusive unless both runs have one trace hash. */
+export async function simulateServer(server: string): ReturnType<typeof withCpuTime> {
+  using out = mkdtempDisposableSync(join(tmpdir(), 'dissent-servers-'));
+  const program = goServers[server];
+  const binary = program && executableIn(process.env['PATH'] ?? '', program);
+  const options = binary ? ['--system-options', JSON.stringify({ binary })] : [];
+  const words = [...documentedTest(server), ...options, '--seed', '1', '--out', out.path];
+  return await withCpuTime(process.execPath, [join(root, 'bin/dissent.js'), ...words]);
+}
