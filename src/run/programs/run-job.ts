@@ -55,6 +55,7 @@ import { loadMessageWatch } from './message-watch.ts';
 import { eventSummary, violationWatch } from './protocol-events.ts';
 import { largestShares } from './shares.ts';
 import { type SlowTest, slowTestMs } from './slow-tests.ts';
+import { keepLogs, startProgress } from './start-progress.ts';
 import { programEvents } from './triggers.ts';
 import { UnsupportedCalls } from './unsupported-calls.ts';
 import { WorkBudget } from './work-budget.ts';
@@ -225,7 +226,8 @@ class ProgramTest {
       const used = work.byName('realMs');
       const virtualMs = this.#history && (timeline.nowNs() - this.originNs) / 1e6;
       const busiest = largestShares(used, reported.used);
-      this.#host.onSlow({ seed, realMs, virtualMs, workloadMs: time * 1000, busiest });
+      const start = this.#history ? undefined : startProgress(simulation);
+      this.#host.onSlow({ seed, realMs, virtualMs, start, workloadMs: time * 1000, busiest });
       reported = { realMs, used };
     };
   }
@@ -449,7 +451,15 @@ const notExecuted = { history: [], faults: [], probes: [], ended: 'exhausted' } 
 
 export function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
   const calls = new UnsupportedCalls();
-  return simulateJob(job, host, calls).catch((error: unknown) => {
+  let started: Simulation | undefined;
+  const runSimulation: RunSimulation = (options, main) =>
+    host.runSimulation(options, (simulation) => {
+      started = simulation;
+      return main(simulation);
+    });
+  return simulateJob(job, { ...host, runSimulation }, calls).catch((error: unknown) => {
+    const note = started && job.files && keepLogs(started, job.files.folder);
+    if (note) host.print(note);
     throw calls.explain(error);
   });
 }

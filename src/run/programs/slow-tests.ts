@@ -7,11 +7,19 @@ import { cpus, loadavg } from 'node:os';
 import { BroadcastChannel } from 'node:worker_threads';
 import { duration } from '#reports/kit/text';
 
+export interface StartProgress {
+  readonly virtualMs: number;
+  /** The latest log line of any node, after the node's name. */
+  readonly lastLine: string | undefined;
+}
+
 export interface SlowTest {
   readonly seed: number;
   readonly realMs: number;
   /** On the clock of the history; undefined while the cluster starts. */
   readonly virtualMs: number | undefined;
+  /** Only while it starts. */
+  readonly start?: StartProgress | undefined;
   readonly workloadMs: number;
   /** The processes that used the most CPU time, with their shares. */
   readonly busiest: string;
@@ -29,11 +37,14 @@ export function announceSlowTest(test: SlowTest | string): void {
   channel.close();
 }
 
-function describe({ seed, realMs, virtualMs, workloadMs, busiest }: SlowTest): string {
+function describe({ seed, realMs, virtualMs, start, workloadMs, busiest }: SlowTest): string {
   const of = (virtualMs ?? 0) > workloadMs ? '(final phase)' : `of ${duration(workloadMs)}`;
   const where =
-    virtualMs === undefined ? 'starting the cluster' : `at ${duration(virtualMs)} ${of}`;
-  return `seed ${seed} is still simulating after ${duration(realMs)}: ${where} · CPU: ${busiest}`;
+    virtualMs === undefined
+      ? `starting the cluster, at ${duration(start?.virtualMs ?? 0)}`
+      : `at ${duration(virtualMs)} ${of}`;
+  const log = start?.lastLine ? ` · ${start.lastLine}` : '';
+  return `seed ${seed} is still simulating after ${duration(realMs)}: ${where} · CPU: ${busiest}${log}`;
 }
 
 /** A hunt alone keeps every core busy, so only a load well above that counts. */

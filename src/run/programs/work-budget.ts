@@ -20,6 +20,8 @@ import { type Reading, StormDetector, type StormLimits } from './storm.ts';
 
 /** The budget grows with the test, by several times what etcd needs. */
 const steps = { base: 1_000_000, perNodeSecond: 10_000, perNodeOperation: 300 };
+/** For the start of the cluster. A RabbitMQ node needs almost half of it. */
+const startStepsPerNode = 2_000_000;
 /** This much traffic between nodes counts as one more step, and as one more message. */
 const bytesPerStep = 4096;
 
@@ -38,6 +40,8 @@ export class WorkBudget {
   readonly #healEarly = new AbortController();
   #recording: (Recording & { readonly storms: StormDetector }) | undefined;
   #isExtended = false;
+  /** What a node's start took on average. Each start gets it on top of the budget. */
+  #stepsPerStart = 0;
 
   constructor(simulation: Simulation, limits: StormLimits, run: Pick<Control, 'remark' | 'stop'>) {
     this.#simulation = simulation;
@@ -52,6 +56,7 @@ export class WorkBudget {
   }
 
   startHistory(recording: Recording): void {
+    this.#stepsPerStart = this.#spent() / Math.max(1, this.#starts());
     this.#recording = {
       ...recording,
       storms: new StormDetector(this.#limits, this.#read(recording)),
@@ -94,12 +99,18 @@ export class WorkBudget {
     return work.steps + Math.floor(network.traffic.bytes / bytesPerStep);
   }
 
+  #starts(): number {
+    return this.#simulation.machines.reduce((sum, { starts }) => sum + starts, 0);
+  }
+
   #isSpent(): boolean {
     const { nodes, factor } = this.#limits;
     const perNode =
       (steps.perNodeSecond * this.#simulation.timeline.nowNs()) / 1e9 +
-      steps.perNodeOperation * this.#activity.invoked;
-    return this.#spent() > factor * (steps.base * (this.#isExtended ? 2 : 1) + nodes * perNode);
+      steps.perNodeOperation * this.#activity.invoked +
+      (this.#recording ? 0 : startStepsPerNode);
+    const spent = this.#spent() - this.#stepsPerStart * this.#starts();
+    return spent > factor * (steps.base * (this.#isExtended ? 2 : 1) + nodes * perNode);
   }
 
   /** A test that is cut short can still fail, but no longer pass. */

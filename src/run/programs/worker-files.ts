@@ -43,6 +43,10 @@ export function writeWorkerFiles(
   writeFileSync(join(folder, runFiles.usage), usage.join(''));
   writeFileSync(join(folder, runFiles.log), log.join(''));
   writeAssertions(folder, assertions);
+  writeNodeLogs(folder, logs);
+}
+
+export function writeNodeLogs(folder: string, logs: Iterable<readonly [string, string]>): void {
   for (const [node, text] of logs) {
     mkdirSync(join(folder, 'nodes', node), { recursive: true });
     writeFileSync(join(folder, 'nodes', node, 'log'), text);

@@ -36,6 +36,12 @@ export class SimLog {
       .join('');
   }
 
+  /** The latest complete line. */
+  last(): Chunk | undefined {
+    const chunk = this.#complete.findLast(({ text }) => text.trim() !== '');
+    return chunk && { ...chunk, text: chunk.text.trim().split('\n').at(-1) ?? '' };
+  }
+
   /** What the latest process has printed from this time on. */
   since(fromNs: number): string {
     const recent = this.#chunks.slice(this.#processStart).filter(({ timeNs }) => timeNs >= fromNs);

@@ -63,8 +63,7 @@ export class ProgramNode implements SimProcess {
   readonly disk: Volume;
   readonly log = new SimLog(() => ({ timeNs: this.#printedNs, text: this.#lines.unfinished() }));
   end: NodeEnd | undefined;
-  /** The end of the log of its latest process. */
-  tail = '';
+  #tail = '';
   readonly #simulation: Simulation;
   readonly #program: NodeProgram;
   #process: VirtualProcess | undefined;
@@ -91,6 +90,11 @@ export class ProgramNode implements SimProcess {
         if (running.process?.machine === this.machine) running.process.effect({ commit });
         else commit();
       });
+  }
+
+  /** The end of the log of its latest process. */
+  get tail(): string {
+    return this.#tail.slice(-tailCharacters);
   }
 
   get isDown(): boolean {
@@ -156,8 +160,9 @@ export class ProgramNode implements SimProcess {
 
   async #start(process: VirtualProcess): Promise<void> {
     this.end = undefined;
-    this.tail = '';
+    this.#tail = '';
     this.log.startProcess();
+    this.#simulation.logs.set(this.id, this.log);
     const { failed } = this.disk.effects;
     const { harness } = this.#simulation;
     process.logsToStdout = this.#program.onStdout === undefined;
@@ -211,7 +216,8 @@ export class ProgramNode implements SimProcess {
       );
       return;
     }
-    this.tail = (this.tail + text).slice(-tailCharacters);
+    this.#tail += text;
+    if (this.#tail.length > 2 * tailCharacters) this.#tail = this.tail;
     this.#printedNs = this.#simulation.timeline.nowNs();
     this.#onLines(stream, this.#lines.write(stream, text));
     const isPanic = text.includes(' panicked at ') && this.#isNative && !program.mayIgnorePanics;

@@ -1,12 +1,17 @@
 import assert from 'node:assert/strict';
+import { globSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BadInput, Interrupted, Undecided } from '#packages/core/errors';
 import { symptomsIn, type Verdict } from '#src/run/analyze/verdict';
 import { announceSlowTest, printSlowTests } from '#src/run/programs/slow-tests';
+import { startProgress } from '#src/run/programs/start-progress';
 import { type Reading, StormDetector } from '#src/run/programs/storm';
 import { runInMemory } from '#src/run/run-in-memory';
+import { runTest } from '#src/run/run-test';
 import { buildSpec, type TestRequest } from '#src/run/spec/build-spec';
 import { systemNamed } from '#src/run/spec/system-files';
+import { SimLog } from '#src/sim/runtime/node-log';
 
 const kill = (ms: number) => ({ at: 1000, for: ms, target: 'n2', fault: { kind: 'kill' } });
 
@@ -90,6 +95,19 @@ describe('the work budget of a simulated program', function () {
     );
     const spec = await specOf('expensive-start', 1000);
     await assert.rejects(runInMemory(spec, { signal: AbortSignal.abort() }), Interrupted);
+  });
+
+  it('is not spent by a costly start, nor by restarts that cost as much', async () => {
+    const schedule = [500, 1000, 1500].map((at) => ({ ...kill(100), at }));
+    assert.deepEqual((await run('slow-start', 0.005, { schedule })).verdict, { kind: 'passed' });
+  });
+
+  it('leaves the logs of a cluster that has not started', async () => {
+    using store = mkdtempDisposableSync(join(tmpdir(), 'dissent-start-'));
+    const spec = await specOf('expensive-start', 0.002);
+    await assert.rejects(runTest(spec, { store: store.path }), Undecided);
+    const [log] = globSync(join(store.path, '**/nodes/n1/log'));
+    assert.match(readFileSync(log, 'utf8'), /loading plugins/);
   });
 
   it('is recorded in the test if the environment sets it', async () => {
@@ -201,4 +219,24 @@ describe('a slow simulated test', () => {
       assert.match(lines[1] ?? '', new RegExp(advice));
     });
   }
+
+  it('shows the virtual time and the latest log line of a start, as text', async () => {
+    const logOf = (text: string, timeNs: number) => {
+      const log = new SimLog(() => ({ timeNs, text: '' }));
+      log.append(text, timeNs);
+      return log;
+    };
+    const logs = new Map([
+      ['n1', logOf('booting\n', 1)],
+      ['n2', logOf('booting\nloading \x1b[2Jplugins\n\n', 2)],
+    ]);
+    const start = startProgress({ timeline: { nowNs: () => 3e9 }, logs });
+    const { promise, resolve } = Promise.withResolvers<string>();
+    using _ = printSlowTests(resolve);
+    announceSlowTest({ seed: 4, realMs: 10_000, start, workloadMs: 5000, busiest: 'n2 90 %' });
+    assert.match(
+      await promise,
+      /starting the cluster, at 3 s · CPU: n2 90 % · n2: loading plugins$/,
+    );
+  });
 });

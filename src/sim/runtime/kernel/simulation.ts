@@ -9,6 +9,7 @@ import { SimTimeline } from '../../timeline.ts';
 import { TraceHash } from '../../trace-hash.ts';
 import type { AssertionLog } from '../assertions.ts';
 import { TcpNetwork } from '../net/network.ts';
+import type { SimLog } from '../node-log.ts';
 import { cannotSimulate } from './escapes.ts';
 import { Machine } from './machine.ts';
 import { VirtualProcess } from './process.ts';
@@ -87,6 +88,8 @@ export class Simulation {
   readonly hostFiles = new Set<string>();
   /** Without that of the harness. */
   readonly machines: Machine[] = [];
+  /** Of the nodes that have started, even if their cluster has not. */
+  readonly logs = new Map<string, SimLog>();
   /** The machines on which a native program has been launched. */
   readonly nativeMachines = new Set<Machine>();
   /** Receives each notice once. Has no effect on the run. */
@@ -180,6 +183,7 @@ export class Simulation {
   abort(error: unknown): void {
     this.#reason ??= { error };
     this.#failure.reject(error);
+    this.timeline.touch();
   }
 
   /** Runs `main` as the harness process until it settles, then ends all processes. */
