@@ -76,7 +76,7 @@ function partsOf(text: string): readonly string[] {
   return parts;
 }
 
-const token = /'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(\n)|\\([\s"'\\])|(\s+)|(["'])|(.)/gs;
+const token = /'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(\n)|\\([\s"'\\])|(\s+)|(["'])|([^\s"'\\]+|.)/gs;
 
 /**
  * Splits a command line as a POSIX shell does, without expanding anything. Unlike there, a

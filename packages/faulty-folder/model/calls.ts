@@ -35,9 +35,14 @@ export const maskNames = (text: string): string =>
     .replace(/[\da-z]+/gi, (word) => (isGenerated(word) ? '*' : word.replace(/\d+/g, '*')))
     .replace(/\*(?:[-_]?\*)+/g, '*');
 
+/** Consecutive calls mostly concern one file. */
+let latest = { path: '', masked: '.' };
+
 /** `path` is relative to the data directory; for a rename, it is the new one. */
-export const callName = (operation: CallOperation, path: string): string =>
-  `${operation} ${maskNames(path) || '.'}`;
+export function callName(operation: CallOperation, path: string): string {
+  if (path !== latest.path) latest = { path, masked: maskNames(path) || '.' };
+  return `${operation} ${latest.masked}`;
+}
 
 /** The pattern may contain literal file names. */
 export function gapMatcher(pattern: CallGap): (gap: CallGap) => boolean {

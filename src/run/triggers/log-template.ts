@@ -4,6 +4,7 @@
 const keptCharacters = 100;
 
 const word = /[\w-]+/g;
+const wordWithDigit = /(?<![\w-])[A-Za-z_-]*\d[\w-]*/g;
 const masked = '#';
 
 export interface LogTemplate {
@@ -23,9 +24,7 @@ const literal = (part: string): string =>
 export function templateOf(line: string): LogTemplate | undefined {
   if (/^\s+at /.test(line)) return undefined;
   const start = line.slice(0, 4 * keptCharacters).replaceAll(masked, '\0');
-  const shape = start
-    .replace(word, (one) => (/\d/.test(one) ? masked : one))
-    .slice(0, keptCharacters);
+  const shape = start.replace(wordWithDigit, masked).slice(0, keptCharacters);
   return {
     text: shape.replaceAll('\0', masked),
     pattern: () => `^${shape.split(masked).map(literal).join(word.source)}`,

@@ -72,6 +72,7 @@ export class PointObserver {
   }
 
   line(node: string, line: string, ms: number): void {
+    if (ms >= this.#spec.time * 1000) return;
     // An indented line continues the previous one.
     const template = /^\S/.test(line) ? templateOf(line) : undefined;
     if (template === undefined) return;

@@ -98,9 +98,11 @@ export class SimulatedEvents {
     const votes = new SentVotes({
       nowNs: () => simulation.timeline.nowNs(),
       sentBytes(node) {
-        const sent = simulation.network.sentBytes();
         const peers = [...nodes, ...spares].filter((peer) => peer !== node);
-        return peers.reduce((sum, peer) => sum + (sent.get(`${node}->${peer}`) ?? 0), 0);
+        return peers.reduce(
+          (sum, peer) => sum + (simulation.network.existingLink(node, peer)?.sentBytes ?? 0),
+          0,
+        );
       },
       batchGapNs: batchGapNsOf(simulation),
     });
