@@ -9,7 +9,7 @@
  */
 
 export const command = {
-  /** The clock, its horizon, and the wall clock's offset in s and ns. Data: hints. */
+  /** The clock, its horizon, and the wall clock's offset in s and ns. */
   run: 0,
   /** Ends a stop, and has the response of `run`. Whether the trap was the program's own. */
   resume: 30,
@@ -25,8 +25,8 @@ export const command = {
   /** A thread and the result of its call. */
   finish: 4,
   /**
-   * The pid, entry point, stack and CPU limit in ms. Data: blocked and ignored signals, and the
-   * range of code with frame pointers.
+   * The pid, entry point, stack and CPU limit in ms. Data: blocked and ignored signals, the
+   * range of code with frame pointers, and the timer slack in ns.
    */
   start: 5,
   /** The pid, tid, stack and thread pointer of a copy of the running thread. */
@@ -38,10 +38,16 @@ export const command = {
   /** eax, ebx, ecx and edx of the running thread. */
   setCpuid: 9,
   /**
-   * A descriptor, its further hints once it is read, an epoll descriptor that is then empty or -1,
-   * and whether it is a socket. Data: all its input. Valid until the next round trip.
+   * A descriptor, and an epoll descriptor that is empty once that is read, or -1. Data: all its
+   * input. Valid until the next round trip.
    */
   offer: 21,
+  /** A descriptor. Data: its `forecast`, which holds until it is replaced. */
+  forecast: 22,
+  /** An address, a size, the protection and the flags. A failure ends the process. */
+  mapZeros: 23,
+  /** For how many round trips the CPU traps `cpuid`, if it can. */
+  trapCpuid: 24,
   /** The thread to step or 0, and whether to stop before output. */
   configureStops: 31,
 
@@ -89,7 +95,7 @@ export const command = {
 } as const;
 
 /** The words of a stop, which comes in place of a batch. Any commands may follow, then `resume`. */
-export const stop = { reason: 1, tid: 2, pc: 3, request: 2 } as const;
+export const stop = { reason: 1, tid: 2, pc: 3, queuedWords: 4, request: 2 } as const;
 
 /** Negative, unlike the same word of a batch. A `call` has a request in place of tid and pc. */
 export const reason = { breakpoint: -1, step: -2, output: -3, call: -4 } as const;
@@ -136,21 +142,44 @@ export const event = {
   legacyCall: -6,
 } as const;
 
-/** Bits that say what a call on a descriptor would do now, so that the shim needs no round trip. */
-export const hint = {
-  /** `read` and `recvfrom` fail with EAGAIN. */
-  noInput: 1,
+/** 32-bit words that say what calls on a descriptor would do, so that they need no round trip. */
+export const forecast = {
+  hints: 0,
+  /** As F_GETFL returns them. */
+  flags: 1,
+  /** Writes of this many bytes in total succeed in full, and change no other forecast. */
+  room: 2,
+  /** The most `room` that is left after a write, or after a change of the flags. */
+  laterRoom: 3,
   /**
-   * One `write`, `writev` or `send` of up to 64 KiB succeeds in full, and invalidates no other
-   * hint.
+   * The id of an epoll instance. For a TCP socket, that of the one instance that watches it, and 0
+   * if none does. Otherwise -1.
    */
-  takesOutput: 2,
-  /** It is an epoll instance without events. */
-  noEvents: 4,
-  /** With `takesOutput`: so does any number of them, up to 64 KiB in total. */
-  takesMoreOutput: 8,
+  epoll: 4,
+  words: 5,
+} as const;
+
+export const hint = {
+  isOpen: 1,
   /** It leads to the node's log, which no program reads. */
-  isLog: 16,
+  isLog: 2,
+  /** A read would have to wait. */
+  noInput: 4,
+  /** A read returns 0. */
+  inputEnded: 8,
+  /** `accept` would have to wait. */
+  noConnection: 16,
+  /** SO_ERROR is 0. */
+  noError: 32,
+  /** It is an epoll instance without events. */
+  noEvents: 64,
+  /** Closing it, or setting its flags, changes no other forecast. */
+  isPrivate: 128,
+  isTcp: 256,
+  isPipe: 512,
+  /** A regular file. */
+  isFile: 1024,
+  isEpoll: 2048,
 } as const;
 
 /** Becomes EINTR, unless the signal's handler has SA_RESTART. */
@@ -170,8 +199,12 @@ export const limit = {
   messageBytes: 2 ** 21,
   /** In one address space. */
   threads: 4096,
-  /** Higher descriptors have no hints. */
-  hints: 256,
+  /** Higher descriptors have no forecast. */
+  hints: 1024,
+  /** The most that predicted calls may queue for one round trip. */
+  predictedBytes: 65_536,
+  /** Seeks and writes are predicted only below it. */
+  predictedOffset: 2 ** 40,
   /** The most input in an `offer`. */
   offeredBytes: 4096,
   /** The deadline of a wait without one, in ns. */

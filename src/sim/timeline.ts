@@ -29,18 +29,19 @@ const pausesPerTurn = 500;
 
 /**
  * A deadline that is often postponed and rarely reached, such as the timeout of consecutive
- * requests. It stays in the queue once, however often it is set. Its callback may settle promises.
+ * requests. It stays in the queue once, however often it is set. Its callback is assumed to settle
+ * promises, unless it returns false.
  */
 export class Deadline {
   readonly #timeline: SimTimeline;
-  readonly #reached: () => void;
+  readonly #reached: () => unknown;
   #ns = Number.POSITIVE_INFINITY;
   /** Its order among simultaneous events, reserved when it was set. */
   #place = 0;
   #queuedNs = Number.POSITIVE_INFINITY;
   readonly #wake = new Call(() => this.#onWake());
 
-  constructor(timeline: SimTimeline, reached: () => void) {
+  constructor(timeline: SimTimeline, reached: () => unknown) {
     this.#timeline = timeline;
     this.#reached = reached;
   }
@@ -67,8 +68,7 @@ export class Deadline {
       return;
     }
     this.#ns = Number.POSITIVE_INFINITY;
-    this.#timeline.touch();
-    this.#reached();
+    if (this.#reached() !== false) this.#timeline.touch();
   }
 
   #queue(): void {

@@ -12,6 +12,7 @@
 #define EMPTY_CALL_POLLS 20
 
 u64 data_random;
+long active_calls;
 
 static long get_random(long at, u64 size, int flags) {
   if (flags & ~(GRND_NONBLOCK | GRND_RANDOM | GRND_INSECURE)) return -EINVAL;
@@ -43,6 +44,8 @@ static long select_with_mask(long at) {
 }
 
 long local_call(long number, const long *a) {
+  bool is_unpatched = number == SYS_mprotect || (number == SYS_mmap && a[3] & (MAP_ANONYMOUS | MAP_SHARED));
+  if (is_unpatched && a[2] & PROT_EXEC) note_generated_code();
   switch (number) {
   case SYS_futex: return futex_call(a);
   case SYS_sched_yield: return yield();
@@ -74,7 +77,10 @@ long system_call(long number) {
   if (number == SYS_reschedule) return 0;
   if (number == SYS_rt_sigreturn) return leave_handler();
   if (number != SYS_sched_yield) current->yields = 0;
-  if (number != SYS_nanosleep && number != SYS_clock_nanosleep) current->sleeps = 0;
+  if (number != SYS_nanosleep && number != SYS_clock_nanosleep) {
+    current->sleeps = 0;
+    active_calls++;
+  }
   long result = local_call(number, args);
   if (result == NOT_HANDLED) {
     result = forward(number, args);

@@ -118,6 +118,8 @@ bool keep_as_quiet(void) {
 
 long unsent_bytes(void) { return 8 * (used - quiet_words); }
 
+long queued_words(void) { return used; }
+
 void send_requests(long idle_until) {
   outbox[BATCH_IDLE_UNTIL] = idle_until;
   outbox[BATCH_NOW] = SHARED->now;

@@ -18,7 +18,7 @@ typedef unsigned long u64;
 #define SYS_reschedule 0x3fff
 
 struct shared {
-  unsigned char hints[LIMIT_HINTS]; /* what calls on each descriptor would do, until the next round trip */
+  unsigned short hints[LIMIT_HINTS]; /* of each descriptor; a patched Go runtime reads them too */
   long now;
   long cpu_time;
   long wall_offset;

@@ -37,6 +37,7 @@ static void start_program(const struct command *command) {
     if (command->data[1] & SIGNAL_BIT(signal)) current->process->actions[signal].handler = (u64)SIG_IGN;
   }
   set_program_text(command->data[2], command->data[3]);
+  timer_slack = command->data[4];
   start_cpu_timer(cpu_limit_ms = command->d);
 }
 
@@ -62,7 +63,6 @@ static void execute(struct command *command) {
     if (a > SHARED->now) SHARED->now = a;
     SHARED->horizon = b;
     set_wall_offset(c * SECOND + d);
-    memcpy(SHARED->hints, command->data, sizeof SHARED->hints);
     break;
   case COMMAND_TURN: begin_turn(a, b, c, d); break;
   case COMMAND_RATES:
@@ -78,7 +78,11 @@ static void execute(struct command *command) {
   case COMMAND_CLONE: clone_thread(a, b, c, d); break;
   case COMMAND_END_THREAD: end_thread(thread_of(a)); break;
   case COMMAND_UNMAP: REAL(munmap, a, b); break;
-  case COMMAND_OFFER: memcpy(&offer, &command->a, offsetof(struct offer, bytes) + command->size); break;
+  case COMMAND_MAP_ZEROS:
+    if (REAL(mmap, a, b, c, d, -1) != a) REAL(exit_group, 1);
+    break;
+  case COMMAND_OFFER: set_offer(a, b, command->data, command->size); break;
+  case COMMAND_FORECAST: set_forecast(a, (const int *)command->data); break;
   case COMMAND_CONFIGURE_STOPS: configure_stops(a, b); break;
   case COMMAND_PATCH: reply(patch_code(command->data, (char *)(command->data + a), a), command->data + a, a); break;
   case COMMAND_THREAD_STATE: describe_thread(a ? thread_of(a) : current); break;
@@ -113,7 +117,8 @@ long run_commands(void) {
 
 /* One round trip. The simulator need not respond before `idle_until`. */
 void exchange(long idle_until) {
-  offer.size = 0;
+  set_offer(-1, -1, 0, 0);
+  note_round_trip();
   send_requests(idle_until);
   run_commands();
 }

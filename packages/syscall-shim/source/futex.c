@@ -27,6 +27,7 @@ static long futex_wait(const long *a, bool is_absolute, int bits) {
   int clock = a[1] & FUTEX_CLOCK_REALTIME ? CLOCK_REALTIME : CLOCK_MONOTONIC;
   long result = block_until(ON_FUTEX, a[3], is_absolute, clock, -ETIMEDOUT);
   if (result != -ETIMEDOUT) return result;
+  if (current->deadline > SHARED->horizon) current->slack = timer_slack;
   current->futex = a[0];
   current->futex_bits = bits;
   long error = compare(a[0], a[2]);

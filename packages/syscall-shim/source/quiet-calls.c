@@ -37,13 +37,15 @@ static long write_log(long number, const long *a) {
   return size;
 }
 
+bool is_terminal_query(unsigned request) { return request == TCGETS || request == GET_TERMIOS2; }
+
 static bool may_be_quiet(long number, const long *a) {
   switch (number) {
   case SYS_clock_gettime: case SYS_gettimeofday: case SYS_time: case SYS_getpid: case SYS_gettid:
   case SYS_mprotect: case SYS_madvise: case SYS_munmap: case SYS_mremap: case SYS_brk:
     return true;
   case SYS_mmap: return a[3] & MAP_ANONYMOUS;
-  case SYS_ioctl: return ((int)a[1] == TCGETS || (unsigned)a[1] == GET_TERMIOS2) && has_hint(a[0], HINT_IS_LOG);
+  case SYS_ioctl: return is_terminal_query(a[1]) && has_hint(a[0], HINT_IS_LOG);
   case SYS_write: case SYS_writev: case SYS_fstat: case SYS_newfstatat: case SYS_fsync:
     return has_hint(a[0], HINT_IS_LOG);
   default: return false;

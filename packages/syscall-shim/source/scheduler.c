@@ -49,12 +49,20 @@ void wake(struct thread *t, long result) {
  */
 void favor_switch(void) { should_switch |= next_random(&SHARED->random) >> 32 < 16 * SHARED->yield_below; }
 
+/*
+ * A polling thread looks once more after the others have run. It may then block for long, which
+ * saves the round trip of its next poll.
+ */
+static long slack_of(const struct thread *t) {
+  return t->state == SLEEPING && t->seen_calls != active_calls && t->deadline <= SHARED->horizon ? 0 : t->slack;
+}
+
 /* When a thread can next run without the simulator; 0 if one can now. */
 long next_deadline(void) {
   long first = LIMIT_NEVER;
   EACH_THREAD(t) {
     if (t->state == READY) return 0;
-    first = MIN(first, t->deadline + t->slack);
+    first = MIN(first, t->deadline + slack_of(t));
   }
   return first;
 }

@@ -56,6 +56,7 @@ struct thread {
   enum state state;
   int tid;
   long deadline, slack, blocked_at;
+  long seen_calls; /* `active_calls` when it began to sleep */
   long futex;
   int futex_bits;
   bool has_wall_deadline, has_saved_mask, has_write_fault;
@@ -83,6 +84,9 @@ struct signal_info {
 /* In the launcher, before its filter. `stack` is the initial one. */
 bool prepare_launcher(const long *stack);
 void prepare_first_thread(void);
+/* The program makes memory executable that the simulator has not patched. */
+void note_generated_code(void);
+void note_round_trip(void);
 void save_thread(int signal, ucontext_t *context);
 _Noreturn void resume(const long *registers, const struct fpu *fpu);
 void load_thread_pointer(long value);
@@ -134,6 +138,7 @@ bool attach(long at, long size);
 void cancel_request(void);
 bool keep_as_quiet(void);
 long unsent_bytes(void);
+long queued_words(void);
 void send_requests(long idle_until);
 
 /* commands.c */
@@ -142,14 +147,17 @@ void exchange(long idle_until);
 void report(long event, long a, long b);
 
 /* forward.c */
-/* The arguments of COMMAND_OFFER. The size is 0 if there is none. */
-extern struct offer {
-  long fd, hints_after, epoll_fd, is_socket, size;
-  char bytes[LIMIT_OFFERED_BYTES];
-} offer;
+long attach_vector(long at, unsigned count);
+long forward(long number, const long *args);
+
+/* predict.c */
+void set_forecast(long fd, const int *words);
+void set_offer(long fd, long epoll_fd, const void *bytes, long size);
 bool has_hint(long fd, int hint);
 long queue_log(long number, const long *args);
-long forward(long number, const long *args);
+long predict(long number, const long *args);
+bool will_block(long number, const long *args);
+void learn(long number, const long *args, long result);
 
 /* threads.c */
 extern struct thread threads[], *threads_end, *current;
@@ -174,6 +182,7 @@ void set_program_text(long start, long end);
 unsigned stall_site(void);
 
 /* time.c */
+extern long timer_slack;
 long block_until(enum state state, long time_at, bool is_absolute, int clock, long timeout_result);
 void set_wall_offset(long offset);
 long time_call(long number, const long *args);
@@ -202,10 +211,13 @@ long signal_call(long number, const long *args);
 
 /* calls.c */
 extern u64 data_random;
+/* All calls so far that were neither sleeps nor quiet. */
+extern long active_calls;
 long local_call(long number, const long *args);
 long system_call(long number);
 
 /* quiet-calls.c */
+bool is_terminal_query(unsigned request);
 bool take_quiet_call(void);
 bool try_quiet_call(long number);
 

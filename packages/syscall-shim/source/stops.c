@@ -51,7 +51,7 @@ void describe_thread(const struct thread *t) {
 
 /* Serves commands until COMMAND_RESUME, and returns its argument. */
 static long stop(long reason) {
-  long place[] = {current->tid, current->registers[REG_PC]};
+  long place[] = {current->tid, current->registers[REG_PC], queued_words()};
   reply(reason, place, sizeof place);
   return run_commands();
 }

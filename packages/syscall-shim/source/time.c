@@ -9,6 +9,11 @@
  * process runs anyway.
  */
 #define POLLING_SLACK_NS 1000000
+/* In a Go program, once a poll has followed no other call. The monitor itself backs off as far. */
+#define IDLE_SLACK_NS 10000000
+
+/* How late a futex wait may time out, unless the process runs anyway. */
+long timer_slack;
 
 /* Blocks until the `timespec` at `time_at`, or for ever if that is null. */
 long block_until(enum state state, long time_at, bool is_absolute, int clock, long timeout_result) {
@@ -34,7 +39,11 @@ static long sleep_on(int clock, bool is_absolute, long time_at, long remaining_a
   long result = time_at ? block_until(SLEEPING, time_at, is_absolute, clock, 0) : -EFAULT;
   if (result < 0 || is_absolute) return result;
   current->remaining_at = remaining_at;
-  if (current->sleeps++ > 0 && current->deadline - SHARED->now < POLLING_SLACK_NS) current->slack = POLLING_SLACK_NS;
+  bool was_idle = current->seen_calls == active_calls;
+  current->seen_calls = active_calls;
+  if (current->sleeps++ == 0) return 0;
+  if (was_idle && timer_slack && current->deadline - SHARED->now < IDLE_SLACK_NS) current->slack = IDLE_SLACK_NS;
+  else if (current->deadline - SHARED->now < POLLING_SLACK_NS) current->slack = POLLING_SLACK_NS;
   return 0;
 }
 

@@ -36,9 +36,11 @@ export class DiskCalls {
   /** Called when the timeline reaches a call. */
   onCall: ((node: string, gap: CallGap) => void) | undefined;
   readonly #breakpoints = new Set<Breakpoint>();
+  readonly #machines: Machine[] = [];
 
   /** No fault starts after `untilNs`. */
   attach(machine: Machine, untilNs: number): void {
+    this.#machines.push(machine);
     let { starts } = machine;
     let previous: string | undefined;
     machine.volume.onCall = (operation, path) => {
@@ -65,10 +67,20 @@ export class DiskCalls {
       isReached: false,
     };
     this.#breakpoints.add(breakpoint);
-    return () => this.#breakpoints.delete(breakpoint);
+    this.#countErrors();
+    return () => {
+      this.#breakpoints.delete(breakpoint);
+      this.#countErrors();
+    };
   };
 
+  #countErrors(): void {
+    const { length } = [...this.#breakpoints].filter(({ error }) => error !== undefined);
+    for (const machine of this.#machines) machine.armedDiskErrors = length;
+  }
+
   #stopAt(gap: CallGap, process: VirtualProcess): DiskError | undefined {
+    if (this.#breakpoints.size === 0) return undefined;
     const { machine, simulation } = process;
     const reached = [...this.#breakpoints].filter(
       (one) => !one.isReached && one.matches(machine.name, gap),

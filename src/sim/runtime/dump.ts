@@ -16,6 +16,7 @@ import { Directory, type File, type Inode } from './fs/inodes.ts';
 import type { Machine } from './kernel/machine.ts';
 import { heartbeat } from './kernel/turns.ts';
 import { writeCore } from './native/debug/core.ts';
+import { inspecting } from './native/debug/moments.ts';
 import { type ProgramFile, programFileOf } from './native/debug/survey.ts';
 import { readRange } from './native/elf/file.ts';
 import { mirrors } from './native/files/mirror.ts';
@@ -79,12 +80,17 @@ export function dumpNode(
 ): DumpedNode {
   const data = join(folder, 'data');
   mkdirSync(folder, { recursive: true });
-  copyTree(machine.volume.data, data);
   const rank = ({ program }: Guest): number => (servers.includes(program?.file.path ?? '') ? 0 : 1);
   const guests = [...processTableOf(machine).tasks.values()]
     .filter(({ threads, tree }) => threads.size > 0 && !tree.process.isAuxiliary)
     .map(({ guest }) => guest)
     .sort((a, b) => rank(a) - rank(b));
+  const copyData = (): void => copyTree(machine.volume.data, data);
+  const ahead = guests.find(
+    ({ stops, tasks }) => stops.hasQueuedCalls && tasks[0]?.io.predictsWrites,
+  );
+  if (ahead === undefined) copyData();
+  else ahead.stops.afterQueuedCalls(() => inspecting(ahead.tree.process.simulation, copyData));
   const cores = [...new Set(guests)].flatMap((guest, i) => {
     if (guest.program === undefined) return [];
     const file = join(folder, i === 0 ? 'core' : `core.${guest.tasks[0]?.pid}`);

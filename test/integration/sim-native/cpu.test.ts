@@ -1,6 +1,7 @@
 /** Programs see the same CPU whether `cpuid` is trapped by the hardware or patched. */
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { cpuidSites } from '#src/sim/runtime/native/arch/x64/cpuid-patches';
@@ -64,6 +65,20 @@ describe('the CPU of a simulated native program', function () {
     });
   }
 
+  it('hides RDRAND from generated code and code without unwind tables, if it traps cpuid', async () => {
+    const flags = readFileSync('/proc/cpuinfo', 'utf8');
+    const isVisible = /\brdrand\b/.test(flags) && !/\bcpuid_fault\b/.test(flags);
+    for (const section of ['.data', '.text']) {
+      const file = await compile(
+        'fixtures/unpatched-cpuid.c',
+        directory.path,
+        `-DSECTION="${section}"`,
+      );
+      const [{ stdout }] = await simulate([{ words: [file] }]);
+      assert.equal(stdout, isVisible ? '1' : '0', section);
+    }
+  });
+
   it('has its instructions found where objdump finds them, in all of a static glibc', async () => {
     const elf = new ElfFile(path('stripped-static'));
     const text = elf.sections.get('.text');
@@ -77,7 +92,7 @@ describe('the CPU of a simulated native program', function () {
       (offsets) => new Set(offsets.filter(isComparable)),
     );
     assert.deepEqual([...ours.symmetricDifference(theirs)].slice(0, 5), []);
-    const sites = cpuidSites(elf).map((at) => at - text.offset);
+    const sites = cpuidSites(elf).offsets.map((at) => at - text.offset);
     const unpatched = offsetsOf(/^ +(\w+):\tcpuid/gm).filter((at) => !sites.includes(at));
     assert.equal(unpatched.length, 1, 'only the table of the fixture');
   });

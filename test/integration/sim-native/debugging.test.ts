@@ -29,7 +29,12 @@ async function testOf(adapter: string, ...more: object[]) {
   const system = await loadSystemFile(adapter);
   const schedule = [{ at: 350, for: 100, target: 'n1', fault: { kind: 'kill' } }];
   const spec = buildSpec({ system, world: 'sim', time: 2, nodes: 1, clients: 1, schedule }, 1);
-  return { ...spec, operations: [write(100, 1), write(200, 2), write(300, 3), ...more] };
+  // The debuggee ignores keys.
+  return {
+    ...spec,
+    sentinel: false,
+    operations: [write(100, 1), write(200, 2), write(300, 3), ...more],
+  };
 }
 
 function assertInOrder(text: string, patterns: readonly RegExp[]): void {
@@ -152,6 +157,7 @@ describe('debugging a replay', function () {
     it('stops a panicking thread before it is gone', async () => {
       const { result } = await replay('panic', { dump: at('panicked') });
       assert.match(read('panicked/n1/log'), /panicked at/);
+      assert.equal(read('panicked/n1/data/journal'), '1\n2\n3\n4\nbefore\n');
       const { command } = result.nodes[0].cores[0];
       assertInOrder(await backtraces(command), [/give_up/, /put \(value=7\)/]);
     });

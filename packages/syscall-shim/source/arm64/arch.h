@@ -16,7 +16,8 @@
 #define ADDRESS_RESTORER (ADDRESS_SLOTS + PAGE)
 
 /* ARM64 lacks these calls. No program can pass their numbers, which exceed 32 bits. */
-enum { SYS_open = 1L << 32, SYS_stat, SYS_lstat, SYS_access, SYS_readlink, SYS_poll, SYS_select, SYS_epoll_wait, SYS_time, SYS_pause };
+enum { SYS_open = 1L << 32, SYS_stat, SYS_lstat, SYS_access, SYS_readlink, SYS_poll, SYS_select, SYS_epoll_wait, SYS_time, SYS_pause,
+       SYS_rename, SYS_unlink, SYS_mkdir };
 
 typedef long registers_t[34];
 enum { REG_RESULT = 0, REG_ARG0 = 0, REG_ARG1, REG_ARG2, REG_FP = 29, REG_LR, REG_SP, REG_PC, REG_PSTATE };

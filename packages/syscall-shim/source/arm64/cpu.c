@@ -67,3 +67,7 @@ u64 hash_registers(ucontext_t *context) {
 bool emulate_quietly(void) { return false; }
 long arch_call(long, const long *) { return NOT_HANDLED; }
 void arch_command(long, long, long, long, long) {}
+
+void note_generated_code(void) {}
+
+void note_round_trip(void) {}

@@ -7,12 +7,15 @@
 
 #define DEFAULT_MXCSR 0x1f80
 #define CPUID 0xa20f
-/* Replaces cpuid where the CPU cannot trap that. */
+/* Replaces cpuid in mapped code. */
 #define CLTS 0x060f
 #define RDTSC 0x310f
 #define RDTSCP 0xf9010f
+#define WATCHED_MAPPINGS 8
+#define WATCHED_ROUND_TRIPS 256
 
 static bool has_fsgsbase;
+static long trapping_round_trips;
 
 static long auxiliary_value(const long *stack, long type) {
   const long *word = stack + stack[0] + 2;
@@ -26,9 +29,25 @@ bool prepare_launcher(const long *stack) {
   return true;
 }
 
-void prepare_first_thread(void) {
-  current->fpu->legacy.mxcsr = DEFAULT_MXCSR;
-  REAL(arch_prctl, ARCH_SET_CPUID, 0); /* fails on CPUs that cannot trap it */
+void prepare_first_thread(void) { current->fpu->legacy.mxcsr = DEFAULT_MXCSR; }
+
+/*
+ * While the CPU traps cpuid, each context switch writes a model-specific register. In a virtual
+ * machine that exits to the hypervisor, so it is done only for code that could not be patched.
+ */
+static void trap_cpuid(long round_trips) {
+  if (trapping_round_trips == 0) REAL(arch_prctl, ARCH_SET_CPUID, 0); /* fails on CPUs that cannot */
+  if (round_trips > trapping_round_trips) trapping_round_trips = round_trips;
+}
+
+/* A just-in-time compiler examines the CPU with the first code that it generates. */
+void note_generated_code(void) {
+  static long count;
+  if (count++ < WATCHED_MAPPINGS) trap_cpuid(WATCHED_ROUND_TRIPS);
+}
+
+void note_round_trip(void) {
+  if (trapping_round_trips > 0 && --trapping_round_trips == 0) REAL(arch_prctl, ARCH_SET_CPUID, 1);
 }
 
 void load_thread_pointer(long base) {
@@ -43,10 +62,20 @@ static bool is_at_instruction(unsigned opcode, int size) {
 
 static bool is_at_cpuid(void) { return is_at_instruction(CPUID, 2) || is_at_instruction(CLTS, 2); }
 
+/* On Intel CPUs, glibc asks for the same few leaves a hundred times. */
 static void emulate_cpuid(void) {
+  static const int outputs[] = {REG_RAX, REG_RBX, REG_RCX, REG_RDX};
+  static struct { bool is_known; unsigned leaf, subleaf, values[4]; } cache[32];
   long *registers = current->registers;
+  unsigned leaf = registers[REG_RAX], subleaf = registers[REG_RCX];
+  typeof(*cache) *entry = cache + (4 * leaf + subleaf) % COUNT(cache);
   registers[REG_RIP] += 2;
-  call_at_stop(EVENT_CPUID, (long[6]){(unsigned)registers[REG_RAX], (unsigned)registers[REG_RCX]});
+  if (!entry->is_known || entry->leaf != leaf || entry->subleaf != subleaf) {
+    call_at_stop(EVENT_CPUID, (long[6]){leaf, subleaf});
+    *entry = (typeof(*entry)){.is_known = true, .leaf = leaf, .subleaf = subleaf};
+    for (int i = 0; i < 4; i++) entry->values[i] = registers[outputs[i]];
+  }
+  for (int i = 0; i < 4; i++) registers[outputs[i]] = entry->values[i];
 }
 
 /* How often libc executes cpuid depends on the CPU's vendor, which must not change the run. */
@@ -111,6 +140,7 @@ void arch_command(long kind, long a, long b, long c, long d) {
     current->registers[REG_RCX] = c;
     current->registers[REG_RDX] = d;
     break;
+  case COMMAND_TRAP_CPUID: trap_cpuid(a); break;
   case COMMAND_CPUID: read_cpuid(a, b); break;
   }
 }

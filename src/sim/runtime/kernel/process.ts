@@ -10,6 +10,7 @@ import type { Machine } from './machine.ts';
 import { running } from './running.ts';
 import type { Simulation } from './simulation.ts';
 import { epochMs } from './start-date.ts';
+import { skipTurn } from './turns.ts';
 import type { WorkAccount } from './work.ts';
 
 /** Thrown through the program's stack when its process has ended. */
@@ -62,6 +63,8 @@ export class VirtualProcess {
   logsToStdout = false;
   /** Whether many clock reads in one event block the process. */
   mayPollClock = true;
+  /** A native program's events settle none, so the next event can follow at once. */
+  settlesPromises = true;
   /** Called when the process exits, not when it is killed. */
   onExit: (exit: Exit) => void = () => undefined;
   onOutput: (stream: 'stdout' | 'stderr', text: string) => void;
@@ -143,7 +146,7 @@ export class VirtualProcess {
    */
   enter(run: () => void, phase: Phase = 'poll'): void {
     if (this.isDead) return;
-    if (this.#isPaused || this.#isBlocked || this.#backlog.size > 0) {
+    if (this.#isPaused || this.#isBlocked() || this.#backlog.size > 0) {
       this.#backlog.add(run, phase);
       return this.#drain();
     }
@@ -151,7 +154,7 @@ export class VirtualProcess {
     this.#run(run);
   }
 
-  get #isBlocked(): boolean {
+  #isBlocked(): boolean {
     return this.#busyUntilNs > this.simulation.timeline.nowNs();
   }
 
@@ -162,11 +165,11 @@ export class VirtualProcess {
     const fire = (): void => {
       this.#isDraining = false;
       if (this.isDead || this.#isPaused) return;
-      const run = this.#isBlocked ? undefined : this.#backlog.take();
+      const run = this.#isBlocked() ? undefined : this.#backlog.take();
       if (run !== undefined) this.#run(run);
       this.#drain();
     };
-    this.simulation.timeline.push(this.#isBlocked ? this.#busyUntilNs + unblockNs : 0, { fire });
+    this.simulation.timeline.push(this.#isBlocked() ? this.#busyUntilNs + unblockNs : 0, { fire });
   }
 
   #run(run: () => void): void {
@@ -176,12 +179,12 @@ export class VirtualProcess {
     }
     running.process = this;
     this.#clockReads = 0;
-    this.simulation.timeline.touch();
     try {
       run();
     } catch (error) {
       this.fail(error, 'uncaughtException');
     }
+    if (this.settlesPromises || !skipTurn(this)) this.simulation.timeline.touch();
   }
 
   /** Schedules an event at a true time. */
@@ -215,7 +218,7 @@ export class VirtualProcess {
   pause(): void {
     this.#isPaused = true;
     // An idle process is stopped while it polls, and so continues with its expired timers.
-    if (!this.#isBlocked && this.#backlog.size === 0) this.#backlog.phase = 'poll';
+    if (!this.#isBlocked() && this.#backlog.size === 0) this.#backlog.phase = 'poll';
   }
 
   resume(): void {

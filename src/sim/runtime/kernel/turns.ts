@@ -22,6 +22,10 @@ export const heartbeat = new Int32Array(new SharedArrayBuffer(4));
 /** The CPU time after which a loop counts as endless. */
 export const busySeconds = Number(process.env['DISSENT_SIM_BUSY_SECONDS']) || 10;
 
+/** The real loop must still poll, as for an interruption. */
+const eventsPerTurn = 16;
+
+let skippedTurns = 0;
 let slots = 0;
 let skip = 0;
 let waiting: { readonly run: () => void; readonly harness: VirtualProcess } | undefined;
@@ -46,9 +50,23 @@ function slot(): void {
   if (slots === 0) return refill();
   const { run, harness } = waiting;
   waiting = undefined;
+  skippedTurns = 0;
   heartbeat[0] = (heartbeat[0] ?? 0) + 1;
   running.process = harness;
   run();
+}
+
+/**
+ * Ends an event that has settled no promise. Returns false if the real loop must turn nonetheless.
+ */
+export function skipTurn(process: VirtualProcess): boolean {
+  if (++skippedTurns >= eventsPerTurn) return false;
+  const { work, harness } = process.simulation;
+  running.process = undefined;
+  work.endTurn(process.account);
+  running.process = harness;
+  heartbeat[0] = (heartbeat[0] ?? 0) + 1;
+  return true;
 }
 
 /** Events run as `harness()` unless they enter another process. */

@@ -56,6 +56,8 @@ export interface TaskView {
   readonly regions: readonly Region[];
   /** The soft RLIMIT_NOFILE. */
   readonly descriptorLimit: number;
+  /** How late a timeout may end, unless the process runs anyway. */
+  readonly timerSlackNs: number;
   /** Bit 0 of a mask is signal 1. */
   hasPendingSignal(mask: bigint): boolean;
   /** Dequeues a signal, as a `siginfo_t`. */
@@ -71,6 +73,8 @@ export type Attempt = (hasTimedOut: boolean) => number | undefined;
 export interface WaitOptions {
   /** On the node's monotonic clock. Unlimited by default. */
   readonly timeoutNs?: number;
+  /** How much later it may time out. */
+  readonly slackNs?: number;
   /**
    * The effect of a signal handler. `restart`, the default, is EINTR unless the handler has
    * SA_RESTART; `fail` is always EINTR; `defer` runs the handler after the call. A function returns

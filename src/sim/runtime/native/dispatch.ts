@@ -6,6 +6,7 @@ import { HarnessFailure } from '#packages/core/errors';
 import { request, requestFlag } from '#packages/syscall-shim/protocol';
 import type { CallTable, Handler } from './call.ts';
 import { ioCalls } from './descriptors/calls.ts';
+import { predictedCalls } from './descriptors/predicted-calls.ts';
 import { hex, unsupported } from './errors.ts';
 import { handleEvent } from './events.ts';
 import { aioCalls } from './files/aio-calls.ts';
@@ -51,6 +52,7 @@ export const implementedCalls: CallTable<Thread> = {
 
 const failingCalls: CallTable = { ...probeCalls, chroot: () => unsupported('', 'EPERM') };
 const handlers = callNames.map((name) => name && (implementedCalls[name] ?? failingCalls[name]));
+const predictedHandlers = callNames.map((name, i) => name && (predictedCalls[name] ?? handlers[i]));
 const unknownCall: Handler = () => unsupported('', 'ENOSYS');
 
 /** For debugging: a file to which every call that reaches the simulator is appended. */
@@ -67,8 +69,8 @@ function trace(file: string, thread: Thread, at: number, result: number | undefi
   appendFileSync(file, `${process.nowNs()} ${process.machine.name} ${tid} ${call}\n`);
 }
 
-function perform(thread: Thread, at: number): number | undefined {
-  const handler = handlers[thread.callNumber] ?? unknownCall;
+function perform(thread: Thread, at: number, isPredicted: boolean): number | undefined {
+  const handler = (isPredicted ? predictedHandlers : handlers)[thread.callNumber] ?? unknownCall;
   try {
     return handler(
       thread,
@@ -86,6 +88,7 @@ function perform(thread: Thread, at: number): number | undefined {
 
 export function serve(thread: Thread, at: number): void {
   const number = requests.get(at + request.number);
+  thread.task.tree.changes += 1;
   if (number < 0) return handleEvent(thread, number, argument(at, 0), argument(at, 1));
   const flags = requests.get(at + request.flags);
   if (!(flags & requestFlag.isQuiet)) thread.process.simulation.work.step(thread.process.account);
@@ -93,9 +96,7 @@ export function serve(thread: Thread, at: number): void {
   thread.nowNs = requests.get(at + request.now);
   thread.memory.tid = thread.tid;
   const promised = requests.get(at + request.promised);
-  thread.memory.hasReturned = promised >= 0;
-  const result = perform(thread, at);
-  thread.memory.hasReturned = false;
+  const result = perform(thread, at, promised >= 0);
   thread.memory.tid = 0;
   if (traceFile !== undefined) trace(traceFile, thread, at, result);
   if (promised >= 0) {

@@ -4,10 +4,10 @@ import { batch, command, limit, request } from '#packages/syscall-shim/protocol'
 import { epochMs } from '../kernel/start-date.ts';
 import { chargeProgram } from './build-cost.ts';
 import { type GuestObserver, guestObservers, Stops } from './debug/stops.ts';
+import { Forecasts } from './descriptors/forecast.ts';
 import type { LoadedProgram } from './elf/loader.ts';
 import { AddressSpace } from './memory/address-space.ts';
 import { GuestMemory } from './memory/guest-memory.ts';
-import { offerInput } from './read-ahead.ts';
 import { ThreadSchedule } from './schedule.ts';
 import { type Channel, requests } from './shim/channel.ts';
 import { countRoundTrip, endRealProcess, startRealProcess } from './shim/real-processes.ts';
@@ -20,8 +20,6 @@ import type { ProcessTree } from './tree.ts';
  * trip.
  */
 const leadNs = 100_000;
-
-const hints = new Uint8Array(limit.hints);
 
 export class Guest {
   readonly tree: ProcessTree;
@@ -40,6 +38,7 @@ export class Guest {
   /** Virtual CPU time. */
   cpuNs = 0;
   readonly #schedule: ThreadSchedule;
+  readonly forecasts: Forecasts;
 
   constructor(tree: ProcessTree, parent?: Guest) {
     this.tree = tree;
@@ -47,6 +46,7 @@ export class Guest {
     this.memory = new GuestMemory(this.channel);
     this.space = new AddressSpace(this.channel, parent?.space);
     this.#schedule = new ThreadSchedule(tree.process, this.channel);
+    this.forecasts = new Forecasts(this.channel, parent?.forecasts);
     const { isAuxiliary, simulation } = tree.process;
     this.observer = isAuxiliary ? undefined : guestObservers.get(simulation);
     this.stops = new Stops(this, parent?.stops);
@@ -60,17 +60,13 @@ export class Guest {
     this.observer?.onRun?.(this);
     countRoundTrip();
     this.#schedule.update(tree.nowNs);
-    hints.fill(0);
-    const io = tasks.length === 1 ? tasks[0]?.io : undefined;
-    if (io) offerInput(io, channel);
-    io?.hints(hints);
+    this.forecasts.update(tasks.length === 1 ? tasks[0]?.io : undefined);
     channel.queue(
       command.run,
       tree.clockNs,
       tree.nowNs + leadNs,
       epochMs / 1000,
       tree.wallOffsetNs,
-      hints,
     );
     channel.exchange(requests);
     this.stops.serve();
@@ -83,6 +79,7 @@ export class Guest {
       memory.attach(at + request.words, next);
       if (thread !== undefined) tree.serve(thread, at);
       at = next;
+      if (this.observer !== undefined) this.stops.noteServed(at);
     }
     memory.attach(0, 0);
   }

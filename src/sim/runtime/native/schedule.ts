@@ -6,6 +6,7 @@
 import { command } from '#packages/syscall-shim/protocol';
 import { draw } from '../../mix.ts';
 import { allSites, defaultGoroutines, type Goroutines } from '../../options.ts';
+import type { Draws } from '../kernel/draws.ts';
 import type { VirtualProcess } from '../kernel/process.ts';
 import type { Channel } from './shim/channel.ts';
 
@@ -24,6 +25,7 @@ export class ThreadSchedule {
   readonly #channel: Channel;
   readonly #options: Goroutines;
   readonly #stallsFromNs: number;
+  readonly #draws: Draws;
   #turnNs = -1;
   #stalls = -1;
 
@@ -31,6 +33,7 @@ export class ThreadSchedule {
     const { goroutines = defaultGoroutines } = process.simulation.environment;
     this.#process = process;
     this.#channel = channel;
+    this.#draws = process.machine.drawsFor('threads');
     this.#options = process.isAuxiliary ? defaultGoroutines : goroutines;
     this.#stallsFromNs = process.nowNs() + startNs;
   }
@@ -57,7 +60,7 @@ export class ThreadSchedule {
     this.#stalls = stalls;
     // The seed also feeds `getrandom`, where 32 bits alone would soon repeat a UUID.
     const high = (Math.floor(nowNs / seedPeriodNs) + process.key) & 0xf_ffff;
-    const seed = high * 2 ** 32 + process.bits('threads');
+    const seed = high * 2 ** 32 + this.#draws.next(process.simulation.timeline);
     const stallNs = stalls === 0 ? 0 : Math.ceil(draw(stallMs, process.bits('stall')) * 1e6);
     this.#channel.queue(
       command.turn,

@@ -69,6 +69,7 @@ export function startNative(process: VirtualProcess, command: NativeCommand): Na
   // The shim serves the program's clock reads. If file timestamps blocked the process, a kill would
   // undo only some of its stores to mapped files.
   process.mayPollClock = false;
+  process.settlesPromises = false;
   process.handles += 1;
   process.request(command.delayMs, () => tree.run(() => startRoot(tree, io, command)));
   return { write: (data) => stdin.push(Buffer.from(data)), end: () => stdin.end() };

@@ -30,6 +30,7 @@ export class Task implements TaskView {
   /** As `wait` reports it; undefined while the process lives. */
   status: number | undefined;
   hasExecuted = false;
+  timerSlackNs = 0;
   parentDeathSignal = 0;
   /** Saves asking the shim at every poll of a signalfd. */
   mayHavePendingSignal = false;

@@ -29,6 +29,9 @@ export class Thread implements Call {
   callNumber = 0;
   /** Of its wait. */
   deadlineNs = Number.POSITIVE_INFINITY;
+  slackNs = 0;
+  /** `ProcessTree.changes` at its latest attempt. */
+  triedAt = -1;
   mapRequest: MapRequest | undefined;
   /** The addresses from `set_tid_address` and `set_robust_list`. */
   clearTidAt = 0;
@@ -56,6 +59,8 @@ export class Thread implements Call {
     this.#attempt = attempt;
     this.#onSignal = options?.onSignal;
     this.deadlineNs = this.nowNs + timeoutNs;
+    this.slackNs = options?.slackNs ?? 0;
+    this.triedAt = this.task.tree.changes;
     this.task.tree.waiting.push(this);
     return undefined;
   }
@@ -91,6 +96,7 @@ export class Thread implements Call {
   }
 
   finish(result: number): void {
+    this.task.tree.changes += 1;
     this.#stopWaiting();
     if (!this.guest.threads.has(this.tid)) return;
     this.guest.channel.queue(command.finish, this.tid, result);

@@ -4,7 +4,7 @@
  */
 
 import { limit } from '#packages/syscall-shim/protocol';
-import { Timer } from '../globals/timers.ts';
+import { Deadline } from '../../timeline.ts';
 import type { VirtualProcess } from '../kernel/process.ts';
 import { running } from '../kernel/running.ts';
 import { reportDeadlock } from './diagnostics/reports.ts';
@@ -17,6 +17,9 @@ import type { Thread } from './thread.ts';
 
 /** Serves the request that begins at this word of `requests`. */
 type Serve = (thread: Thread, at: number) => void;
+
+/** Covers rounding, so that the clock has reached a deadline when that fires. */
+const roundingNs = 1000;
 
 export class ProcessTree {
   readonly process: VirtualProcess;
@@ -35,7 +38,9 @@ export class ProcessTree {
   clockNs = 0;
   /** From the monotonic clock to the time since the simulation's epoch. */
   wallOffsetNs = 0;
-  #timer: Timer | undefined;
+  /** Counts whatever could end a wait. */
+  changes = 0;
+  readonly #deadline: Deadline;
   #isRunning = false;
   #hasChanged = false;
 
@@ -43,6 +48,11 @@ export class ProcessTree {
     this.process = process;
     this.table = processTableOf(process.machine);
     this.serve = serve;
+    const run = (): void => this.run();
+    this.#deadline = new Deadline(process.simulation.timeline, () => {
+      process.enter(run, 'timers');
+      return false;
+    });
     process.resources.add(this);
     process.machine.clockWatchers.add(this.wake);
   }
@@ -51,6 +61,7 @@ export class ProcessTree {
   readonly wake = (): void => {
     const { process } = this;
     if (process.isDead) return;
+    this.changes += 1;
     if (running.process === process && !this.#isRunning) return this.run();
     if (!this.#isRunning && !this.#hasChanged) process.at(process.nowNs(), () => this.run());
     this.#hasChanged = true;
@@ -60,6 +71,7 @@ export class ProcessTree {
   run(first?: () => void): void {
     const { process } = this;
     this.#isRunning = true;
+    this.changes += 1;
     try {
       this.#readClocks();
       first?.();
@@ -89,7 +101,10 @@ export class ProcessTree {
 
   #step(): void {
     const { waiting } = this;
-    for (let i = 0; i < waiting.length; ) if (!(waiting[i] as Thread).retry()) i += 1;
+    for (let i = 0; i < waiting.length; ) {
+      const thread = waiting[i] as Thread;
+      if (thread.triedAt === this.changes || !thread.retry()) i += 1;
+    }
     for (const guest of this.guests) {
       if (guest.idleUntilNs > this.nowNs) continue;
       guest.roundTrip();
@@ -100,16 +115,23 @@ export class ProcessTree {
   #sleep(): void {
     let nextNs: number = limit.never;
     for (const guest of this.guests) nextNs = Math.min(nextNs, guest.idleUntilNs);
-    for (const thread of this.waiting) nextNs = Math.min(nextNs, thread.deadlineNs);
-    for (const timer of this.armedTimers) nextNs = Math.min(nextNs, timer.dueNs);
-    this.#timer ??= new Timer(() => this.run(), 0);
-    this.#timer.restart(nextNs < limit.never ? (nextNs - this.nowNs) / 1e6 : undefined);
-    if (nextNs === limit.never) reportDeadlock(this);
+    for (const thread of this.waiting)
+      nextNs = Math.min(nextNs, thread.deadlineNs + thread.slackNs);
+    if (this.armedTimers.size > 0)
+      for (const timer of this.armedTimers) nextNs = Math.min(nextNs, timer.dueNs);
+    if (nextNs === limit.never) {
+      this.#deadline.clear();
+      return reportDeadlock(this);
+    }
+    // A change of the clock's rate wakes the tree, which then sets this again.
+    const { process } = this;
+    const delayNs = Math.max(0, nextNs - this.nowNs) / process.machine.clock.rate;
+    this.#deadline.set(process.nowNs() + delayNs + roundingNs);
   }
 
   close(): void {
     this.process.machine.clockWatchers.delete(this.wake);
-    this.#timer?.close();
+    this.#deadline.clear();
     for (const task of this.table.tasks.values()) if (task.tree === this) discard(task);
     for (const guest of this.guests) guest.close();
     this.root = undefined;

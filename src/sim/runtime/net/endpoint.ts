@@ -51,6 +51,8 @@ export class Endpoint implements Sender, TimedConnection {
    * opens.
    */
   onChange: () => void = () => undefined;
+  /** Called at once, in any process, before that event. */
+  onPending: (() => void) | undefined;
   readonly #process: VirtualProcess;
   readonly #back: Route;
   readonly #key: number;
@@ -120,7 +122,8 @@ export class Endpoint implements Sender, TimedConnection {
     let logDelivery: ((size: number) => void) | undefined;
     const onDelivered = (part: number): void => logDelivery?.(part);
     for (let at = 0; at < bytes.length; at += size) {
-      this.#send({ kind: 'data', bytes: bytes.subarray(at, at + size), onDelivered });
+      const part = bytes.length > size ? bytes.subarray(at, at + size) : bytes;
+      this.#send({ kind: 'data', bytes: part, onDelivered });
     }
     this.#process.effect({
       commit: () => {
@@ -141,6 +144,15 @@ export class Endpoint implements Sender, TimedConnection {
 
   /** Whatever has arrived is read as one chunk: message boundaries are not preserved. */
   read(): Buffer | undefined {
+    const bytes = this.#inbox.length > 1 ? this.#joinInbox() : this.#inbox.pop();
+    if (this.peer !== undefined) {
+      if (this.peer.isWindowFull) this.peer.wake();
+      this.peer.#unreadBytes -= bytes?.length ?? 0;
+    }
+    return bytes;
+  }
+
+  #joinInbox(): Buffer | undefined {
     let [count, size] = [0, 0];
     for (const { length } of this.#inbox) {
       if (count > 0 && size + length > readBytes) break;
@@ -148,10 +160,6 @@ export class Endpoint implements Sender, TimedConnection {
       size += length;
     }
     const parts = this.#inbox.splice(0, count);
-    if (this.peer !== undefined) {
-      if (this.peer.isWindowFull) this.peer.wake();
-      this.peer.#unreadBytes -= size;
-    }
     return parts.length > 1 ? Buffer.concat(parts) : parts[0];
   }
 
@@ -244,13 +252,16 @@ export class Endpoint implements Sender, TimedConnection {
 
   /** Schedules `onChange`, unless that is already pending. */
   wake(): void {
+    this.onPending?.();
     if (this.#isWaking || this.isClosed) return;
     this.#isWaking = true;
-    this.#process.at(0, () => {
-      this.#isWaking = false;
-      if (!this.isClosed) this.onChange();
-    });
+    this.#process.at(0, this.#onWake);
   }
+
+  readonly #onWake = (): void => {
+    this.#isWaking = false;
+    if (!this.isClosed) this.onChange();
+  };
 
   /** Delivers the segments that are due, in order. */
   fire(): void {

@@ -18,12 +18,12 @@ const placeSalt = 103;
 export class Segmentation {
   /** Decided in advance, because the results of a native program's writes are predicted. */
   mayWriteShort: boolean;
-  readonly #segmentBytes: number;
+  readonly segmentBytes: number;
   #hasLongWrites = false;
   #bits: number;
 
   constructor(segmentBytes: number, key: number) {
-    this.#segmentBytes = segmentBytes;
+    this.segmentBytes = segmentBytes;
     this.#bits = key;
     this.mayWriteShort = happens(shortWrites.share, key, shortWrites.salt);
   }
@@ -36,14 +36,14 @@ export class Segmentation {
   /** Registers a write, and returns how much of it arrives ahead of the rest. */
   write(length: number, bits: number): number {
     this.#bits = bits;
-    this.#hasLongWrites ||= length >= this.#segmentBytes;
+    this.#hasLongWrites ||= length >= this.segmentBytes;
     this.mayWriteShort = this.#hasLongWrites && happens(shortWrites.share, bits, shortWrites.salt);
     return happens(shortReads.share, bits, shortReads.salt) ? this.#cut(length) : length;
   }
 
   #cut(length: number): number {
-    const boundaries = Math.ceil(length / this.#segmentBytes) - 1;
+    const boundaries = Math.ceil(length / this.segmentBytes) - 1;
     if (boundaries <= 0) return length;
-    return (1 + (mix(this.#bits, placeSalt) % boundaries)) * this.#segmentBytes;
+    return (1 + (mix(this.#bits, placeSalt) % boundaries)) * this.segmentBytes;
   }
 }

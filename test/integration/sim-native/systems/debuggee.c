@@ -22,7 +22,13 @@ static void tick(void) { __asm__ volatile("incl %0; xor %%eax, %%eax" : "+m"(tic
 static void on_trap(int signal) { traps++; }
 
 static void give_up(void) {
+  // Without a mapped file, writes return before the simulator performs them. It notices at the next mmap.
+  munmap(mapped, 1 << 30);
+  mmap(NULL, 1, PROT_READ, MAP_PRIVATE, open("/bin/sh", O_RDONLY), 0);
+  mapped = malloc(1);
+  write(journal, "before\n", 7);
   fputs("thread 'connection' panicked at src/main.rs:1:1:\nunlucky\n", stderr);
+  write(journal, "after\n", 6);
   pthread_exit(NULL);
 }
 

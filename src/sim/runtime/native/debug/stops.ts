@@ -4,7 +4,7 @@
  */
 
 import { HarnessFailure } from '#packages/core/errors';
-import { command, reason, request, step, stop } from '#packages/syscall-shim/protocol';
+import { batch, command, reason, request, step, stop } from '#packages/syscall-shim/protocol';
 import type { Simulation } from '../../kernel/simulation.ts';
 import { heartbeat } from '../../kernel/turns.ts';
 import { abi } from '../arch/abi.ts';
@@ -45,6 +45,9 @@ export class Stops {
   /** The bytes that the breakpoints have replaced, by address. */
   readonly #originals: Map<number, number>;
   #steppedTid = 0;
+  /** During a stop, where the requests that precede it end in the coming batch. */
+  #queuedWords = 0;
+  #deferred: { readonly words: number; readonly run: () => void } | undefined;
   /** A breakpoint whose original instruction is being executed. */
   #lifted: number | undefined;
 
@@ -88,13 +91,33 @@ export class Stops {
       const [tid, pc] = [requests.get(stop.tid), requests.get(stop.pc)];
       const isOwnTrap =
         why === reason.breakpoint && (!this.#originals.has(pc) || pc === this.#lifted);
+      if (why !== reason.call) this.#queuedWords = requests.get(stop.queuedWords);
       if (why === reason.call) this.#serveCall();
       else if (why === reason.output) this.#guest.observer?.onOutput?.(this.#guest);
       else if (!isOwnTrap) this.#arrive({ tid, pc });
-      this.#configure();
+      this.#queuedWords = 0;
+      if (why !== reason.call) this.#configure();
       channel.queue(command.resume, Number(isOwnTrap));
       channel.exchange(requests);
     }
+  }
+
+  /** Whether it is at a stop, after predicted calls that have yet to be performed. */
+  get hasQueuedCalls(): boolean {
+    return this.#queuedWords > batch.words;
+  }
+
+  /** Runs once those calls have been performed, and before any later one. */
+  afterQueuedCalls(run: () => void): void {
+    this.#deferred = { words: this.#queuedWords, run };
+  }
+
+  /** The requests before this word of the batch have been served. */
+  noteServed(words: number): void {
+    const deferred = this.#deferred;
+    if (deferred === undefined || words < deferred.words) return;
+    this.#deferred = undefined;
+    deferred.run();
   }
 
   #serveCall(): void {

@@ -13,6 +13,11 @@ export class ByteQueue {
 
   /** Returns up to `size` bytes, and removes them unless it `peeks`. */
   take(size: number, peeks: boolean): Buffer {
+    if (this.#chunks.length === 1 && this.size <= size) {
+      if (peeks) return this.#chunks[0] as Buffer;
+      this.size = 0;
+      return this.#chunks.pop() as Buffer;
+    }
     const parts: Buffer[] = [];
     let [left, whole] = [size, 0];
     for (const chunk of this.#chunks) {

@@ -7,10 +7,16 @@ import { File, type Inode } from '../../fs/inodes.ts';
 import type { Call, TaskView } from '../call.ts';
 import { fail } from '../errors.ts';
 import { O, POLL } from './flags.ts';
+import type { Forecast } from './forecast.ts';
+import type { TaskIo } from './io.ts';
+import type { Descriptor } from './table.ts';
 
 export interface Watcher {
   /** The events that it reacts to; by default all. */
   readonly wanted?: number;
+  /** Of an epoll interest. */
+  readonly fd?: number;
+  readonly epoll?: { readonly id: number };
   onChange(events: number): void;
   onClose(): void;
 }
@@ -26,6 +32,8 @@ export const anonymousInode = (kind: string): File => memoryInode(0o600, `anon_i
 export class Description {
   readonly inode: Inode;
   readonly watchers = new Set<Watcher>();
+  /** In all processes. */
+  readonly descriptors: Descriptor[] = [];
   /** How epoll learns of events: from `notify`, by calling `events` each time, or not at all. */
   readonly readiness: 'notified' | 'polled' | 'none' = 'notified';
   /** The access mode and the status flags. */
@@ -56,9 +64,24 @@ export class Description {
     return POLL.IN | POLL.OUT;
   }
 
-  /** See `hint`. */
-  hints(): number {
+  /** Adds to a forecast that so far has only the flags. */
+  predict(_forecast: Forecast, _fd: number, _io: TaskIo): void {}
+
+  /** Call it when `predict` may promise less. `notify` and each call on a descriptor do so. */
+  invalidate(): void {
+    for (const { table, fd } of this.descriptors) table.invalidate(fd);
+  }
+
+  /** See `forecast.epoll`. */
+  protected epollWatching(fd: number): number {
+    if (this.watchers.size > 1) return -1;
+    for (const one of this.watchers) return one.fd === fd ? (one.epoll?.id ?? -1) : -1;
     return 0;
+  }
+
+  /** All its input, if one read would take that and change no other forecast. */
+  wholeInput(): Buffer | undefined {
+    return undefined;
   }
 
   timeoutNs(_direction: Direction): number {
@@ -89,17 +112,19 @@ export class Description {
 
   /** Announces that these events may have begun: an edge, for epoll. */
   notify(events = ~0): void {
+    this.invalidate();
     for (const watcher of this.watchers) watcher.onChange(events);
   }
 
   retain(): this {
     this.references += 1;
+    this.invalidate();
     return this;
   }
 
   release(): void {
     this.references -= 1;
-    if (this.references > 0) return;
+    if (this.references > 0) return this.invalidate();
     for (const watcher of this.watchers) watcher.onClose();
     this.close();
   }

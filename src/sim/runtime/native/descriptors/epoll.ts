@@ -8,6 +8,7 @@ import { type Call, type CallTable, hint, type TaskView } from '../call.ts';
 import { errno, fail, requireKnownFlags } from '../errors.ts';
 import { anonymousInode, Description, type Watcher } from './description.ts';
 import { O, POLL } from './flags.ts';
+import type { Forecast } from './forecast.ts';
 import { joined, noBytes, output, timeoutAt, timeoutOfMs } from './structs.ts';
 import { install } from './table.ts';
 
@@ -54,10 +55,15 @@ class Interest implements Watcher {
     this.epoll.interests.delete(this);
     this.epoll.ready.delete(this);
     this.target.watchers.delete(this);
+    this.target.invalidate();
+    this.epoll.invalidate();
   }
 }
 
+let lastId = 0;
+
 export class Epoll extends Description {
+  readonly id: number = ++lastId;
   readonly interests = new Set<Interest>();
   readonly ready = new Set<Interest>();
 
@@ -66,8 +72,9 @@ export class Epoll extends Description {
     return 0;
   }
 
-  override hints(): number {
-    return this.ready.size === 0 ? hint.noEvents : 0;
+  override predict(forecast: Forecast): void {
+    forecast.hints |= hint.isEpoll | (this.ready.size === 0 ? hint.noEvents : 0);
+    if (this.watchers.size === 0) forecast.epoll = this.id;
   }
 
   isEmptyAfterReading(read: Description): boolean {
@@ -93,6 +100,7 @@ export class Epoll extends Description {
 
   /** Level-triggered interests go to the back of the list, so that none starves. */
   collect(most: number, { task, io }: Call, epollFd: number): Buffer[] {
+    this.invalidate();
     const found: Buffer[] = [];
     const again: Interest[] = [];
     for (const interest of this.ready) {
@@ -166,7 +174,9 @@ function wait(
     if (events?.length) return output(call, out, joined(events), events.length);
     return hasTimedOut ? 0 : undefined;
   };
-  return call.wait(attempt, { timeoutNs, onSignal: 'fail' });
+  const { timerSlackNs } = call.task;
+  const slackNs = timeoutNs > timerSlackNs ? timerSlackNs : 0;
+  return call.wait(attempt, { timeoutNs, slackNs, onSignal: 'fail' });
 }
 
 /** The shim applies signal masks. */

@@ -38,8 +38,8 @@ export class EventCounter extends Description {
     return bytesOf(taken);
   }
 
-  /** What `read` would return, unless it would leave a rest or wake a watcher. */
-  wholeCount(): Buffer | undefined {
+  override wholeInput(): Buffer | undefined {
+    if (this.events() !== (POLL.IN | POLL.OUT)) return undefined;
     for (const { wanted = ~0 } of this.watchers) if (wanted & POLL.OUT) return undefined;
     return this.#isSemaphore ? undefined : bytesOf(this.#count);
   }

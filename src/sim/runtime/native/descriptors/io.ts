@@ -31,8 +31,8 @@ export class TaskIo {
   cwd: Directory;
   umask = 0o022;
   program = '';
-  /** The descriptor that was last reported as readable, and by which epoll instance. */
-  reported: { readonly fd: number; readonly epollFd?: number } | undefined;
+  /** The descriptor that was last reported as readable, and by which epoll instance or -1. */
+  reported: { readonly fd: number; readonly epollFd: number } | undefined;
 
   /** For the first process of a tree. `wake` retries the tree's blocked calls. */
   static create(process: VirtualProcess, wake: () => void): TaskIo {
@@ -93,7 +93,15 @@ export class TaskIo {
     for (const fd of this.table.numbers()) this.table.close(fd);
   }
 
-  hints(into: Uint8Array): void {
-    this.table.hints(into);
+  /**
+   * Whether writes to files succeed, and can wait for the next round trip. A program could notice
+   * the delay through inotify or a mapping, and a crash could keep its later stores to one.
+   */
+  get predictsWrites(): boolean {
+    const { volume, process, isWatched } = this.disk;
+    if (isWatched || volume.isTroubled || process.machine.armedDiskErrors > 0) return false;
+    if (this.mirrors.size === 0) return true;
+    for (const { file } of this.mirrors) if (!file.isVolatile) return false;
+    return true;
   }
 }

@@ -1,11 +1,14 @@
 /** Pipes and FIFOs. */
 
+import { limit } from '#packages/syscall-shim/protocol';
 import type { Inode } from '../../fs/inodes.ts';
 import { type Call, type CallTable, hint } from '../call.ts';
 import { fail, requireKnownFlags } from '../errors.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { Description, type Direction, memoryInode } from './description.ts';
 import { O, POLL, S } from './flags.ts';
+import type { Forecast } from './forecast.ts';
+import type { TaskIo } from './io.ts';
 import { install, installPair } from './table.ts';
 import type { Waker } from './waker.ts';
 
@@ -57,16 +60,37 @@ export class PipeEnd extends Description {
     return (this.allows('read') ? input : 0) | (this.allows('write') ? output : 0);
   }
 
-  override hints(): number {
-    return this.isNonblocking && this.allows('read') && this.#isWaiting ? hint.noInput : 0;
+  override predict(forecast: Forecast, _fd: number, { table }: TaskIo): void {
+    forecast.hints |= hint.isPipe;
+    if (this.allows('read')) {
+      if (this.#isWaiting()) forecast.hints |= hint.noInput;
+      return;
+    }
+    if (!this.allows('write') || this.references > 1 || !this.pipe.has('read')) return;
+    // Otherwise this process could notice that a write has yet to be performed.
+    for (const end of this.pipe.ends) {
+      if (end.watchers.size > 0) return;
+      if (end !== this && end.descriptors.some((one) => one.table === table)) return;
+    }
+    forecast.room = Math.max(0, this.pipe.room);
+  }
+
+  override invalidate(): void {
+    for (const end of this.pipe.ends) super.invalidate.call(end);
+  }
+
+  override wholeInput(): Buffer | undefined {
+    const { queue, room } = this.pipe;
+    const isSimple = this.events() === POLL.IN && room >= atomicBytes && this.pipe.has('write');
+    return isSimple && queue.size <= limit.offeredBytes ? this.peek(queue.size) : undefined;
   }
 
   override peek(size: number): Buffer | undefined {
-    return this.#isWaiting ? undefined : this.pipe.queue.take(size, true);
+    return this.#isWaiting() ? undefined : this.pipe.queue.take(size, true);
   }
 
   override read(size: number): Buffer | undefined {
-    if (this.#isWaiting) return undefined;
+    if (this.#isWaiting()) return undefined;
     if (this.pipe.room < atomicBytes) this.announce(POLL.OUT);
     return this.pipe.queue.take(size, false);
   }
@@ -76,7 +100,7 @@ export class PipeEnd extends Description {
     if (bytes.length === 0) return 0;
     if (!this.pipe.has('read')) fail('EPIPE');
     if (room < Math.min(bytes.length, atomicBytes)) return undefined;
-    queue.push(bytes.subarray(0, room));
+    queue.push(bytes.length > room ? bytes.subarray(0, room) : bytes);
     this.announce(POLL.IN);
     return Math.min(room, bytes.length);
   }
@@ -107,7 +131,7 @@ export class PipeEnd extends Description {
     this.announce(POLL.HUP);
   }
 
-  get #isWaiting(): boolean {
+  #isWaiting(): boolean {
     return this.pipe.queue.size === 0 && this.pipe.has('write');
   }
 }

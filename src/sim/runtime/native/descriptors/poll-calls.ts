@@ -9,24 +9,27 @@ import { bytesAt, output, timeoutAt, timeoutOfMs, timeStruct } from './structs.t
 /** The events that put a descriptor into the read, write and exception sets of `select`. */
 const selected = [POLL.IN | POLL.HUP | POLL.ERR, POLL.OUT | POLL.ERR, POLL.PRI];
 
+const [eventsAt, returnedEventsAt] = [pollfd.events.offset, pollfd.revents.offset];
+
 function eventsOf({ io, task }: Call, fd: number, wanted: number): number {
   const description = io.table.find(fd);
   if (description === undefined) return fd < 0 ? 0 : POLL.NVAL;
   if (wanted & POLL.IN) io.stdin.noteInterest(description);
   const events = description.events(task) & wanted;
-  if (events & POLL.IN) io.reported = { fd };
+  if (events & POLL.IN) io.reported = { fd, epollFd: -1 };
   return events;
 }
 
 function pollAttempt(call: Call, at: number, count: number): Attempt {
   if (count >>> 0 > call.task.descriptorLimit) return () => errno.EINVAL;
   const list = bytesAt(call, at, pollfd.sizeof * (count >>> 0));
+  const view = new DataView(list.buffer, list.byteOffset, list.length);
   return (hasTimedOut) => {
     let ready = 0;
     for (let i = 0; i < list.length; i += pollfd.sizeof) {
-      const wanted = pollfd.events.get(list, i) | POLL.ERR | POLL.HUP;
-      const events = eventsOf(call, pollfd.fd.get(list, i), wanted);
-      pollfd.revents.set(list, events, i);
+      const wanted = view.getUint16(i + eventsAt, true) | POLL.ERR | POLL.HUP;
+      const events = eventsOf(call, view.getInt32(i, true), wanted);
+      view.setUint16(i + returnedEventsAt, events, true);
       if (events !== 0) ready += 1;
     }
     return ready > 0 || hasTimedOut ? output(call, at, list, ready) : undefined;

@@ -1,12 +1,15 @@
 /** The pipes between a program and the harness. */
 
 import { StringDecoder } from 'node:string_decoder';
+import { limit } from '#packages/syscall-shim/protocol';
 import type { Inode } from '../../fs/inodes.ts';
 import type { VirtualProcess } from '../../kernel/process.ts';
 import { hint } from '../call.ts';
 import { hasQuietCalls } from '../schedule.ts';
 import { Description } from './description.ts';
 import { O, POLL } from './flags.ts';
+import type { Forecast } from './forecast.ts';
+import type { TaskIo } from './io.ts';
 import { PipeEnd, pipeInode } from './pipe.ts';
 import type { Waker } from './waker.ts';
 
@@ -34,14 +37,14 @@ export class StandardInput extends PipeEnd {
     this.#waker.schedule();
   }
 
-  override hints(): number {
-    return this.onRead === undefined ? super.hints() : 0;
+  override predict(forecast: Forecast, fd: number, io: TaskIo): void {
+    if (this.onRead === undefined) super.predict(forecast, fd, io);
   }
 
   /** Call when the program wants input from a description, which may be this pipe. */
-  noteInterest({ inode }: Description): void {
+  noteInterest(description: Description): void {
     const { onRead } = this;
-    if (onRead === undefined || inode !== this.inode) return;
+    if (onRead === undefined || description.inode !== this.inode) return;
     this.onRead = undefined;
     onRead();
   }
@@ -68,8 +71,9 @@ export class TextOutput extends Description {
     return POLL.OUT;
   }
 
-  override hints(): number {
-    return hint.takesOutput | hint.takesMoreOutput | (this.#isLog ? hint.isLog : 0);
+  override predict(forecast: Forecast): void {
+    if (this.#isLog) forecast.hints |= hint.isLog;
+    forecast.room = limit.predictedBytes;
   }
 
   override write(bytes: Buffer): number {

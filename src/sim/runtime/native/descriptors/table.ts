@@ -1,5 +1,6 @@
 /** The descriptors of one Linux process. */
 
+import { limit } from '#packages/syscall-shim/protocol';
 import type { Call } from '../call.ts';
 import { fail } from '../errors.ts';
 import { releaseLocks } from '../files/locks.ts';
@@ -7,13 +8,18 @@ import type { Description, Direction } from './description.ts';
 import { O } from './flags.ts';
 import { ints, output } from './structs.ts';
 
-interface Entry {
+export interface Descriptor {
+  readonly table: DescriptorTable;
+  readonly fd: number;
   readonly description: Description;
   closesOnExec: boolean;
 }
 
 export class DescriptorTable {
-  readonly #entries: (Entry | undefined)[] = [];
+  readonly #entries: (Descriptor | undefined)[] = [];
+  /** The descriptors whose forecast must be sent again. */
+  readonly #stale: number[] = [];
+  readonly #isStale = new Uint8Array(limit.hints);
 
   /** In ascending order. */
   numbers(): number[] {
@@ -24,8 +30,11 @@ export class DescriptorTable {
     return this.#entries[fd | 0]?.description;
   }
 
-  entry(fd: number): Entry {
-    return this.#entries[fd | 0] ?? fail('EBADF');
+  /** For a call that may change it. */
+  entry(fd: number): Descriptor {
+    const entry = this.#entries[fd | 0] ?? fail('EBADF');
+    entry.description.invalidate();
+    return entry;
   }
 
   /** For I/O, which a descriptor with O_PATH does not allow. */
@@ -45,22 +54,39 @@ export class DescriptorTable {
   set(fd: number, description: Description, closesOnExec = false): number {
     description.retain();
     this.close(fd);
-    this.#entries[fd] = { description, closesOnExec };
+    const entry = { table: this, fd, description, closesOnExec };
+    this.#entries[fd] = entry;
+    description.descriptors.push(entry);
+    this.invalidate(fd);
     return fd;
   }
 
   close(fd: number): void {
-    const description = this.find(fd);
-    if (description === undefined) return;
+    const entry = this.#entries[fd | 0];
+    if (entry === undefined) return;
+    const { description } = entry;
+    description.descriptors.splice(description.descriptors.indexOf(entry), 1);
+    this.invalidate(entry.fd);
     this.#entries[fd | 0] = undefined;
     if (!(description.flags & O.PATH)) releaseLocks(description.inode, this);
     description.release();
     if (description.references === 0) releaseLocks(description.inode, description);
   }
 
-  hints(into: Uint8Array): void {
-    const count = Math.min(into.length, this.#entries.length);
-    for (let fd = 0; fd < count; fd += 1) into[fd] = this.#entries[fd]?.description.hints() ?? 0;
+  invalidate(fd: number): void {
+    if (fd >= limit.hints || this.#isStale[fd] === 1) return;
+    this.#isStale[fd] = 1;
+    this.#stale.push(fd);
+  }
+
+  invalidateAll(): void {
+    for (const fd of this.#entries.keys()) this.invalidate(fd);
+  }
+
+  takeStale(): number | undefined {
+    const fd = this.#stale.pop();
+    if (fd !== undefined) this.#isStale[fd] = 0;
+    return fd;
   }
 }
 

@@ -10,11 +10,26 @@ import { command } from '#packages/syscall-shim/protocol';
 import type { Guest } from '../guest.ts';
 import type { MapRequest } from '../memory/address-space.ts';
 import { PROT, pageBytes, pageFloor } from '../platform.ts';
-import { ElfFile } from './file.ts';
+import { ElfFile, perFile } from './file.ts';
 
 /** Only the dynamic linker still sets it. */
 const MAP_DENYWRITE = 0x800;
 const name = Buffer.from('pthread_mutex_lock\0');
+
+/** The value of each version of the symbol, and the address of that value. */
+const lockSymbolsOf = perFile(({ hostPath }: Pick<ElfFile, 'hostPath'>) => {
+  const elf = new ElfFile(hostPath);
+  const table = elf.sections.get('.dynsym');
+  const [symbols, names] = [elf.read(table), elf.read(elf.sections.get('.dynstr'))];
+  const nameAt = names.indexOf(name);
+  const found: { readonly value: number; readonly address: number }[] = [];
+  for (let at = 0; table !== undefined && at < symbols.length; at += Elf64_Sym.sizeof) {
+    if (Elf64_Sym.st_name.get(symbols, at) !== nameAt) continue;
+    const address = table.address + at + Elf64_Sym.st_value.offset;
+    found.push({ value: Elf64_Sym.st_value.get(symbols, at), address });
+  }
+  return found;
+});
 
 /**
  * Call after each mapping of a file. It changes the library's symbol table before the dynamic
@@ -24,14 +39,9 @@ export function hookLocks({ channel, memory }: Guest, base: number, request: Map
   const { file, offset, flags, protection } = request;
   if (!file || offset !== 0 || !(flags & MAP_DENYWRITE) || basename(file.path) !== 'libc.so.6')
     return;
-  const elf = new ElfFile(file.hostPath);
-  const table = elf.sections.get('.dynsym');
-  const [symbols, names] = [elf.read(table), elf.read(elf.sections.get('.dynstr'))];
-  const nameAt = names.indexOf(name);
-  for (let at = 0; table !== undefined && at < symbols.length; at += Elf64_Sym.sizeof) {
-    if (Elf64_Sym.st_name.get(symbols, at) !== nameAt) continue;
-    const hook = channel.ask(command.hookLock, base + Elf64_Sym.st_value.get(symbols, at));
-    const valueAt = base + table.address + at + Elf64_Sym.st_value.offset;
+  for (const { value, address } of lockSymbolsOf(file)) {
+    const hook = channel.ask(command.hookLock, base + value);
+    const valueAt = base + address;
     channel.realCall('mprotect', [pageFloor(valueAt), pageBytes, PROT.READ | PROT.WRITE]);
     memory.setInt64(valueAt, hook - base);
     channel.realCall('mprotect', [pageFloor(valueAt), pageBytes, protection]);

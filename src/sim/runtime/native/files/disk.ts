@@ -27,6 +27,8 @@ const fileBytesMax = 2 ** 44 - 4096;
 export class Disk {
   readonly process: VirtualProcess;
   readonly volume: Volume;
+  /** Whether any of its processes uses inotify. */
+  isWatched = false;
   readonly #files: Descriptors;
   #renames = 0;
 

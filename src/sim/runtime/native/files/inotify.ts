@@ -125,6 +125,8 @@ export function reportEntry(
 
 function create(call: Call, flags: number): number {
   requireKnownFlags(flags, O.CLOEXEC | O.NONBLOCK);
+  call.io.disk.isWatched = true;
+  call.io.table.invalidateAll();
   return install(call, new Inotify(call.io.waker, flags), flags);
 }
 

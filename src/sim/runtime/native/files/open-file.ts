@@ -1,9 +1,12 @@
 /** An open regular file. */
 
 import { closeSync, openSync, readSync } from 'node:fs';
+import { hint, limit } from '#packages/syscall-shim/protocol';
 import type { File } from '../../fs/inodes.ts';
 import { Description } from '../descriptors/description.ts';
 import { O } from '../descriptors/flags.ts';
+import type { Forecast } from '../descriptors/forecast.ts';
+import type { TaskIo } from '../descriptors/io.ts';
 import { fail } from '../errors.ts';
 import type { Disk } from './disk.ts';
 import { IN, reportUse } from './inotify.ts';
@@ -25,6 +28,16 @@ export class OpenFile extends Description {
     this.#hostFd = file.realPath === undefined ? undefined : openSync(file.realPath, 'r');
     disk.recordInput(file);
     reportUse(file, IN.OPEN);
+  }
+
+  override predict(forecast: Forecast, _fd: number, io: TaskIo): void {
+    const { inode, flags } = this;
+    const isPrivate = this.references === 1 && !this.#disk.isWatched;
+    forecast.hints |= hint.isFile | (isPrivate ? hint.isPrivate : 0);
+    if (!this.allows('write') || flags & (O.SYNC | O.DSYNC) || !io.predictsWrites) return;
+    if (inode.isVolatile || inode.realPath !== undefined) return;
+    if (Math.max(this.position, inode.size) < limit.predictedOffset)
+      forecast.room = limit.predictedBytes;
   }
 
   readAt(offset: number, wanted: number): Buffer {

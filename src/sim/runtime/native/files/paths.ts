@@ -59,7 +59,8 @@ export function childOf(viewer: Viewer, directory: Directory, name: string): Ino
   // By path, because a data directory is also mounted on the harness's machine, under another
   // parent.
   if (name === '..') return walk(viewer, directory, dirname(pathOf(directory)), true).inode;
-  if (Buffer.byteLength(name) > nameBytesMax) fail('ENAMETOOLONG');
+  if (3 * name.length > nameBytesMax && Buffer.byteLength(name) > nameBytesMax)
+    fail('ENAMETOOLONG');
   return (
     directory.get(name) ??
     (directory instanceof CallerDirectory ? directory.entryFor(viewer, name) : undefined)

@@ -27,6 +27,10 @@ const lowest = 0x1_0000;
 /** As on Linux, mappings grow down from below the stack. */
 const highest = mainStack.end - 2 ** 30;
 
+/** Such a mapping fails only if the host is out of memory, so its result is not awaited. */
+const smallBytes = 2 ** 28;
+const ordinaryProtection = PROT.READ | PROT.WRITE | PROT.EXEC;
+
 export interface Mapping extends Region {
   /** Equal for all shared mappings of the same memory, in any process. */
   readonly object: unknown;
@@ -112,7 +116,9 @@ export class AddressSpace {
     const isShared = (flags & MAP.SHARED) !== 0;
     // Without a reservation, the result does not depend on the host's free memory.
     const realFlags = (isShared ? MAP.SHARED : MAP.PRIVATE) | MAP.FIXED | MAP.NORESERVE;
-    if (file === undefined) {
+    if (file === undefined && size <= smallBytes && !(protection & ~ordinaryProtection)) {
+      this.#channel.queue(command.mapZeros, start, size, protection, realFlags | MAP.ANONYMOUS);
+    } else if (file === undefined) {
       check(
         this.#channel.realCall('mmap', [start, size, protection, realFlags | MAP.ANONYMOUS, -1]),
       );

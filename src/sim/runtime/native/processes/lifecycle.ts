@@ -26,10 +26,20 @@ import { deleteTimers } from './timers.ts';
 
 const argumentMax = 131_072;
 
+/**
+ * Go wakes three times for each timer: its poller rounds the delay down to milliseconds and then
+ * waits one more, and its monitor thread wakes in between. Slack merges these into the last.
+ */
+const goTimerSlackNs = 1e6;
+
 /** The task's guest must be empty. */
 export function startProgram(task: Task, executable: Executable, blocked = 0n, ignored = 0n): void {
   const { entry, stack, framedCode } = load(task.guest, executable);
-  const data = Buffer.concat([maskBytes(blocked, ignored), words(...framedCode)]);
+  task.timerSlackNs = executable.program.elf.goTable ? goTimerSlackNs : 0;
+  const data = Buffer.concat([
+    maskBytes(blocked, ignored),
+    words(...framedCode, task.timerSlackNs),
+  ]);
   task.guest.channel.queue(command.start, task.pid, entry, stack, 1000 * busySeconds, data);
   task.argv = executable.args.map(String);
   task.hasExecuted = true;

@@ -14,21 +14,21 @@ import { joinWord, words } from '../words.ts';
 /** A buffer of 64-bit words. */
 export class Message {
   readonly bytes: Buffer;
-  readonly #halves: Int32Array;
+  readonly halves: Int32Array;
 
   constructor(size: number) {
     const memory = new ArrayBuffer(size);
     this.bytes = Buffer.from(memory);
-    this.#halves = new Int32Array(memory);
+    this.halves = new Int32Array(memory);
   }
 
   get(index: number): number {
-    return joinWord(this.#halves[2 * index] as number, this.#halves[2 * index + 1] as number);
+    return joinWord(this.halves[2 * index] as number, this.halves[2 * index + 1] as number);
   }
 
   set(index: number, value: number): void {
-    this.#halves[2 * index] = value;
-    this.#halves[2 * index + 1] = Math.floor(value / 2 ** 32);
+    this.halves[2 * index] = value;
+    this.halves[2 * index + 1] = Math.floor(value / 2 ** 32);
   }
 }
 
@@ -50,7 +50,7 @@ export class Channel {
   readonly realPid: number;
   readonly #down: number;
   readonly #up: number;
-  #queued = new Message(16_384);
+  queued = new Message(16_384);
   #words = 1;
   #isClosed = false;
 
@@ -71,23 +71,28 @@ export class Channel {
   }
 
   queue(kind: number, a = 0, b = 0, c = 0, d = 0, data?: Uint8Array): void {
-    const size = data === undefined ? 0 : data.length;
     if (kind === command.write && 8 * this.#words > chunkBytes) this.ask(command.read);
+    const at = this.reserve(kind, a, b, c, d, data === undefined ? 0 : data.length);
+    if (data !== undefined) this.queued.bytes.set(data, at);
+  }
+
+  /** Queues a command, and returns the byte of `queued` at which its data begins. */
+  reserve(kind: number, a: number, b: number, c: number, d: number, size: number): number {
     const at = this.#words;
     this.#words += commandWords + ((size + 7) >> 3);
-    if (8 * this.#words > this.#queued.bytes.length) {
-      const { bytes } = this.#queued;
-      this.#queued = new Message(16 * this.#words);
-      this.#queued.bytes.set(bytes);
+    if (8 * this.#words > this.queued.bytes.length) {
+      const { bytes } = this.queued;
+      this.queued = new Message(16 * this.#words);
+      this.queued.bytes.set(bytes);
     }
-    const queued = this.#queued;
+    const queued = this.queued;
     queued.set(at, kind);
     queued.set(at + 1, a);
     queued.set(at + 2, b);
     queued.set(at + 3, c);
     queued.set(at + 4, d);
     queued.set(at + 5, size);
-    if (data !== undefined) queued.bytes.set(data, 8 * (at + commandWords));
+    return 8 * (at + commandWords);
   }
 
   /** Returns the value of the response. */
@@ -116,11 +121,11 @@ export class Channel {
   exchange(into: Message): void {
     if (this.#isClosed) throw lost('its channel is closed');
     const size = 8 * this.#words;
-    this.#queued.set(0, size);
+    this.queued.set(0, size);
     this.#words = 1;
     try {
       for (let sent = 0; sent < size; ) {
-        sent += writeSync(this.#down, this.#queued.bytes, sent, size - sent);
+        sent += writeSync(this.#down, this.queued.bytes, sent, size - sent);
       }
       for (let received = 0; received < 8 || received < into.get(0); ) {
         received += this.#read(into.bytes, received);

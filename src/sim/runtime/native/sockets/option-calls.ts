@@ -114,15 +114,21 @@ const options = {
 
 export type OptionName = keyof typeof options;
 
-const entries = Object.entries(options) as [OptionName, Option][];
+const byLevel: [OptionName, Option][][] = [];
+for (const entry of Object.entries(options) as [OptionName, Option][]) {
+  const { level, number } = entry[1];
+  byLevel[level] ??= [];
+  byLevel[level][number] = entry;
+}
 
 function optionOf(socket: Socket, level: number, number: number): [OptionName, Option] {
   if (level !== SOL.SOCKET && socket.family === AF.UNIX) fail('EOPNOTSUPP');
   if (level === SOL.TCP && !(socket instanceof TcpSocket)) fail('ENOPROTOOPT');
   if (level === SOL.IPV6 && socket.family !== AF.INET6) fail('ENOPROTOOPT');
-  const entry = entries.find(([, one]) => one.level === level && one.number === number);
+  const entry = byLevel[level]?.[number];
+  if (entry !== undefined) return entry;
   const name = socketOptionNames[level]?.get(number) ?? `${number} of level ${level}`;
-  return entry ?? unsupported(`the option ${name}`, 'ENOPROTOOPT');
+  return unsupported(`the option ${name}`, 'ENOPROTOOPT');
 }
 
 export const optionCalls: CallTable = {
@@ -142,7 +148,9 @@ export const optionCalls: CallTable = {
     // The IP level also takes a single byte.
     const isShort = (size | 0) < initial.length;
     if (isShort && (level | 0) !== SOL.IP) return errno.EINVAL;
-    const value = padded(call.memory.read(at, isShort ? 1 : initial.length), initial.length);
+    const value = isShort
+      ? padded(call.memory.read(at, 1), initial.length)
+      : call.memory.read(at, initial.length);
     socket.setOption(name, normalize ? ints(normalize(value.readInt32LE())) : value);
     return 0;
   },

@@ -118,8 +118,10 @@ export abstract class Socket extends Description {
 
   #receiveBytes(size: number, peeks: boolean): Buffer | undefined {
     const message = this.receive(size, peeks);
-    for (const description of message?.rights ?? []) description.release();
-    return message?.bytes.subarray(0, size);
+    if (message === undefined) return undefined;
+    const { bytes, rights } = message;
+    if (rights) for (const description of rights) description.release();
+    return bytes.length > size ? bytes.subarray(0, size) : bytes;
   }
 }
 

@@ -1,5 +1,6 @@
 /** A TCP socket, on the simulated network. */
 
+import { limit } from '#packages/syscall-shim/protocol';
 import type { Resource } from '../../kernel/process.ts';
 import type { Endpoint } from '../../net/endpoint.ts';
 import type { Listener } from '../../net/network.ts';
@@ -10,6 +11,7 @@ import type { ErrorCode } from '../../system-error.ts';
 import { type Call, hint } from '../call.ts';
 import { ByteQueue } from '../descriptors/byte-queue.ts';
 import { POLL } from '../descriptors/flags.ts';
+import type { Forecast } from '../descriptors/forecast.ts';
 import { noBytes } from '../descriptors/structs.ts';
 import { errno, fail, unsupported } from '../errors.ts';
 import { linger } from '../layouts.ts';
@@ -22,9 +24,6 @@ import { AF, IPPROTO, type Message } from './socket.ts';
  * The most that one step of a write hands to the network, so that a long write meets flow control.
  */
 const sendBytesMax = 2 ** 20;
-
-/** See `hint.takesOutput`. */
-const promisedBytes = 65_536;
 
 const TCP_STATE = {
   ESTABLISHED: 1,
@@ -68,16 +67,31 @@ export class TcpSocket extends InternetSocket {
     const isFull = endpoint.isWindowFull || this.#isBufferFull;
     const isWritable = endpoint.isConnected && (!isFull || this.isShutDown.write);
     const state = this.stateEvents(endpoint.hasFin || this.isShutDown.read);
-    return state | (this.#hasData ? POLL.IN : 0) | (isWritable ? POLL.OUT : 0);
+    return state | (this.#hasData() ? POLL.IN : 0) | (isWritable ? POLL.OUT : 0);
   }
 
-  override hints(): number {
-    if (this.state !== TCP_STATE.ESTABLISHED) return 0;
-    const events = this.events();
-    // A write through a duplicate could fill the window first.
-    const takesAll = this.references === 1 && this.#acceptedBytes(promisedBytes) === promisedBytes;
-    const output = events & POLL.OUT && takesAll ? hint.takesOutput : 0;
-    return output | (this.isNonblocking && !(events & POLL.IN) ? hint.noInput : 0);
+  override predict(forecast: Forecast, fd: number): void {
+    const endpoint = this.#endpoint;
+    // Otherwise a call on a duplicate could fill the window, or change the flags.
+    const isPrivate = this.references === 1;
+    forecast.hints |= hint.isTcp | (isPrivate ? hint.isPrivate : 0);
+    if (isPrivate) forecast.epoll = this.epollWatching(fd);
+    if (this.backlog?.length === 0 && !this.isShutDown.read) forecast.hints |= hint.noConnection;
+    if (!endpoint?.isConnected || endpoint.error) return;
+    forecast.hints |= hint.noError;
+    if (!this.#hasData())
+      forecast.hints |= endpoint.hasFin || this.isShutDown.read ? hint.inputEnded : hint.noInput;
+    if (!isPrivate || this.isShutDown.write || endpoint.isWindowFull || this.#isBufferFull) return;
+    const { segmentation, freeBytes } = endpoint;
+    if (segmentation !== undefined) forecast.laterRoom = segmentation.segmentBytes;
+    const mayCut = segmentation?.mayWriteShort && this.isNonblocking;
+    forecast.room = Math.min(freeBytes, mayCut ? forecast.laterRoom : limit.predictedBytes);
+  }
+
+  override wholeInput(): Buffer | undefined {
+    if (this.backlog || this.events() !== (POLL.IN | POLL.OUT)) return undefined;
+    const size = this.#fill(limit.offeredBytes);
+    return size <= limit.offeredBytes ? this.#unread.take(size, true) : undefined;
   }
 
   override takeError(): ErrorCode | undefined {
@@ -150,7 +164,8 @@ export class TcpSocket extends InternetSocket {
     if (!endpoint.isConnected || endpoint.isWindowFull || this.#isBufferFull) return undefined;
     const wanted = Math.min(bytes.length, sendBytesMax);
     const count = this.#acceptedBytes(wanted);
-    if (count > 0) endpoint.write(bytes.subarray(0, count));
+    this.invalidate();
+    if (count > 0) endpoint.write(count === bytes.length ? bytes : bytes.subarray(0, count));
     if (count < wanted) this.#fillBuffer();
     return count;
   }
@@ -205,12 +220,12 @@ export class TcpSocket extends InternetSocket {
     const aborts =
       this.isSet('SO_LINGER') &&
       this.options.get('SO_LINGER')?.readInt32LE(linger.l_linger.offset) === 0;
-    this.#endpoint?.close(aborts || this.#hasData);
+    this.#endpoint?.close(aborts || this.#hasData());
     this.#stopListening();
     this.#port?.sockets.delete(this);
   }
 
-  get #hasData(): boolean {
+  #hasData(): boolean {
     return this.#unread.size > 0 || this.#endpoint?.hasData === true;
   }
 
@@ -249,6 +264,7 @@ export class TcpSocket extends InternetSocket {
     this.local = local;
     this.remote = remote;
     for (const [name, value] of this.options) this.setOption(name, value);
+    endpoint.onPending = () => this.invalidate();
     endpoint.onChange = () => this.onNetworkChange();
   }
 

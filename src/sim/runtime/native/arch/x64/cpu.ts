@@ -19,8 +19,6 @@ export const x64Cpu: Cpu = {
   emulateCpuid(channel, leaf, subleaf) {
     channel.queue(command.setCpuid, ...cpuid(leaf, subleaf).map((one) => one >>> 0));
   },
-  patchCode(channel, file, range) {
-    if (!trapsCpuid()) patchCpuid(channel, file, range);
-  },
+  patchCode: patchCpuid,
   patchGoRuntime,
 };

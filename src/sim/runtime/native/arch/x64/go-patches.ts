@@ -5,7 +5,7 @@
  */
 
 import { basename } from 'node:path';
-import { address, hint, limit } from '#packages/syscall-shim/protocol';
+import { address, command, hint, limit } from '#packages/syscall-shim/protocol';
 import type { VirtualProcess } from '../../../kernel/process.ts';
 import { ints } from '../../descriptors/structs.ts';
 import { goFunctions } from '../../diagnostics/symbols.ts';
@@ -81,7 +81,7 @@ function writeLogDirectly(codeOf: CodeOf, stubAt: number): Code[] {
   emit('48 81 fb', ints(limit.hints)); // cmp $hints, %rbx (the descriptor)
   jump('0f 83', usual); // jae
   emit('49 bc', words(address.hints)); // movabs $hints, %r12
-  emit('41 f6 04 1c', Buffer.of(hint.isLog)); // testb $isLog, (%r12,%rbx)
+  emit('41 f6 04 5c', Buffer.of(hint.isLog)); // testb $isLog, (%r12,%rbx,2)
   jump('0f 84', usual); // jz
   jump('e9', raw); // jmp
   return [
@@ -117,17 +117,13 @@ function reportPatches({ simulation, machine }: VirtualProcess, elf: ElfFile): v
     simulation.record?.(machine.name, 'process', `patched ${runtime}: ${applied.join(', ')}`);
 }
 
-export function patchGoRuntime(
-  { space, channel, memory, tree }: Guest,
-  elf: ElfFile,
-  base: number,
-): void {
+export function patchGoRuntime({ space, channel, tree }: Guest, elf: ElfFile, base: number): void {
   reportPatches(tree.process, elf);
-  space.mapZeros(base + stubAddress(elf), pageBytes);
-  for (const { address: at, bytes } of Object.values(patchesOf(elf)).flat()) {
-    const pages = [pageFloor(base + at), (at % pageBytes) + bytes.length];
-    channel.realCall('mprotect', [...pages, PROT.READ | PROT.WRITE]);
-    memory.write(base + at, bytes);
-    channel.realCall('mprotect', [...pages, PROT.READ | PROT.EXEC]);
-  }
+  space.mapZeros(base + stubAddress(elf), pageBytes, PROT.READ | PROT.EXEC);
+  const patches = Object.values(patchesOf(elf)).flat();
+  const addresses = patches.flatMap((one) =>
+    Array.from(one.bytes, (_, i) => base + one.address + i),
+  );
+  const data = Buffer.concat([words(...addresses), ...patches.map(({ bytes }) => bytes)]);
+  channel.ask(command.patch, addresses.length, 0, 0, data);
 }
