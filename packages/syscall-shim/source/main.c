@@ -21,6 +21,8 @@ static bool map_vdso(void) {
 
 /* The only argument is the simulator's pid. */
 __attribute__((used)) _Noreturn void start(const long *stack) {
+  /* Ctrl-C must not end programs before their worker. */
+  REAL(setpgid, 0);
   REAL(prctl, PR_SET_PDEATHSIG, SIGKILL);
   if (stack[0] != 2 || REAL(getppid, 0) != parse_decimal((char *)stack[2])) REAL(exit_group, 1);
   struct rlimit no_core_files = {0, 0};

@@ -25,8 +25,9 @@ function spawnFrom(parent: string): number | undefined {
     folder = mkdtempSync(join(parent, 'dissent-shim-'));
     const file = join(folder, 'dissent-shim');
     writeFileSync(file, abi.shim.code, { encoding: 'base64', mode: 0o700 });
-    // Detached, so that Ctrl-C does not end programs before their worker. It dies with the worker.
-    const child = spawn(file, [String(host.pid)], { env: {}, stdio: 'ignore', detached: true });
+    // Not detached: Linux schedules each session as a group, and would run other work between the
+    // worker and its programs. The shim leaves the process group itself, and dies with the worker.
+    const child = spawn(file, [String(host.pid)], { env: {}, stdio: 'ignore' });
     child.on('error', () => undefined).unref();
     return child.pid;
   } catch {
