@@ -4,7 +4,7 @@ import { plain, shorten } from '#reports/kit/text';
 import type { NodeStates, StateChange } from '#reports/state/types';
 
 /** Changes and entries, of all nodes together. A page folds them whenever its cursor moves. */
-const limits = { before: 60_000, after: 15_000 };
+const limits = { before: 24_000, after: 6000 };
 
 const weightOf = ({ entries = [] }: StateChange): number => Math.max(1, entries.length);
 
