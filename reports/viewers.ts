@@ -23,7 +23,6 @@ export const viewers = {
   curves: entryIn('curves'),
   failover: entryIn('failover'),
   isolation: entryIn('isolation'),
-  sweep: entryIn('sweep'),
   campaign: entryIn('campaign'),
   hunt: entryIn('hunt'),
   store: entryIn('store'),

@@ -29,6 +29,8 @@ export interface Chart {
   /** The name of its file. */
   readonly name: string;
   readonly title: string;
+  /** Its text alternative. Default: the title and the legend. */
+  readonly description?: string;
   readonly x: Axis;
   readonly y: Axis;
   readonly legend: readonly string[];
@@ -201,7 +203,7 @@ export function chartTree(chart: Chart): SvgNode {
   const shiftPx = (system: number): number =>
     chart.x.categories ? 8 * (system - (chart.legend.length - 1) / 2) : 0;
   const box = { width: n(size.width), height: n(bottom + 50) };
-  const label = plain(`${title}: ${chart.legend.join('; ')}`);
+  const label = plain(chart.description ?? `${title}: ${chart.legend.join('; ')}`);
   const font = { 'font-family': 'Helvetica, Arial, sans-serif', 'font-size': '12' };
   const heading = shorten(title, 90);
   const headingPx = Math.min(14, (14 * (size.width - size.left)) / textPx(heading, 14));

@@ -58,7 +58,8 @@ export const sheetHtml = (page: SheetPage): string =>
     title: page.sheet.headline,
     heading: page.sheet.headline,
     sentence: page.sheet.findings.join(' '),
-    elsewhere: page.csv === undefined ? 'summary.md' : 'results.json and results.csv',
+    elsewhere:
+      page.elsewhere ?? (page.csv === undefined ? 'summary.md' : 'results.json and results.csv'),
     data: new TextEncoder().encode(JSON.stringify(page)),
   });
 

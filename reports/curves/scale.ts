@@ -1,12 +1,16 @@
 /** The axes of a chart: their ranges, ticks and labels. */
 
 import { multiples, niceStep } from 'porcupine-ts/ticks';
+import { amountInWords, type Unit } from '../kit/amount.ts';
 import { grouped, shorten, significant } from '../kit/text.ts';
 import { roundRange } from '../kit/viewer/charts/logarithmic.ts';
 
 export interface Axis {
-  /** With its unit. */
+  /** With its unit, unless the ticks have one. */
   readonly label: string;
+  readonly unit?: Unit;
+  /** Values that it covers even without a point, so that charts can share a scale. */
+  readonly includes?: readonly number[];
   readonly isLogarithmic?: boolean;
   /** The labels of evenly spaced values, which are then indices. */
   readonly categories?: readonly string[];
@@ -21,16 +25,16 @@ export interface Scale {
 export const numberText = (value: number): string =>
   value < 1000 ? significant(value) : grouped(value);
 
-const ticksAt = (values: readonly number[]): Scale['ticks'] =>
-  values.map((value) => ({ value, text: numberText(value) }));
-
 /** A scale that contains all values. A linear one contains 0 too. */
 export function scaleOf(
-  { categories, isLogarithmic }: Axis,
-  values: readonly number[],
+  { categories, isLogarithmic, unit, includes = [] }: Axis,
+  plotted: readonly number[],
   fromPx: number,
   toPx: number,
 ): Scale {
+  const values = [...plotted, ...includes];
+  const ticksAt = (own: readonly number[]): Scale['ticks'] =>
+    own.map((value) => ({ value, text: unit ? amountInWords(value, unit) : numberText(value) }));
   const between = (low: number, high: number) => (value: number) =>
     fromPx + ((toPx - fromPx) * (value - low)) / (high - low);
   if (categories !== undefined) {
@@ -46,7 +50,7 @@ export function scaleOf(
   if (isLogarithmic && positive.length > 0) {
     const [low, high] = roundRange(positive);
     const at = between(Math.log10(low), Math.log10(high));
-    const digits = high / low > 1000 ? [1] : [1, 2, 5];
+    const digits = high / low > (unit ? 200 : 1000) ? [1] : [1, 2, 5];
     const round = multiples(Math.floor(Math.log10(low)), Math.log10(high), 1).flatMap((power) =>
       digits.map((digit) => digit * 10 ** power),
     );

@@ -43,6 +43,8 @@ export interface Sheet {
 export interface SheetPage {
   readonly sheet: Sheet;
   readonly csv?: string;
+  /** Where a reader without scripts finds the results. */
+  readonly elsewhere?: string;
 }
 
 /** More are in the table of runs. */

@@ -1,4 +1,4 @@
-/** Entry point of the reports of `compare --capacity` and `compare --vary`. */
+/** Entry point of the page of a sheet. */
 
 import { plain } from '../../kit/text.ts';
 import { below } from '../../kit/viewer/below.ts';
@@ -102,4 +102,4 @@ showPage(async (main) => {
       ? []
       : [h('p', { class: 'note' }, 'Run it again: ', copyable(sheet.command))]),
   );
-}, 'The same results are in summary.md beside it.');
+});

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { renderSweepHtml } from '#reports/sweep/html';
 import { sweepSummary, thresholdInWords } from '#reports/sweep/text';
 import type { SweepResult } from '#reports/sweep/types';
-import { drawn, pagesInBrowser, pixelsOf } from '../../reports/support/browser.ts';
+import { pagesInBrowser } from '../../reports/support/browser.ts';
 
 const result: SweepResult = {
   valid: true,
@@ -46,10 +46,11 @@ describe('reports: sweep', function () {
     const shown = await page.locator('main').innerText();
     assert.match(shown, again);
     assert.match(shown, /filled ones were not tolerated.*grey band/);
-    await drawn(page);
     assert.equal(await page.getByRole('img').getAttribute('aria-label'), thresholdInWords(result));
-    assert.ok((await pixelsOf(page, 0, 'system-0')) > 100, 'the curve');
-    assert.ok((await pixelsOf(page, 0, 'bad')) > 30, 'the run that was too much');
+    const marks = page.locator('svg > g').last();
+    const tolerated = await marks.locator('.chart-paper').boundingBox();
+    const beyond = await marks.locator('[fill=currentColor]').boundingBox();
+    assert.ok(beyond.x < tolerated.x && beyond.y > tolerated.y);
     assert.deepEqual(complaints, []);
   });
 });
