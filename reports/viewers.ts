@@ -26,7 +26,6 @@ export const viewers = {
   campaign: entryIn('campaign'),
   hunt: entryIn('hunt'),
   store: entryIn('store'),
-  reproduced: entryIn('reproduced'),
   scenario: entryIn('scenario'),
   // The playground bundles the built-in algorithms, so its sources are beside them.
   playground: entryIn('../src/builtin/playground'),

@@ -24,6 +24,8 @@ export interface Section {
   /** How to read the charts. */
   readonly caption?: string;
   readonly table?: Table;
+  /** Below the table, on the page. */
+  readonly notes?: readonly string[];
   /** Collapsed on the page, and omitted elsewhere. */
   readonly isDetail?: boolean;
 }

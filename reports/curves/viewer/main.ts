@@ -58,6 +58,7 @@ function sectionOf(section: Section): HTMLElement {
           ...paragraphs('note', [caption ?? '']),
         ]),
     section.table === undefined ? null : tableOf(title, section.table),
+    ...paragraphs('note', section.notes ?? []),
   ];
   return isDetail
     ? h('details', { class: 'more' }, h('summary', {}, title), ...content)

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { renderReproduced } from '#reports/reproduced/html';
 import type { ReproducedExperiment } from '#reports/reproduced/types';
-import { drawn, pagesInBrowser, pixelsOf } from '../../reports/support/browser.ts';
+import { linesIn, pagesInBrowser } from '../../reports/support/browser.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1">';
 
@@ -36,10 +36,7 @@ describe('reports: published measurements, in a browser', function () {
     assert.match(text, /another disk/);
     assert.doesNotMatch(text, /not shown/);
     assert.ok(text.includes(hostile));
-    await drawn(page);
-    for (const line of ['system-0', 'system-1']) {
-      assert.ok((await pixelsOf(page, 0, line)) > 50, line);
-    }
+    assert.deepEqual(await linesIn(page), ['system-0', 'system-1']);
     const label = await page.getByRole('img').getAttribute('aria-label');
     assert.equal(
       label,
@@ -60,10 +57,7 @@ describe('reports: published measurements, in a browser', function () {
       ],
     } as const;
     const page = await open(renderReproduced([{ ...experiment, figure }]));
-    await drawn(page);
-    for (const line of ['system-0', 'system-1']) {
-      assert.ok((await pixelsOf(page, 0, line)) > 50, line);
-    }
+    assert.deepEqual(await linesIn(page), ['system-0', 'system-1']);
     const label = await page.getByRole('img').getAttribute('aria-label');
     assert.equal(label, 'Writes per second. one: at least 0; other: at least 700');
     assert.deepEqual(complaints, []);

@@ -56,6 +56,11 @@ export const pixelsOf = (page: Page, at: number, color: string): Promise<number>
     return found;
   })()`);
 
+/** The systems that have a line beyond the legend in the `at`-th chart of a sheet. */
+export const linesIn = (page: Page, at = 0): Promise<string[]> =>
+  page.evaluate(`[...document.querySelectorAll('.curves svg')[${at}].querySelectorAll('g')]
+    .filter((one) => one.getBBox().width > 40).map((one) => one.getAttribute('class'))`);
+
 export interface Pages {
   /** Page errors, console messages and unexpected requests since the test began. */
   readonly complaints: string[];
