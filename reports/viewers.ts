@@ -21,7 +21,6 @@ export const viewers = {
   history: entryIn('run', 'history.ts', 'run.css'),
   comparison: entryIn('compare'),
   curves: entryIn('curves'),
-  failover: entryIn('failover'),
   isolation: entryIn('isolation'),
   campaign: entryIn('campaign'),
   hunt: entryIn('hunt'),

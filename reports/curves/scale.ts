@@ -3,7 +3,6 @@
 import { multiples, niceStep } from 'porcupine-ts/ticks';
 import { amountInWords, type Unit } from '../kit/amount.ts';
 import { grouped, shorten, significant } from '../kit/text.ts';
-import { roundRange } from '../kit/viewer/charts/logarithmic.ts';
 
 export interface Axis {
   /** With its unit, unless the ticks have one. */
@@ -24,6 +23,16 @@ export interface Scale {
 
 export const numberText = (value: number): string =>
   value < 1000 ? significant(value) : grouped(value);
+
+const roundNumbers = Array.from({ length: 22 }, (_, power) =>
+  [1, 2, 5].map((n) => n * 10 ** (power - 9)),
+).flat();
+
+/** The smallest range with round bounds that contains all values. */
+function roundRange(values: readonly number[]): readonly [number, number] {
+  const low = roundNumbers.findLast((n) => n <= Math.min(...values)) ?? 1;
+  return [low, roundNumbers.find((n) => n > Math.max(low, ...values)) ?? 1e12];
+}
 
 /** A scale that contains all values. A linear one contains 0 too. */
 export function scaleOf(

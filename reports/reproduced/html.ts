@@ -35,16 +35,16 @@ function chartOf(name: string, figure: Figure): Chart {
 
 function sectionOf(experiment: ReproducedExperiment): Section {
   const { name, summary, source, setup, findings, figure } = experiment;
-  const rows = findings.map((finding) => {
-    const { what, published, measured, holds, why } = finding;
-    return [what, published, measured, `${statusOf(finding)}${holds || !why ? '' : `: ${why}`}`];
-  });
+  const rows = findings.map((one) => [one.what, one.published, one.measured, statusOf(one)]);
+  const reasons = findings.flatMap(({ what, holds, why }) =>
+    holds || !why ? [] : `${what}: ${why}`,
+  );
   return {
     title: summary,
     findings: [source],
     charts: figure ? [chartOf(name, figure)] : [],
     table: { heads: ['result', 'published', 'here', ''], rows, isText: true },
-    notes: [setup],
+    notes: [...reasons, setup],
   };
 }
 

@@ -30,7 +30,6 @@ export function coverageCurves(curves: readonly Curve[], caption: string): HTMLE
       words: (count) => (count < 1000 ? String(count) : `${count / 1000}k`),
       range: () => [0, seconds],
       xWords: (x) => (x === 0 ? '0' : duration(x * 1000)),
-      isLinear: true,
     },
     260,
     `Up to ${grouped(features)} features in ${duration(seconds * 1000)}`,

@@ -3,7 +3,7 @@ import { distributionOf, figuresOf } from '#packages/core/metrics/distribution';
 import { failoverMarkdown, failoverSummary } from '#reports/failover/files';
 import { renderFailoverHtml } from '#reports/failover/html';
 import type { FailoverResult } from '#reports/failover/types';
-import { drawn, pagesInBrowser, pixelsOf } from '../../reports/support/browser.ts';
+import { linesIn, pagesInBrowser } from '../../reports/support/browser.ts';
 
 const attack = '</script></template><img src=x onerror="window.hacked=1">';
 
@@ -58,14 +58,10 @@ describe('reports: failover', function () {
     for (const width of [1400, 390]) {
       const page = await open(renderFailoverHtml(result), { viewport: { width, height: 900 } });
       assert.equal(await page.locator('figure').count(), 2);
-      const titles = await page.locator('h2, caption').allInnerTexts();
+      const titles = await page.locator('h2, caption:visible').allInnerTexts();
       assert.deepEqual(titles, [...new Set(titles)], 'no title is repeated');
-      await drawn(page);
-      for (const system of ['system-0', 'system-1']) {
-        assert.ok((await pixelsOf(page, 0, system)) > 50, `${system} at ${width}`);
-      }
-      assert.ok((await pixelsOf(page, 1, 'system-0')) > 50);
-      assert.equal(await pixelsOf(page, 1, 'system-1'), 0, 'it was not measured');
+      assert.deepEqual(await linesIn(page, 0), ['system-0', 'system-1']);
+      assert.deepEqual(await linesIn(page, 1), ['system-0'], 'the other was not measured');
       const isWider = await page.evaluate('document.documentElement.scrollWidth > innerWidth');
       assert.equal(isWider, false);
       assert.equal(await page.locator('img').count(), 0);

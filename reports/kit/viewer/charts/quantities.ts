@@ -6,7 +6,6 @@
 import UPlot from 'uplot';
 import { h } from '../dom.ts';
 import { font, onThemeChange, readTheme } from '../theme.ts';
-import { logarithmic } from './logarithmic.ts';
 import { drawnAs, rowsOf, type Series } from './series.ts';
 
 export interface Quantities {
@@ -17,12 +16,8 @@ export interface Quantities {
   readonly words: (value: number) => string;
   /** The range of x. Called for every drawing. */
   readonly range: () => readonly [number, number];
-  /**
-   * The labels of an x axis, which is logarithmic unless `isLinear`. If omitted, x is time, with
-   * the same axis as the lanes.
-   */
+  /** The labels of an x axis. If omitted, x is time, with the same axis as the lanes. */
   readonly xWords?: (x: number) => string;
-  readonly isLinear?: boolean;
 }
 
 /** Where the plot area is, px. */
@@ -58,23 +53,15 @@ const labelled = (words: (value: number) => string): Pick<UPlot.Axis, 'values'> 
 
 type Look = Pick<UPlot.Options, 'series' | 'scales' | 'axes' | 'legend' | 'cursor'>;
 
-function lookOf({ series, most, words, range, xWords, isLinear = false }: Quantities): Look {
-  const [from, to] = range();
+function lookOf({ series, most, words, range, xWords }: Quantities): Look {
   return {
     series: [{}, ...series.map(drawnAs)],
     scales: {
-      x: {
-        time: false,
-        distr: xWords === undefined || isLinear ? 1 : 3,
-        dir: from > to ? -1 : 1,
-        range: () => range().toSorted((a, b) => a - b) as [number, number],
-      },
+      x: { time: false, range: () => [...range()] },
       y: { range: [0, most] },
     },
     axes: [
-      xWords === undefined
-        ? { show: false }
-        : { ...axis, ...(isLinear ? labelled(xWords) : logarithmic(xWords)) },
+      xWords === undefined ? { show: false } : { ...axis, ...labelled(xWords) },
       { ...axis, ...labelled(words) },
     ],
     legend: { show: false },
@@ -118,9 +105,6 @@ export function plotOf(quantities: Quantities): Plot {
     },
   };
 }
-
-/** For an axis of fractions. */
-export const wholePercent = (share: number): string => `${Math.round(share * 100)} %`;
 
 const margin = { left: 46, right: 24, top: 8, bottom: 24 } as const;
 
