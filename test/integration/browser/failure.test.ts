@@ -104,9 +104,9 @@ describe('the report of a failure', function () {
         const fields = Object.entries(command ?? {}).map((field) => field.join('='));
         return [`t${String(own)}`, ...(command ? fields : ['null'])].sort();
       });
-      // An isolated leader has not sent its last entries.
-      const isCutOff = status['fault'][at] === 'isolated';
-      assert.deepEqual(shown, isCutOff ? stored.slice(0, shown.length) : stored);
+      assert.deepEqual(shown, stored.slice(0, shown.length));
+      // A leader has not sent its last entries yet, least of all an isolated one.
+      if (status['role'][at] !== 'leader') assert.equal(shown.length, stored.length);
     }
     const differing = nodes[0].log.findIndex(({ term }, i) =>
       nodes.some(({ log }) => log[i].term !== term),
