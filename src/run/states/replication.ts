@@ -5,6 +5,7 @@
 
 import { getOrCreate } from '#packages/core/maps';
 import { shorten } from '#reports/kit/text';
+import { differ } from '#reports/state/replica';
 import type { LogEntry, Observation, StateChange } from '#reports/state/types';
 import { fieldsOf } from '#reports/trace/message-fields';
 import { fieldsText } from '#reports/trace/message-text';
@@ -74,6 +75,8 @@ export class Replication {
   readonly #open = new Map<string, Map<string, Offer[]>>();
   /** By node, and by group and subject: what was last emitted. Most messages repeat it. */
   readonly #known = new Map<string, Map<string, string>>();
+  /** By node, group and index: those that were emitted. */
+  readonly #entries = new Map<string, Map<string | undefined, Map<number, LogEntry>>>();
 
   constructor(mapped: readonly Mapped[], emit: (change: StateChange) => void) {
     const kinds = ['appendEntries', 'appended', 'accept', 'accepted', 'decide'];
@@ -83,6 +86,7 @@ export class Replication {
 
   started(node: string): void {
     this.#known.delete(node);
+    this.#entries.delete(node);
     this.#open.delete(node);
   }
 
@@ -150,7 +154,23 @@ export class Replication {
     ];
   }
 
-  #show(node: string, timeMs: number, seen: Observation): void {
+  /** The retransmissions of a stall would otherwise crowd out the rest of the run. */
+  #newEntries(node: string, { group, entries = [] }: Observation): LogEntry[] {
+    const groups = getOrCreate(this.#entries, node, () => new Map());
+    const log: Map<number, LogEntry> = getOrCreate(groups, group, () => new Map());
+    return entries.filter((entry) => {
+      const old = log.get(entry.index);
+      const fields = ['term', 'ballot', 'checksum', 'isDecided'] as const;
+      if (old && fields.every((key) => (entry[key] ?? old[key]) === old[key])) return false;
+      // A replacement also drops the later entries from the page.
+      if (old && differ(old, entry)) log.clear();
+      log.set(entry.index, entry);
+      return true;
+    });
+  }
+
+  #show(node: string, timeMs: number, all: Observation): void {
+    const seen = { ...all, entries: this.#newEntries(node, all) };
     const known = getOrCreate(this.#known, node, () => new Map<string, string>());
     const [key, text] = [`${seen.group} ${seen.role}`, JSON.stringify(seen)];
     if (known.get(key) !== text || seen.rejected) this.#emit({ ...seen, node, timeMs });

@@ -6,7 +6,8 @@ import type { NodeStates, StateChange } from '#reports/state/types';
 /** Changes and entries, of all nodes together. A page folds them whenever its cursor moves. */
 const limits = { before: 24_000, after: 6000 };
 
-const weightOf = ({ entries = [] }: StateChange): number => Math.max(1, entries.length);
+/** A change without entries is cheaper to fold. */
+const weightOf = ({ entries = [] }: StateChange): number => Math.max(0.25, entries.length);
 
 /** How many of the first changes fit. */
 function fitting(changes: readonly StateChange[], limit: number): number {

@@ -51,6 +51,9 @@ export function statePane(failure: Failure): HTMLElement {
       ...statusView(failure, replicas),
       h('h3', {}, 'Replicated logs'),
       ...(logs.length > 0 ? logs : [note(whyNoEntries(states, timeMs))]),
+      states.fromMs === undefined
+        ? null
+        : note(`Entries seen before ${seconds(states.fromMs)} are omitted.`),
       ...states.gaps.map(note),
       ...activity(),
       isPartial ? note('Far from the failure, this page lacks some events.') : null,
