@@ -102,6 +102,8 @@ const hasKnown = ({ signatures = [] }: Pick<HuntSummary, 'signatures'>): boolean
 export function huntNotes(result: HuntSummary): string[] {
   const { undecided } = result;
   const cutShort = hasKnown(result) ? ', or a known failure came before the final reads' : '';
+  const hasMinimum = result.claims?.some(({ name }) => name === 'min-successes');
+  const tooFew = hasMinimum ? 'too few operations' : 'no write';
   return [
     ...(result.valid === 'unknown' ? missingEvidence(result).map(plain) : []),
     ...guidanceLines(result),
@@ -112,7 +114,7 @@ export function huntNotes(result: HuntSummary): string[] {
     ...undecidedLines(result),
     ...(result.idle > 0
       ? [
-          `in ${plural(result.idle, 'test')} no write succeeded, or no response could have revealed an anomaly${cutShort}`,
+          `in ${plural(result.idle, 'test')} ${tooFew} succeeded, or no response could have revealed an anomaly${cutShort}`,
         ]
       : []),
   ];

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { BadInput, buildSpec, checkFile, runTest } from 'dissent';
 import { hunt, judge } from 'dissent/sim';
-import { missingEvidence } from '#reports/hunt/coverage';
+import { huntNotes } from '#reports/hunt/console';
 import { originOf, reproOf } from '#src/batch/hunt/repro/repro';
 
 describe('a minimum of successful operations', () => {
@@ -32,7 +32,10 @@ describe('a minimum of successful operations', () => {
   it('makes a hunt inconclusive if no test has it', async () => {
     const result = await hunt({ ...small, minSuccesses: 1000, runs: 3, workers: 1, out: store });
     assert.equal(result.valid, 'unknown');
-    assert.match(missingEvidence(result).join(), /--min-successes requires 1000/);
+    assert.match(
+      huntNotes(result).join(),
+      /requires 1000.*in 3 tests too few operations succeeded/,
+    );
   });
 
   it('hides no failure, and is not part of its repro', async () => {

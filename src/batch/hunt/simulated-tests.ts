@@ -13,15 +13,12 @@ import { drawTest } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
 
 /**
- * Whether a simulation process holds none of the user's JavaScript, which could keep a random value
- * from one run to the next. Native and WebAssembly programs start anew in every run.
+ * Whether a second run in the same simulation process is as independent as one in another. A Node
+ * program shares that process, and a custom workload or fault keeps its module between runs.
  */
 function startsAnew(subject: HuntSubject): boolean {
-  const { systemFile, workloadFile, faultFiles = [], isNative } = subject;
-  const hasModules = [systemFile, workloadFile, ...faultFiles].some(
-    (file) => file !== undefined && !/\.ya?ml$/i.test(file),
-  );
-  return !hasModules && (isNative === true || isGo(subject));
+  const { workloadFile, faultFiles = [], isNative = false } = subject;
+  return (isNative || isGo(subject)) && workloadFile === undefined && faultFiles.length === 0;
 }
 
 export class SimulatedTests {

@@ -32,7 +32,7 @@ describe('the executions of a program', function () {
   });
   after(() => rmSync(cwd, { recursive: true }));
 
-  async function executionsOf(words: string[], expected = 1): Promise<number> {
+  async function executionsOf(words: string[], expected = 1, output = /./): Promise<number> {
     for (const log of ['jobs', 'workers']) writeFileSync(join(cwd, log), '');
     const args = ['--require', './counter.cjs', resolve('bin/dissent.js'), ...words];
     const { exitCode, all } = await execa(process.execPath, args, {
@@ -41,6 +41,7 @@ describe('the executions of a program', function () {
       all: true,
     });
     assert.equal(exitCode, expected, all);
+    assert.match(all, output);
     return readFileSync(join(cwd, 'jobs')).length;
   }
 
@@ -59,12 +60,18 @@ describe('the executions of a program', function () {
       ' ',
     );
 
-  it('share one process if it is native', async function () {
+  it('share one process if it is native, unless that would hide nondeterminism', async function () {
     if (process.platform !== 'linux' || !executableIn(process.env['PATH'] ?? '', 'gcc'))
       skip(this, 'needs gcc on Linux');
     cpSync('test/integration/sim-native/systems', join(cwd, 'c'), { recursive: true });
     await execa('gcc', '-pthread -DFIXED -o c/store c/store.c'.split(' '), { cwd });
     assert.equal(await executionsOf(['hunt', './c/store.yaml', ...small], 0), 2 + 1);
     assert.equal(readFileSync(join(cwd, 'workers')).length, 1);
+    const workload = join(import.meta.dirname, 'fixtures/unseeded-workload.ts');
+    await executionsOf(
+      ['hunt', './c/store.yaml', ...small, '--workload', workload],
+      2,
+      /two simulations of seed \d differ/,
+    );
   });
 });
