@@ -97,9 +97,9 @@ describe('line coverage', function () {
 
   it('of a hunt is in its result, its stored jobs and lcov.info', async () => {
     const { source } = await huntStore('-g', { folder: directory.path });
-    assert.deepEqual(source.files[0].unreached, [19, 20]);
+    assert.deepEqual(source.files[0].unreached, [20, 21]);
     assert.deepEqual((await unfinishedHunt(directory.path)).source, source);
-    assert.match(readFileSync(at('lcov.info'), 'utf8'), /store\.c\n.*FNDA:1,put\n.*DA:19,0\n/s);
+    assert.match(readFileSync(at('lcov.info'), 'utf8'), /store\.c\n.*FNDA:1,put\n.*DA:20,0\n/s);
   });
 
   it('is refused for an optimized build and for a built-in algorithm', async () => {
