@@ -53,11 +53,15 @@ describe('the preconditions of a repro', function () {
 
   it('include a snapshot', async () => {
     const repro = await calibrated('no-op skips-restore snapshot=5', {
-      time: 2.7,
-      schedule: [
-        { at: 0, for: 1200, fault: { kind: 'kill' }, target: 'follower' },
-        { at: 1500, for: 1200, fault: isolate, target: 'leader' },
-      ],
+      // With many keys, the writes that a node has missed are seldom overwritten.
+      time: 3.5,
+      workloadOptions: { activeKeys: 20 },
+      schedule: [0, 1, 2].map((i) => ({
+        at: 1200 * i,
+        for: 1000,
+        fault: { kind: 'kill' },
+        target: 'leader',
+      })),
     });
     const hidden = await replayed(repro, 'no-op skips-restore snapshot=1000');
     assert.match(hidden.text, /^2 undecided: .* had an installed snapshot, but (\d+) of \1 /);
