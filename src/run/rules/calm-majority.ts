@@ -4,7 +4,7 @@ import { faults } from '#nemesis/index';
 import { attemptTimeoutMs } from '#packages/core/client/retries';
 import { quotedError } from '#packages/core/metrics/client-errors';
 import { playedFaultsOf } from '#packages/core/metrics/fault-windows';
-import { type PlayedFault, standstills } from '#packages/core/metrics/standstills';
+import { type PlayedFault, type Standstill, standstills } from '#packages/core/metrics/standstills';
 import { stallMsOf } from '../../system-kind/stall.ts';
 import { algorithmOf, systems } from '../../systems/index.ts';
 import { membersAt } from '../execute/member-marks.ts';
@@ -20,15 +20,25 @@ import type { Evidence, Rule, Violation } from './rule.ts';
 const asKillIfStopping = ({ kind, ...fault }: PlayedFault): PlayedFault =>
   kind === undefined || faults.get(kind)?.stopsNodes === true ? fault : { kind, ...fault };
 
-/** Peers that reconnect with exponential backoff may wait about as long as a fault lasted. */
-const mayBeBackoff = (
-  { fromNs, untilNs }: { readonly fromNs: number; readonly untilNs: number },
+/**
+ * Peers that reconnect with exponential backoff may wait about as long as a fault lasted, so a
+ * stall counts only if it outlasts that. `stallsOver` finds the stalls of a given length.
+ */
+function outlastsBackoff(
+  { fromNs, untilNs }: Standstill,
   played: readonly PlayedFault[],
-): boolean =>
-  played.some(
-    ({ startNs, endNs, outcome }) =>
-      outcome.kind === 'installed' && endNs <= fromNs && untilNs - endNs < endNs - startNs,
+  stallsOver: (limitMs: number) => readonly Standstill[],
+): boolean {
+  const reconnectedNs = played
+    .filter(({ endNs, outcome }) => outcome.kind === 'installed' && endNs <= fromNs)
+    .reduce((latest, { startNs, endNs }) => Math.max(latest, endNs + (endNs - startNs)), 0);
+  return (
+    reconnectedNs <= untilNs ||
+    stallsOver((reconnectedNs - fromNs) / 1e6).some(
+      (longer) => longer.fromNs < untilNs && longer.untilNs > fromNs,
+    )
   );
+}
 
 /**
  * Intervals of stable faults in which a healthy, connected majority had requests and served none.
@@ -44,22 +54,23 @@ function stallsUnderFaults({ history, spec, traits }: Evidence): Violation[] {
   const played = playedFaultsOf(history);
   const isProgram = algorithmOf(spec.system) === undefined;
   const setting = limitMs < spec.recoveryTimeoutMs ? '`electionTimeoutMs`' : '--recovery-timeout';
-  const found = standstills(history, played.map(asKillIfStopping), {
-    nodes,
-    membersAt: (ns) => membersAt(history, nodes, ns),
-    rolesOf: (members) => rolesOf(spec, members),
-    limitMs,
-    // An open loop overloads the system on purpose. The failures of a custom workload may be valid
-    // responses, such as "sold out".
-    separatesWrites: spec.openLoop === undefined && alwaysWrites(spec, workloadOf({ spec })),
-    endNs,
-    attemptMs: spec.sim?.clients.attemptTimeoutMs ?? attemptTimeoutMs,
-  });
+  const stallsOver = (ms: number): readonly Standstill[] =>
+    standstills(history, played.map(asKillIfStopping), {
+      nodes,
+      membersAt: (ns) => membersAt(history, nodes, ns),
+      rolesOf: (members) => rolesOf(spec, members),
+      limitMs: ms,
+      // An open loop overloads the system on purpose. The failures of a custom workload may be
+      // valid responses, such as "sold out".
+      separatesWrites: spec.openLoop === undefined && alwaysWrites(spec, workloadOf({ spec })),
+      endNs,
+      attemptMs: spec.sim?.clients.attemptTimeoutMs ?? attemptTimeoutMs,
+    });
   const absent = (core: readonly string[], ns: number): string[] =>
     membersAt(history, nodes, ns).filter((node) => !core.includes(node));
-  return found
+  return stallsOver(limitMs)
     .filter(({ core, fromNs }) => !traits.excuses(absent(core, fromNs)))
-    .filter((stall) => !isProgram || !mayBeBackoff(stall, played))
+    .filter((stall) => !isProgram || outlastsBackoff(stall, played, stallsOver))
     .map(({ core, fromNs, untilNs, asked, only, error }) => ({
       fromNs,
       untilNs,

@@ -109,14 +109,17 @@ describe('designs of Raft and Paxos', function () {
       );
     });
 
-    it('allows for backoff while a later fault lasts', async () => {
-      const twice = (length) => ({
-        schedule: [kill('n3', 500, 28_000), kill('n2', 28_600, length)],
-        time: 29 + length / 1000,
+    it('allows for backoff while another fault lasts', async () => {
+      const outlasting = (length) => ({
+        schedule: [kill('n3', 4000, 31_000), kill('n2', 4000, 31_000 + length)],
+        time: 35 + length / 1000,
         rate: 2,
       });
-      assert.equal(await verdictOf(design('raft+one-way+backoff'), twice(12_000)), 'passed');
-      const { verdict } = await run(design('raft+one-way+bug:stops-reconnecting'), twice(30_000));
+      assert.equal(await verdictOf(design('raft+one-way+backoff'), outlasting(12_000)), 'passed');
+      const { verdict } = await run(
+        design('raft+one-way+bug:stops-reconnecting'),
+        outlasting(33_000),
+      );
       const stall = verdict.symptoms.find(({ name }) => name === 'calm-majority-serves');
       assert.match(stall.explanation, /\(limit: 9 s, from `electionTimeoutMs`\)/);
     });
