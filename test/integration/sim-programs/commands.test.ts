@@ -203,7 +203,7 @@ describe('commands on simulated programs', function () {
 
   it('failover measures a YAML adapter', async () => {
     const { stdout, stderr, exitCode } = await dissent(
-      'failover examples/systems/kv.yaml --world sim --nodes 3 --times 2 --ways kill --rate 60 --json',
+      'failover examples/systems/kv.yaml --world sim --nodes 3 --times 2 --ways kill --rate 60 --seed 1 --json',
     );
     assert.equal(exitCode, 0, stderr);
     assert.equal(JSON.parse(stdout).world, 'sim');
