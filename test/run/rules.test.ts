@@ -176,6 +176,14 @@ const table = [
   ],
   [
     'healed-cluster-serves',
+    'by a refusal, unless every node served only until the first election',
+    ...[0.1, 0.9].map((s) => ({
+      main: [...round(0, 'write'), ...round(s, 'write', () => ({ node: 'n1' })), ...redirected],
+      probes: [refusal],
+    })),
+  ],
+  [
+    'healed-cluster-serves',
     'by a refusal, unless `leaderOnly` is declared',
     { declared: { leaderOnly: 'writes' }, probes: [refusal] },
     probed(refusal),

@@ -27,10 +27,24 @@ export interface Records {
 /** The nodes that serve a kind of request themselves, instead of refusing or redirecting it. */
 export type Servers = 'every node' | 'several nodes' | 'the leader' | 'unknown nodes';
 
+function hasOneServer(requests: readonly Pair[]): boolean {
+  const served = requests.filter(({ completion }) => completion?.type === 'ok');
+  return served.some(isRedirected) && new Set(served.map(responderOf)).size === 1;
+}
+
 /** Whether every node served its own clients, and two the same keys, which rules out shards. */
-function allNodesServed(early: readonly Pair[], nodes: readonly string[]): boolean {
+function allNodesServed(
+  early: readonly Pair[],
+  nodes: readonly string[],
+  settledNs: number,
+): boolean {
   // Successive leaders would not get this far without a redirect or an error.
   const end = early.findIndex((pair) => isRedirected(pair) || pair.completion?.type !== 'ok');
+  // Until the first election has settled, each node may believe that it leads.
+  const { invoke, completion } = early[end] ?? {};
+  if (invoke && completion && invoke.time < settledNs) {
+    if (hasOneServer(early.filter((pair) => pair.invoke.index > completion.index))) return false;
+  }
   const direct = end < 0 ? early : early.slice(0, end);
   const byKeys = Map.groupBy(direct, ({ invoke }) => keysOf(invoke).join());
   return (
@@ -156,11 +170,10 @@ export class Traits {
     const early = beforeFaults(history).filter(({ invoke }) =>
       isReadOnly(invoke) ? isRead : !isRead && invoke.f === write,
     );
-    if (allNodesServed(early, recordsOf(probes, 'start')[0]?.nodes ?? [])) return 'every node';
-    const served = early.filter(({ completion }) => completion?.type === 'ok');
-    const isLeaderOnly = isRead
-      ? readsOnlyFromLeader(history)
-      : served.some(isRedirected) && new Set(served.map(responderOf)).size === 1;
+    const settledNs = 1e6 * (systems.get(spec.system)?.electionTimeoutMs(spec.systemOptions) ?? 0);
+    if (allNodesServed(early, recordsOf(probes, 'start')[0]?.nodes ?? [], settledNs))
+      return 'every node';
+    const isLeaderOnly = isRead ? readsOnlyFromLeader(history) : hasOneServer(early);
     return isLeaderOnly ? 'the leader' : 'unknown nodes';
   }
 }
