@@ -39,7 +39,11 @@ export {
 } from './batch/hunt/shrink/shrink-simulated.ts';
 export { drawTest } from './batch/hunt/strategies.ts';
 export type { HuntSubject } from './batch/hunt/subject.ts';
-export { type Judged, type JudgeOptions, judge } from './batch/public/judge.ts';
+export {
+  type CheckedSimulation as Judged,
+  checkSimulated as judge,
+  type SimulationCheckOptions as JudgeOptions,
+} from './batch/public/check-simulated.ts';
 export {
   type RealReplayed,
   type RealReplayOptions,

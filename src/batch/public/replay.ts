@@ -3,7 +3,7 @@
 import type { Results } from '#reports/run/results';
 import * as internal from '../hunt/repro/replay.ts';
 import type { Repro } from '../hunt/repro/repro.ts';
-import type { CheckedRun } from './judge.ts';
+import type { CheckedRun } from './check-simulated.ts';
 
 interface ReplayOptions
   extends Pick<

@@ -13,7 +13,7 @@ import type { Feature } from '../../sim/feature.ts';
 import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system.ts';
 import { runSimulated, type SimulatedOptions } from '../hunt/run-simulated.ts';
 
-export type JudgeOptions = Pick<
+export type SimulationCheckOptions = Pick<
   SimulatedOptions,
   | 'by'
   | 'coversLines'
@@ -49,7 +49,7 @@ export interface CheckedRun {
   readonly sightings?: readonly Sighting[] | undefined;
 }
 
-export interface Judged extends CheckedRun {
+export interface CheckedSimulation extends CheckedRun {
   readonly faults: readonly FaultRecord[];
   /** The virtual time at which the run ended, in ns. A violated invariant ends it early. */
   readonly endNs: number;
@@ -85,6 +85,9 @@ const copied = [
  * Rejects with BadInput for a test that cannot be run and with HarnessFailure when the simulation
  * itself fails.
  */
-export async function judge(spec: TestSpec, options: JudgeOptions = {}): Promise<Judged> {
+export async function checkSimulated(
+  spec: TestSpec,
+  options: SimulationCheckOptions = {},
+): Promise<CheckedSimulation> {
   return pickFields(await runSimulated(spec, options), copied);
 }
