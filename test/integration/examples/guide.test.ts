@@ -14,13 +14,17 @@ describe('the guide', () => {
   after(() => reader?.stop());
 
   it('prints the documented output for every command', async function () {
-    this.timeout(1_800_000);
+    this.timeout(3_000_000);
     const { folder, home } = unpacked(this, ['cargo', 'gdb']);
     reader = new Reader(folder, { ...process.env, CARGO_TARGET_DIR: undefined });
     for (const chapter of chapters) {
       const voter = [...reader.printed.matchAll(/^ +(n\d) voted for both/gm)].at(-1)?.[1];
       await reader.follow(`docs/guide-${chapter}.md`, (markdown) =>
-        markdown.replaceAll('$HOME/dissent', home).replace(/^voter=n\d/m, `voter=${voter}`),
+        markdown
+          .replaceAll('$HOME/dissent', home)
+          .replace(/^voter=n\d/m, `voter=${voter}`)
+          // The budget is in real time, and beside the other tests this gets a fraction of a core.
+          .replace(/^dissent shrink .*/gm, '$& --time-budget 15m'),
       );
     }
 
