@@ -35,10 +35,6 @@ import { noLongerFails, type ShrinkTask, showingRecorded } from './task.ts';
 /** Of the remaining time: for shrinking, and then for choosing the test to measure. */
 const shares = { shrinking: 0.4, amplifying: 0.5 };
 
-/** After this many variations, a test that is too weak for a replay's default may be replaced. */
-const trialRuns = 80;
-const racesMax = 4;
-
 /** See `ShrinkLimits`. */
 const patience = 60;
 
@@ -127,19 +123,9 @@ class ShrinkSteps {
     return smallest;
   }
 
-  /** A race can be won by luck, so a winner that proves weak races again while time allows. */
   async calibrate(smallest: Run, unshrunk: Amplified): Promise<void> {
-    const lateMs = this.#task.leftMs() / 2;
-    for (let races = 1; ; races += 1) {
-      const start = await this.#toMeasure(smallest, unshrunk);
-      if (start === undefined) return;
-      const mayRace = (): boolean => races < racesMax && this.#task.leftMs() > lateMs;
-      if (await this.#measure(start, mayRace)) return;
-    }
-  }
-
-  /** Returns false if it gave up on a weak test. */
-  async #measure(start: Calibration, mayGiveUp: () => boolean): Promise<boolean> {
+    const start = await this.#toMeasure(smallest, unshrunk);
+    if (start === undefined) return;
     const { repro } = this.#file;
     for await (const calibration of calibrations(
       repro,
@@ -149,11 +135,7 @@ class ShrinkSteps {
     )) {
       // Without a failure, nothing shows that these variations can fail at all.
       if (calibration.failed > 0) this.#file.save({ ...this.#file.repro, calibration }, this.#runs);
-      if (calibration.runs < start.runs + trialRuns || !mayGiveUp()) continue;
-      if (calibration.failed === 0 || variationsNeeded(calibration) > defaultVariations)
-        return false;
     }
-    return true;
   }
 
   /** An earlier choice stands, unless it is too weak for a replay's default. */
