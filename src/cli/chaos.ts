@@ -41,15 +41,21 @@ interface Flags
   readonly outageThreshold?: number;
 }
 
+/** A resumed campaign has the file in its command line, and `--machine` needs built-in systems. */
+function projectSystems({ resume, machine }: Flags, command: Command): readonly string[] {
+  if ((resume ?? machine) !== undefined || findProjectFile() === undefined) return [];
+  const file = enterProject(command);
+  console.error(`note: testing ${file}; for the built-in algorithms, run \`chaos raft paxos\``);
+  return [file];
+}
+
 async function run(
   shell: Shell,
   named: readonly string[],
   flags: Flags,
   command: Command,
 ): Promise<Outcome> {
-  // The command line of a resumed campaign has the file that was found.
-  const isProject = named.length === 0 && flags.resume === undefined && findProjectFile();
-  const found = isProject ? [enterProject(command)] : [];
+  const found = named.length === 0 ? projectSystems(flags, command) : [];
   const given = [...named, ...found];
   applyDeclaredWorld(command, await systemsGiven(given, flags.machine));
   const { world, keep, minutes, groups, machine, shrinkBudget: shrinkBudgetSeconds } = flags;

@@ -51,7 +51,7 @@ export const entries: readonly Entry[] = [
     name: 'init',
     summary: 'Draft dissent.yaml, the adapter that describes your system',
     description:
-      'Draft dissent.yaml from Cargo.toml, go.mod, pom.xml or pyproject.toml. Elsewhere, write an adapter from --command, or a working example.',
+      'Draft dissent.yaml from the build files of your project. Elsewhere, write an adapter from --command, or a working example.',
     load: async () => (await import('./init.ts')).initCommand(),
   },
   {

@@ -23,7 +23,7 @@ import { adapterJsonSchema } from '../adapter/yaml/json-schema.ts';
 import { exampleFile, withPages } from '../batch/example-file.ts';
 import { eventKinds } from '../system-kind/events/events.ts';
 import { newCommand } from './command.ts';
-import { inspectProject, type Project } from './draft/inspect.ts';
+import { inspectForCommand, inspectProject, type Project } from './draft/inspect.ts';
 import { clusterList, projectLines } from './draft/text.ts';
 import {
   type ClientTemplate,
@@ -201,14 +201,15 @@ function writeIfNew(file: string, text: string, purpose: string): void {
 
 const exampleAdapter = 'kv.yaml';
 
-/** The other forms write the same files with or without a manifest, since scripts rely on them. */
+/** Undefined for the forms that write the same files with or without a project. */
 function projectFor(given: string | undefined, flags: Flags): Project | undefined {
   const name = basename(given ?? '');
-  const isDraft =
-    projectFiles.includes(name) || (flags.command === undefined && name !== exampleAdapter);
+  const hasCommand = flags.command !== undefined;
+  const asks = given !== undefined && process.stdin.isTTY;
+  const isDraft = projectFiles.includes(name) || !(hasCommand || asks || name === exampleAdapter);
   if (!isDraft || flags.example) return undefined;
   const folder = dirname(given ?? projectFile);
-  const project = inspectProject(folder);
+  const project = hasCommand ? inspectForCommand(folder) : inspectProject(folder);
   if (project && (given === undefined || projectFiles.includes(name)))
     for (const one of projectFiles)
       refuseToReplace(join(folder, one), 'edit it, or remove it for a new draft');

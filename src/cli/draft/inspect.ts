@@ -10,9 +10,7 @@ import { gradle } from './gradle.ts';
 import { maven } from './maven.ts';
 import { npm } from './npm.ts';
 import { python } from './python.ts';
-import { type Candidate, sourceText, type Tree } from './toolchain.ts';
-
-const toolchains = [cargo, go, maven, gradle, cmake, python, npm];
+import { type Candidate, sourceText, type Toolchain, type Tree } from './toolchain.ts';
 
 export interface Project {
   readonly manifest: string;
@@ -100,10 +98,7 @@ function unknownProject(root: string): Project | undefined {
   return { manifest, isUnknown: true, name, server: { words: ['./server'], build }, others: [] };
 }
 
-/**
- * Undefined if the folder holds no project. Throws BadInput for a manifest that cannot be parsed.
- */
-export function inspectProject(root: string): Project | undefined {
+function inspect(root: string, toolchains: readonly Toolchain[]): Project | undefined {
   let files: readonly string[] | undefined;
   let library: Project | undefined;
   for (const toolchain of toolchains) {
@@ -123,5 +118,18 @@ export function inspectProject(root: string): Project | undefined {
       return { manifest, name, server, others, protos: servicesIn({ root, files }) };
     library ??= { manifest, name, server: toolchain.placeholder, others };
   }
-  return library ?? unknownProject(root);
+  return library;
 }
+
+/**
+ * Undefined if the folder holds no project. Throws BadInput for a manifest that cannot be parsed.
+ */
+export const inspectProject = (root: string): Project | undefined =>
+  inspect(root, [cargo, go, maven, gradle, cmake, python, npm]) ?? unknownProject(root);
+
+/**
+ * For `--command`. Scripts run its adapter unedited, so a further build system must not start to
+ * change its `build`, `peers` and `world`.
+ */
+export const inspectForCommand = (root: string): Project | undefined =>
+  inspect(root, [cargo, go, maven, python]);

@@ -152,6 +152,18 @@ describe('a project', () => {
       assert.match((await dissent(line)).stderr, /in \.\.\/dissent-store.*exit code 7/s, line);
   });
 
+  it('is not what a campaign with --machine tests', async () => {
+    const { stderr } = await dissent('chaos --machine missing.ts');
+    assert.doesNotMatch(stderr, /dissent\.yaml/);
+    assert.match(stderr, /missing\.ts/);
+  });
+
+  it('of Make gets an adapter from --command that runs unedited', async () => {
+    writeFileSync(at('src/Makefile'), '');
+    await dissent('init dissent.yaml --command kv');
+    assert.doesNotMatch(readFileSync(at('src/dissent.yaml'), 'utf8'), /^(?:build|world):/m);
+  });
+
   it('is not looked for in a shared folder, and the message names init', async () => {
     chmodSync(root, 0o1777);
     const { exitCode, stderr } = await dissent('hunt');
