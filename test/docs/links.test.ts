@@ -78,8 +78,7 @@ describe('the links of the manual', () => {
       globSync('*.md', { cwd: 'docs' })
         .filter((page) => !listed.includes(page))
         .sort(),
-      // Released messages name the second, which only points to its successor.
-      ['README.md', 'github-action.md'],
+      ['README.md'],
     );
   });
 

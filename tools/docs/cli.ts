@@ -29,25 +29,45 @@ function optionsOf(command: Command): readonly Option[] {
   return [...groups.values()].flat().filter(({ long }) => long !== '--help');
 }
 
-function sections(command: Command, path: string, shared: readonly Option[] = []): string[] {
-  const isShared = (option: Option) =>
-    shared.some((one) => one.flags === option.flags && describe(one) === describe(option));
+const rowOf = (option: Option): string[] => [code(option.flags), linked(describe(option))];
+const keyOf = (option: Option): string => rowOf(option).join();
+
+/** Of each flag, its most frequent meaning, if several commands have it. */
+function sharedOptions(commands: readonly Command[]): readonly Option[] {
+  const byFlag = Map.groupBy(commands.flatMap(optionsOf), ({ long }) => long);
+  return [...byFlag.values()]
+    .flatMap((options) => {
+      const meanings = [...Map.groupBy(options, keyOf).values()];
+      const [usual = []] = meanings.toSorted((a, b) => b.length - a.length);
+      return usual.length > 1 ? usual.slice(0, 1) : [];
+    })
+    .toSorted((a, b) => a.flags.localeCompare(b.flags, 'en'));
+}
+
+/** `elsewhere`: the options that other sections describe, by the link to each. */
+function sections(
+  command: Command,
+  path: string,
+  elsewhere: Readonly<Record<string, readonly Option[]>>,
+): string[] {
+  const byPlace = Map.groupBy(optionsOf(command), (option) =>
+    Object.keys(elsewhere).find((link) => elsewhere[link]?.map(keyOf).includes(keyOf(option))),
+  );
   const rows = [
-    ...command.registeredArguments.map((one) => [termOf(one), help.argumentDescription(one)]),
-    ...optionsOf(command)
-      .filter((option) => !isShared(option))
-      .map((option) => [option.flags, describe(option)]),
-  ].map(([term = '', text = '']) => [code(term), linked(text)]);
+    ...command.registeredArguments.map((one) => [
+      code(termOf(one)),
+      linked(help.argumentDescription(one)),
+    ]),
+    ...(byPlace.get(undefined) ?? []).map(rowOf),
+  ];
   return [
     `## ${path}`,
     command.description(),
-    ...(shared.length === 0
-      ? []
-      : [
-          'It accepts the general options of [`test`](#dissent-test), except `--name`, `--hosts` and `--system-options`, and these:',
-        ]),
     ...(rows.length === 0 ? [] : [table(['Argument or option', 'Description'], rows)]),
-    ...command.commands.flatMap((sub) => sections(sub, `${path} ${sub.name()}`)),
+    ...[...byPlace].flatMap(([link, options]) =>
+      link ? `${link}: ${options.map(({ long = '' }) => code(long)).join(', ')}.` : [],
+    ),
+    ...command.commands.flatMap((sub) => sections(sub, `${path} ${sub.name()}`, elsewhere)),
   ];
 }
 
@@ -63,12 +83,18 @@ export async function cliReference(): Promise<string> {
       .map((command) => `[${code(command.name())}](#dissent-${command.name()})`)
       .join(', '),
   ]);
+  const commands = groups.flatMap(([, names]) => names.flatMap(named));
+  // `compare` has nearly all the options of `test`.
+  const shared = sharedOptions(commands.filter((command) => command.name() !== 'compare'));
   return [
     table(['Purpose', 'Commands'], overview),
-    ...groups
-      .flatMap(([, names]) => names.flatMap(named))
-      .flatMap((command) =>
-        sections(command, `dissent ${command.name()}`, command.name() === 'compare' ? ofTest : []),
-      ),
+    ...commands.flatMap((command) =>
+      sections(command, `dissent ${command.name()}`, {
+        '[Shared options](#shared-options)': shared,
+        '[As in `test`](#dissent-test)': command.name() === 'compare' ? ofTest : [],
+      }),
+    ),
+    '## Shared options',
+    table(['Option', 'Description'], shared.map(rowOf)),
   ].join('\n\n');
 }

@@ -35,7 +35,7 @@ export const generators: Readonly<Record<string, () => string | Promise<string>>
   'docs/commands.md': cliReference,
   'docs/options.md': optionsReference,
   'docs/api.md': apiReference,
-  'docs/invariants.md': coveragePoints,
+  'src/builtin/consensus/invariants/README.md': coveragePoints,
   'docs/verdicts.md': ruleTables,
   'docs/native-kernel.md': systemCalls,
   'docs/native-support.md': () =>

@@ -7,6 +7,8 @@ import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative } from 'node:path';
 
 const index = 'docs/README.md';
+/** The lists of the index would repeat the sidebar on the home page, so they get their own. */
+const contents = 'contents.md';
 const isImage = (file: string): boolean => /\.(png|svg)$/.test(file);
 
 function pathInSite(file: string): string {
@@ -15,7 +17,7 @@ function pathInSite(file: string): string {
 }
 
 /** Code comes first, so that a link inside it stays text. */
-const codeOrLink = /^ *```.*?^ *```$|`[^`\n]*`|(?<=\]\()(?![a-z]+:)([^)#\s]+)/gms;
+const codeOrLink = /^ *```.*?^ *```$|`[^`\n]*`|(?<=\]\()(?![a-z]+:)([^)#\s]+)(?=(#?))/gms;
 
 /** Between these comments, each heading of the third level begins a tab. */
 const withTabs = (text: string): string =>
@@ -38,6 +40,8 @@ function listing(root: string, path: string): string {
   return `# ${path}\n\n${files.map((file) => `## ${basename(file)}\n\n${code(file)}`).join('')}`;
 }
 
+const unsearched = '---\nsearch:\n  exclude: true\n---\n\n';
+
 /** Listings, release notes and lists of links would outrank the page that explains a term. */
 const isSearched = (file: string): boolean =>
   file.endsWith('.md') && ![index, 'CHANGELOG.md'].includes(file);
@@ -45,26 +49,32 @@ const isSearched = (file: string): boolean =>
 /** The contents by their path in the site. Throws if a linked file does not exist. */
 export function sourcesOf(root: string): Map<string, string | Buffer> {
   const files = new Set(globSync('docs/**/*.md', { cwd: root }));
-  const follow = (page: string, link: string): string => {
+  const follow = (page: string, link: string, hasAnchor: boolean): string => {
     const target = join(dirname(page), link);
     if (!existsSync(join(root, target)))
       throw new Error(`${page}: the link ${link} leads to no file`);
     files.add(target);
-    return relative(dirname(pathInSite(page)), pathInSite(target));
+    const path = target === index && hasAnchor ? contents : pathInSite(target);
+    return relative(dirname(pathInSite(page)), path);
   };
   const convert = (file: string): string => {
     if (!file.endsWith('.md')) return listing(root, file);
     const linked = readFileSync(join(root, file), 'utf8')
       .replace(/^\[Contents\]\(.*\)\n/m, '')
-      .replace(codeOrLink, (code, link?: string) => (link ? follow(file, link) : code));
+      .replace(codeOrLink, (code, link?: string, hash?: string) =>
+        link ? follow(file, link, hash === '#') : code,
+      );
     return withTabs(withPlainPipes(linked));
   };
   const sources = new Map<string, string | Buffer>();
   for (const file of files) {
-    const header = isSearched(file) ? '' : '---\nsearch:\n  exclude: true\n---\n\n';
+    const header = isSearched(file) ? '' : unsearched;
     const content = isImage(file) ? readFileSync(join(root, file)) : header + convert(file);
     sources.set(pathInSite(file), content);
   }
+  const [home = '', ...lists] = String(sources.get(pathInSite(index))).split(/^(?=## )/m);
+  sources.set(pathInSite(index), home);
+  sources.set(contents, `${unsearched}# All pages\n\n${lists.join('')}`);
   return sources;
 }
 
@@ -76,5 +86,5 @@ export function sidebarOf(root: string): readonly object[] {
       ([, title = '', link = '']) => ({ [title]: pathInSite(join('docs', link)) }),
     ),
   }));
-  return [{ Contents: pathInSite(index) }, ...groups];
+  return [{ Home: pathInSite(index) }, ...groups, { 'All pages': contents }];
 }

@@ -53,7 +53,7 @@ describe('the adapter reference', () => {
     assert.deepEqual(documented('YAML', 'Lists'), fields(lists));
     assert.deepEqual(documented('YAML', 'Requests', 'Responses'), fields(read, write, cas));
     assert.deepEqual(
-      documented('YAML', 'Probes', 'Conditions'),
+      documented('YAML', 'Status requests', 'Conditions'),
       fields(leads).difference(fields(write)),
     );
     assert.deepEqual(documented('YAML', 'Conditions'), fields({ shape: conditionFields }));

@@ -23,7 +23,8 @@ describe('the catalogue of invariants', () => {
   });
 
   it('has a row for every coverage point', () => {
-    for (const corner of Object.keys(corners)) assert.ok(page.includes(`| ${corner} |`), corner);
+    const list = readFileSync('src/builtin/consensus/invariants/README.md', 'utf8');
+    for (const corner of Object.keys(corners)) assert.ok(list.includes(`| ${corner} |`), corner);
   });
 });
 
