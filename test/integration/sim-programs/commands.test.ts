@@ -13,6 +13,7 @@ import { explain } from '#src/batch/hunt/repro/explain';
 import { readRepro } from '#src/batch/hunt/repro/repro';
 import { readTest } from '#src/run/folder/folder';
 import { readTimedLines } from '#src/run/folder/log-lines';
+import { sentinelKey } from '#src/run/rules/old-data';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { skip } from '#test/support/skip';
 import { probeFile } from './support.ts';
@@ -105,6 +106,8 @@ describe('commands on simulated programs', function () {
               scriptId: params.scriptId,
               lineNumber: lines.indexOf(lineOf('new RangeError') - 1),
             },
+            // The sentinel is written before the workload.
+            condition: `url !== '/${sentinelKey}'`,
           });
         } else if (method === 'Debugger.paused') {
           const { callFrameId } = params.callFrames[0];
