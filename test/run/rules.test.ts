@@ -332,3 +332,19 @@ describe('the rules', () => {
     ]);
   });
 });
+
+describe('the advice to declare `tolerates`', () => {
+  const reasonWith = (tolerance) => {
+    const run = runOf({
+      declared: { tolerance },
+      probes: [down('n1'), request('outage', 'failed')],
+    });
+    const evidence = evidenceIn({ ...run, spec: { ...spec, system: 'kv', systemFile: 'kv.yaml' } });
+    return JSON.stringify(rules.find(({ name }) => name === 'majority-serves').check(evidence));
+  };
+
+  it('is not given to a system that holds elections', () => {
+    assert.match(reasonWith(undefined), /declare `tolerates`/);
+    assert.doesNotMatch(reasonWith({ value: 'minority', isDeclared: false }), /tolerates/);
+  });
+});

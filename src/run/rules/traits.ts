@@ -95,9 +95,13 @@ export class Traits {
     return value === undefined ? undefined : { value, isDeclared: true };
   }
 
-  /** For the end of a message that blames the system for an outage. */
+  /**
+   * For the end of a message that blames the system for an outage. A system that holds elections is
+   * designed for failover, so there the declaration would only hide a bug.
+   */
   get toleranceAdvice(): string {
-    const canDeclare = this.#records.spec.systemFile !== undefined && !this.tolerance?.isDeclared;
+    const { spec } = this.#records;
+    const canDeclare = spec.systemFile !== undefined && !(this.tolerance ?? toleranceOf(spec));
     return canDeclare ? '; if it is not designed for that, declare `tolerates` in the adapter' : '';
   }
 
