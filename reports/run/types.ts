@@ -9,6 +9,7 @@ import type { Throughput } from '#packages/core/metrics/throughput';
 import type { Leadership } from '#packages/core/metrics/types';
 import type { TraceEvent } from '#packages/core/trace';
 import type { NodeStates } from '../state/types.ts';
+import type { ThreadDump } from '../threads/types.ts';
 import type { Results } from './results.ts';
 
 export type { AnomalyCycle } from '#checkers/checker';
@@ -144,6 +145,8 @@ export interface RunEvents {
   readonly hasEveryMessage?: boolean;
   /** Only of a failed run. */
   readonly states?: NodeStates;
+  /** Only of a program that stalled. */
+  readonly threads?: ThreadDump;
 }
 
 /** The context of an anomaly. */

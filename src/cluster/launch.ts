@@ -110,10 +110,14 @@ function spawn(node: string, command: NodeCommand, logFile: string, pipes?: Pipe
 }
 
 /** Once a tree has been sampled, it is sampled again before it is killed. */
-function metered(tree: ProcessTree, gate: Gate): Pick<RunningProcess, 'usage' | 'signal' | 'gate'> {
+function metered(
+  tree: ProcessTree,
+  gate: Gate,
+): Pick<RunningProcess, 'usage' | 'signal' | 'gate' | 'pids'> {
   let sample: RunningProcess['usage'];
   return {
     gate,
+    pids: () => tree.members(),
     usage() {
       sample ??= processMeter(() => tree.members());
       return sample();

@@ -43,6 +43,8 @@ export interface RunningProcess {
   readonly signalSeenMs?: number;
   /** Its totals so far. Omitted in a container, on a remote host and without /proc. */
   readonly usage?: () => ProcessUsage;
+  /** With its descendants. Omitted likewise. */
+  readonly pids?: () => readonly number[];
   /** Lets a throttle stop it too. Omitted likewise. */
   readonly gate?: Gate;
   closeStdin(): void;

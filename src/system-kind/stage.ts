@@ -5,9 +5,13 @@ import type { WatchEvents } from '#nemesis/schedule/trigger';
 import type { Operation } from '#packages/core/history/operation';
 import type { ThrottledProcess } from '#packages/core/metrics/node-cpu';
 import type { HarnessUsage } from '#packages/core/metrics/usage';
+import type { ThreadDump } from '#reports/threads/types';
 import type { Core, Stall } from './stall.ts';
 import type { RunningSystem } from './system.ts';
 import type { Timeline } from './timeline.ts';
+
+/** Returns no promise in a simulation, where waiting for one could reorder events. */
+export type DumpThreads = (phase: ThreadDump['phase'], timeNs: number) => Promise<void> | undefined;
 
 /** A running cluster, its time, and its liveness rules. */
 export interface Stage {
@@ -72,6 +76,8 @@ export interface Stage {
   readonly chooseCore?: () => readonly string[];
   /** Further liveness checks, once the core has shown progress. */
   readonly finalChecks?: (core: Core) => Promise<Stall | undefined>;
+  /** Called at a stall. Omitted without a run folder. */
+  readonly dumpThreads?: DumpThreads | undefined;
   /** What each node is waiting for, one sentence per node. */
   readonly describeWaiting?: () => readonly string[];
 }

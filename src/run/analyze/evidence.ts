@@ -11,6 +11,7 @@ import type { Focus } from '#reports/run/event-window';
 import type { Harm, Results } from '#reports/run/results';
 import type { RunEvents } from '#reports/run/types';
 import { isPeerMessage } from '#reports/sequence/steps';
+import { threadSteps } from '#reports/threads/steps';
 import { harmOf, harmOfStall, worstChecker } from '#reports/verdict/harm';
 import { headlineText } from '#reports/verdict/headline';
 import { livenessSteps } from '#reports/verdict/liveness-steps';
@@ -24,6 +25,7 @@ import type { Recorded } from '../folder/recorded.ts';
 import { wasNeverWritable } from '../rules/activity.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { nodesIn } from '../spec/spares.ts';
+import { readThreads } from '../threads/file.ts';
 import { crashIn } from './crash.ts';
 import { type Finding, findings } from './findings.ts';
 import { livenessEvidence } from './liveness.ts';
@@ -146,11 +148,20 @@ export async function explainRun(
       nodes: membersAt(history, nodesOf(spec)),
       events: events.list,
     });
+  const threads =
+    stall?.kind === 'standstill'
+      ? readThreads(recorded.folder, 'workload', stall.duringNs)
+      : stall && readThreads(recorded.folder, 'recovery');
   const steps = [
     ...stepsOf(harm, { faults: results.faults, leaderships, era, events, endMs }),
     ...(liveness ? livenessSteps(liveness, events) : []),
+    ...(threads ? threadSteps(threads) : []),
   ].sort((a, b) => a.timeMs - b.timeMs);
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
   const evidence = { headline, harm, steps, ...(liveness && { liveness }) };
-  return { results: { ...results, evidence }, events, leaderships };
+  return {
+    results: { ...results, evidence },
+    events: { ...events, ...(threads && { threads }) },
+    leaderships,
+  };
 }

@@ -32,7 +32,7 @@ const violationsOf = (evidence: Evidence, consequence: Rule['otherwise']): Viola
   rules.flatMap((rule) => (rule.otherwise === consequence ? rule.check(evidence) : []));
 
 /** The first liveness failure after the heal. */
-function firstStall(evidence: Evidence): (Stall & Violation) | undefined {
+export function firstStall(evidence: Evidence): (Stall & Violation) | undefined {
   for (const rule of rules) {
     if (rule.otherwise !== 'liveness failure' || rule === calmMajorityServes) continue;
     const [violation] = rule.check(evidence);

@@ -35,6 +35,7 @@ import type { ProbeRecord } from '../rules/probes.ts';
 import { nodeOfClient } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn, type TestSpec } from '../spec/spec.ts';
+import { watchStalls } from '../threads/stall-watch.ts';
 import type { RunControl } from './control.ts';
 import { connectClient } from './distant-client.ts';
 import { trafficMeter } from './link-traffic.ts';
@@ -165,6 +166,7 @@ function runClients(
   },
 ): Promise<Interpreted> {
   const { spec, stage, workload, recorder, control } = run;
+  const pollStalls = watchStalls(run);
   return interpret({
     generator,
     concurrency: spec.clients,
@@ -181,6 +183,7 @@ function runClients(
     },
     node: (_process, thread) => {
       hooks.beforeEach();
+      pollStalls?.();
       return nodeOf(run, thread, hooks.avoided?.());
     },
     preparesClients: stage.system.startClients !== undefined,

@@ -39,6 +39,7 @@ import {
 import { rolesOf } from '../spec/roles.ts';
 import { spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
+import { RealDumps } from '../threads/real.ts';
 import { canObserve, refuseUnobservable } from '../triggers/observable.ts';
 import { PointObserver } from '../triggers/observer.ts';
 import { observePoints, realEvents, watchesDisks } from '../triggers/real-events.ts';
@@ -68,10 +69,14 @@ export async function recordReal(run: RunInFolder): Promise<void> {
     typeof nodeCpu === 'number'
       ? await Throttle.start(nodeCpu, listeners.onHarnessFailure)
       : undefined;
+  await using dumps = new RealDumps(folder);
   const starting = kind.start({
     ...contextOf(run),
     ...listeners,
-    onNodeReady: (node, running) => throttle?.add(node, running),
+    onNodeReady(node, running) {
+      dumps.processes.set(node, running);
+      throttle?.add(node, running);
+    },
     signal: control.signal,
   });
   await using system = await starting.catch(failToStart);
@@ -79,7 +84,7 @@ export async function recordReal(run: RunInFolder): Promise<void> {
   if (system.client !== undefined) control.throwIfFailed();
   const recordRemoved = await watchDirectories(folder, system.world.nodes);
   const points = run.onSightings && new PointObserver(spec);
-  const environment = environmentOf(kind, system, folder, control, { points, throttle });
+  const environment = environmentOf(kind, system, folder, control, { points, throttle, dumps });
   const executed = await execute(spec, environment, {
     log,
     onSamples: appendTo(runFiles.samples),
@@ -138,12 +143,18 @@ function listenersOf(
   } satisfies Partial<StartContext<unknown>>;
 }
 
+interface Instruments {
+  readonly points: PointObserver | undefined;
+  readonly throttle: Throttle | undefined;
+  readonly dumps: RealDumps;
+}
+
 function environmentOf(
   kind: SystemKind,
   system: RunningSystem,
   folder: string,
   control: RunControl,
-  { points, throttle }: { points: PointObserver | undefined; throttle: Throttle | undefined },
+  { points, throttle, dumps }: Instruments,
 ): Environment {
   const clients = clientUse(system);
   const opened = new DisposableStack();
@@ -178,6 +189,7 @@ function environmentOf(
         throttle,
         chooseCore: () => notEnded(history, system.world.nodes),
         watchEvents,
+        dumpThreads: kind.protocol === undefined ? dumps.dump : undefined,
       };
     },
     async close(spec) {

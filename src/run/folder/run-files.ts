@@ -15,6 +15,8 @@ export const runFiles = {
   eventLog: 'events.html',
   /** Of a real run in which data directories disappeared. */
   removed: 'removed.json',
+  /** Of a run that stalled. */
+  threads: 'threads.jsonl',
   junit: 'junit.xml',
   summary: 'summary.md',
 } as const;

@@ -45,6 +45,7 @@ import { rolesOf } from '../spec/roles.ts';
 import { spareNames } from '../spec/spares.ts';
 import { registerSystemFile } from '../spec/system-files.ts';
 import { valueTypesOf } from '../spec/value-types.ts';
+import { simulatedDumps } from '../threads/simulated.ts';
 import { PointObserver } from '../triggers/observer.ts';
 import { DiskCalls } from './disk-calls.ts';
 import { ProgramFeatures } from './features.ts';
@@ -262,6 +263,7 @@ class ProgramTest {
         sim?.shortFinalPhase === true &&
         system.nodes.some(({ id, isDown, end }) => id === node && isDown && end?.isForGood),
       watchEvents: this.#watchEvents(system, timeline),
+      dumpThreads: this.#job.files && simulatedDumps(this.#job.files.folder, system),
       outlastsScript: true,
       healEarly: this.#budget.healEarly,
       isWaitingCostly: true,

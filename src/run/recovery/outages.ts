@@ -117,7 +117,7 @@ async function probeOutage(recovery: Recovery, outage: Outage): Promise<boolean 
   const fromNs = core.clock.nowNs();
   const [begun, ended] = outageRemarks[fault];
   remark(begun);
-  let goal: Goal;
+  let goal: Goal | undefined;
   let observe: Observe | undefined;
   let seen: Observation | undefined;
   try {
@@ -134,6 +134,9 @@ async function probeOutage(recovery: Recovery, outage: Outage): Promise<boolean 
     if (fault === 'partition') await wait(recovery, 1);
   } finally {
     if (!core.signal.aborted) {
+      // The stall may end with the outage.
+      const dump = goal ? undefined : recovery.dumpIfStalled();
+      if (dump) await dump;
       seen = await observe?.();
       remark(ended);
       await (fault === 'partition' ? links.heal(owner) : processes.release(owner));

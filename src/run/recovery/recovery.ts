@@ -5,7 +5,7 @@
 
 import { canMakeProgress } from '#packages/core/roles';
 import { systems } from '../../systems/index.ts';
-import { annotationsOf } from '../analyze/rule-findings.ts';
+import { annotationsOf, firstStall } from '../analyze/rule-findings.ts';
 import type { TrafficMeter } from '../execute/link-traffic.ts';
 import type { Performance } from '../execute/perform.ts';
 import type { UnreadKeys } from '../interpreter/sweep-keys.ts';
@@ -49,6 +49,8 @@ export interface Recovery extends ProgressProber {
   /** Its probes grow with each record. */
   readonly evidence: Evidence;
   readonly own: WorkloadRequests;
+  /** Dumps the nodes' threads, once, if the probes so far show a stall. */
+  readonly dumpIfStalled: () => Promise<void> | undefined;
 }
 
 /** Resolves with whether to go on: after a stall, each further step would wait as long again. */
@@ -78,13 +80,21 @@ function startRecovery(run: Performance, nodes: readonly string[]): Recovery {
   };
   record({ kind: 'start', nodes: core.nodes, declared });
   if (!stage.isStrict) record({ kind: 'limit', ms: spec.recoveryTimeoutMs });
+  const evidence = evidenceIn({ spec, history, probes });
+  let dump = stage.dumpThreads;
   return {
     run,
     running: nodes,
     core,
     own,
     record,
-    evidence: evidenceIn({ spec, history, probes }),
+    evidence,
+    dumpIfStalled() {
+      if (!dump || control.signal.aborted || !firstStall(evidence)) return undefined;
+      const written = dump('recovery', stage.timeline.nowNs());
+      dump = undefined;
+      return written;
+    },
     patience: spec,
     electionTimeoutMs: kind.electionTimeoutMs(spec.systemOptions),
     requests: stage.system.requests ?? kind.requests ?? [],
@@ -176,5 +186,7 @@ export async function probeRecovery(
     }
   }
   recovery.record({ kind: 'end' });
+  const dump = recovery.dumpIfStalled();
+  if (dump) await dump;
   return evidence.probes;
 }

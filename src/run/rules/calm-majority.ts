@@ -15,6 +15,7 @@ import { rolesOf } from '../spec/roles.ts';
 import { alwaysWrites } from './activity.ts';
 import { failedHeal } from './external-causes.ts';
 import type { Evidence, Rule, Violation } from './rule.ts';
+import { healedClusterServes } from './service.ts';
 
 /** A fault that stops its nodes counts as a kill, whatever its kind. */
 const asKillIfStopping = ({ kind, ...fault }: PlayedFault): PlayedFault =>
@@ -40,15 +41,20 @@ function outlastsBackoff(
   );
 }
 
+/** Never longer than the recovery timeout. */
+export function stallLimitMs(spec: Evidence['spec']): number {
+  const timeoutMs = systems.get(spec.system)?.electionTimeoutMs(spec.systemOptions);
+  return Math.min(spec.recoveryTimeoutMs, stallMsOf(timeoutMs, false));
+}
+
 /**
  * Intervals of stable faults in which a healthy, connected majority had requests and served none.
  */
-function stallsUnderFaults({ history, spec, traits }: Evidence): Violation[] {
+function stallsUnderFaults(evidence: Evidence): Violation[] {
+  const { history, spec, traits } = evidence;
   // A partition that was not healed lasts longer than the history says.
   if (failedHeal(history) !== undefined) return [];
-  const timeoutMs = systems.get(spec.system)?.electionTimeoutMs(spec.systemOptions);
-  // Never longer than the recovery timeout.
-  const limitMs = Math.min(spec.recoveryTimeoutMs, stallMsOf(timeoutMs, false));
+  const limitMs = stallLimitMs(spec);
   const endNs = phaseStartNs(history, 'heal') ?? history.at(-1)?.time ?? 0;
   const nodes = nodesOf(spec);
   const played = playedFaultsOf(history);
@@ -68,6 +74,9 @@ function stallsUnderFaults({ history, spec, traits }: Evidence): Violation[] {
     });
   const absent = (core: readonly string[], ns: number): string[] =>
     membersAt(history, nodes, ns).filter((node) => !core.includes(node));
+  // No design explains a stall that outlasts the outage.
+  const advice = (): string =>
+    healedClusterServes.check(evidence).length > 0 ? '' : traits.toleranceAdvice;
   return stallsOver(limitMs)
     .filter(({ core, fromNs }) => !traits.excuses(absent(core, fromNs)))
     .filter((stall) => !isProgram || outlastsBackoff(stall, played, stallsOver))
@@ -79,7 +88,7 @@ function stallsUnderFaults({ history, spec, traits }: Evidence): Violation[] {
         `${core.join(', ')} ${core.length === 1 ? 'was healthy' : 'were healthy and connected'} from ${(fromNs / 1e9).toFixed(1)} to ${(untilNs / 1e9).toFixed(1)} s, ` +
         `but completed none of ${asked} ${only ?? 'requests'}${error === undefined ? '' : `: ${quotedError(error)}`}` +
         (isProgram ? ` (limit: ${limitMs / 1000} s, from ${setting})` : '') +
-        (absent(core, fromNs).length > 0 ? traits.toleranceAdvice : ''),
+        (absent(core, fromNs).length > 0 ? advice() : ''),
     }));
 }
 

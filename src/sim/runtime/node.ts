@@ -97,6 +97,10 @@ export class ProgramNode implements SimProcess {
     return this.#tail.slice(-tailCharacters);
   }
 
+  get process(): VirtualProcess | undefined {
+    return this.#process;
+  }
+
   get isDown(): boolean {
     return this.#process === undefined;
   }

@@ -149,13 +149,18 @@ describe('the report of a failure', function () {
       { ...at, kind: 'message', to: 'n2', text: markup, endMs: 1e6 },
       { ...at, kind: 'disk', text: `write to ${markup} (1 byte at offset 0)` },
     ] as const;
-    const events = { list, isPartial: false, states: { changes, gaps: [markup] } };
+    const frames = [{ name: markup, place: markup, origin: 'application' }];
+    const groups = [{ kind: 'thread', count: 2, frames }];
+    const threads = { timeMs: 0, nodes: [{ node: 'n1', groups, notes: [markup] }] };
+    const events = { list, threads, isPartial: false, states: { changes, gaps: [markup] } };
     const phone = await open(renderHtml({ ...data, events }), {
       viewport: { width: 390, height: 800 },
     });
     const parts = '#status #logs #output #in-flight #unsynced .rejection .note select';
     for (const part of parts.split(' '))
       assert.ok((await phone.textContent(`#state ${part}`)).includes(markup), part);
+    await phone.getByRole('tab', { name: 'Threads' }).click();
+    assert.equal(await phone.innerText('#threads summary'), `2 threads at ${markup} (${markup})`);
     assert.equal(await phone.locator('img').count(), 0);
     assert.equal(await phone.evaluate('document.documentElement.scrollWidth'), 390);
   });

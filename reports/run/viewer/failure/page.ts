@@ -12,12 +12,14 @@ import { banner, causeList, facts, figures } from '../../../kit/viewer/summary.t
 import type { TimeView } from '../../../kit/viewer/time-view.ts';
 import { failureMs } from '../../../sequence/steps.ts';
 import { outagesIn } from '../../../state/outages.ts';
+import { isBlocked } from '../../../threads/groups.ts';
 import { anomaliesSection } from '../anomalies.ts';
 import type { Failure } from './failure.ts';
 import { scrubber } from './scrubber.ts';
 import { statePane } from './state.ts';
 import { stepper } from './stepper.ts';
 import { tabs } from './tabs.ts';
+import { threadsSection } from './threads.ts';
 
 export interface Sections {
   readonly view: TimeView;
@@ -54,6 +56,7 @@ function open({ cursor, evidence, events }: Failure, list: EventList, view: Time
 function firstTab({ data }: Failure, hasMessages: boolean): string {
   if (getHashParam('events') !== undefined) return 'events';
   if (linksToDiagram() || getHashParam('operation') !== undefined) return 'timeline';
+  if (data.events?.threads?.nodes.some(({ groups }) => groups.some(isBlocked))) return 'threads';
   if (hasMessages) return 'messages';
   return data.anomalies[0]?.operations.length ? 'anomalies' : 'events';
 }
@@ -87,6 +90,7 @@ export function failurePage(
   const panels = tabs(
     {
       Messages: [messages],
+      Threads: [data.events?.threads ? threadsSection(data.events.threads) : null],
       Events: [list.element],
       Anomalies: [anomaliesSection(data, view)],
       Timeline: [timeline.element],

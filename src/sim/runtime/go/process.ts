@@ -83,6 +83,10 @@ class GoProcess {
     process.resources.add({ close });
   }
 
+  get bytes(): Buffer {
+    return Buffer.from(this.#memory.view.buffer);
+  }
+
   /** Runs until the program parks or exits. */
   run(): void {
     const { simulation, machine } = this.#process;
@@ -226,6 +230,10 @@ export function startGo(process: VirtualProcess, command: GoCommand): void {
     program.run();
   });
 }
+
+/** Undefined for a process that is not a Go program. */
+export const goMemoryOf = ({ locals }: VirtualProcess): Buffer | undefined =>
+  (locals.get(GoProcess) as GoProcess | undefined)?.bytes;
 
 /**
  * For the watchdog. The first call makes the program end the run with its own stack trace, and

@@ -11,18 +11,12 @@ import { callNames, callNumber } from '../numbers.ts';
 import { signalName } from '../processes/signals.ts';
 import type { Thread } from '../thread.ts';
 import type { ProcessTree } from '../tree.ts';
-import { type NativeFrame, stackTrace } from './stack-trace.ts';
+import { isRuntime, type NativeFrame, stackTrace } from './stack-trace.ts';
 
 const framesShown = 12;
 const threadsShown = 4;
 /** As Go's runtime exits after a deadlock. */
 const deadlockCode = 2;
-
-const isRuntime = ({ name = '', place }: NativeFrame): boolean =>
-  /^(libc|libpthread|libstdc\+\+|libgcc_s|ld)[.-]/.test(place) ||
-  /^(<?(std|core|alloc|panic_abort|parking_lot\w*)::|(runtime|syscall|internal|sync|time)[./]|__|rust_(?!\w*::))/.test(
-    name,
-  );
 
 const describeFrame = ({ name, place }: NativeFrame): string =>
   name === undefined ? `at ${place}` : `at ${name} (${place})`;

@@ -5,7 +5,9 @@ import { type ElfFile, perFile, stringAt } from '../elf/file.ts';
 import { getWord } from '../words.ts';
 
 /** Takes an address as the file has it. */
-export type NameOf = (address: number) => string | undefined;
+export type FunctionAt = (
+  address: number,
+) => { readonly name: string; readonly address: number } | undefined;
 
 /** The first word of Go's table, by the release that introduced its layout. */
 const goMagic = { 2: 0xffff_fffb, 16: 0xffff_fffa } as const;
@@ -49,7 +51,7 @@ export function demangle(symbol: string): string {
   return parts.filter((part) => !/^h[0-9a-f]{16}$/.test(part)).join('::') || symbol;
 }
 
-function elfNames(elf: ElfFile): NameOf {
+function elfNames(elf: ElfFile): FunctionAt {
   const [table, strings] = elf.sections.has('.symtab')
     ? ['.symtab', '.strtab']
     : ['.dynsym', '.dynstr'];
@@ -60,7 +62,10 @@ function elfNames(elf: ElfFile): NameOf {
       const offset = address - Elf64_Sym.st_value.get(symbols, at);
       if (offset < 0 || offset >= Elf64_Sym.st_size.get(symbols, at)) continue;
       if ((Elf64_Sym.st_info.get(symbols, at) & 15) === STT_FUNC)
-        return demangle(stringAt(names, Elf64_Sym.st_name.get(symbols, at)));
+        return {
+          name: demangle(stringAt(names, Elf64_Sym.st_name.get(symbols, at))),
+          address: address - offset,
+        };
     }
     return undefined;
   };
@@ -110,9 +115,9 @@ export const goFunctions = perFile((elf): readonly GoFunction[] => {
 });
 
 const goNames =
-  (elf: ElfFile): NameOf =>
+  (elf: ElfFile): FunctionAt =>
   (at) =>
-    goFunctions(elf).find(({ address, size }) => at >= address && at < address + size)?.name;
+    goFunctions(elf).find(({ address, size }) => at >= address && at < address + size);
 
-export const namesOf = (elf: ElfFile): NameOf =>
+export const namesOf = (elf: ElfFile): FunctionAt =>
   elf.goTable === undefined || elf.sections.has('.symtab') ? elfNames(elf) : goNames(elf);

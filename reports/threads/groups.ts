@@ -1,0 +1,57 @@
+/** Groups threads by where and for what they wait. */
+
+import type { Stack, StackFrame, ThreadGroup } from './types.ts';
+
+/** The frames of the application or, if it has none, of its libraries. */
+export function ownFrames({ frames }: Stack): readonly StackFrame[] {
+  const own = frames.filter(({ origin }) => origin === 'application');
+  return own.length > 0 ? own : frames.filter(({ origin }) => origin === 'library');
+}
+
+function calledFrames(stack: Stack): readonly StackFrame[] {
+  const [own] = ownFrames(stack);
+  return own ? stack.frames.slice(0, stack.frames.indexOf(own)) : [];
+}
+
+const waits = [
+  [
+    'waiting for a lock',
+    /Mutex\)\.R?Lock$|pthread_(?:mutex|rwlock)_\w*lock|(?:Mutex|RwLock)\b.*::(?:lock|read|write)|Lock\.(?:lock|acquire)|^monitorenter$/,
+  ],
+  ['sending on a channel', /^runtime\.chansend|Sender\b.*::send$|Queue\.put$/],
+  ['receiving from a channel', /^runtime\.chanrecv|Receiver\b.*::recv/],
+  ['in a select', /^runtime\.(?:selectgo|block)$/],
+] as const;
+
+/** `waiting for a lock`, or else the function that the application called. Empty if unknown. */
+export function waitOf(stack: Stack): string {
+  const called = calledFrames(stack);
+  const [lock] = waits;
+  if (called.some(({ name }) => lock[1].test(name))) return lock[0];
+  const name = called.findLast((one) => one.name !== '?')?.name;
+  if (name === undefined) return '';
+  return waits.find(([, pattern]) => pattern.test(name))?.[0] ?? `calling ${name}`;
+}
+
+/** An idle thread does not wait like this. */
+export const isBlocked = (stack: Stack): boolean =>
+  waits.slice(0, 2).some(([text]) => text === waitOf(stack));
+
+export function keyOf(stack: Stack): string {
+  const own = ownFrames(stack);
+  return JSON.stringify([stack.kind, waitOf(stack), own.length > 0 ? own : stack.frames]);
+}
+
+export const isApplication = (stack: Stack): boolean =>
+  stack.frames.some(({ origin }) => origin === 'application');
+
+/** Blocked threads come first, then those of the application, then the largest groups. */
+export const byRelevance = (a: ThreadGroup, b: ThreadGroup): number =>
+  Number(isBlocked(b)) - Number(isBlocked(a)) ||
+  Number(isApplication(b)) - Number(isApplication(a)) ||
+  b.count - a.count;
+
+export const groupStacks = (stacks: readonly Stack[]): ThreadGroup[] =>
+  [...Map.groupBy(stacks, keyOf).values()]
+    .map((same) => ({ ...(same[0] as Stack), count: same.length }))
+    .sort(byRelevance);

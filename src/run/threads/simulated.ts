@@ -1,0 +1,17 @@
+/** Dumps the threads of simulated nodes into a run folder. */
+
+import { outside } from '../../sim/runtime/kernel/running.ts';
+import { simulatedThreads } from '../../sim/runtime/threads/simulated.ts';
+import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
+import type { DumpThreads } from '../../system-kind/stage.ts';
+import { writeThreads } from './file.ts';
+
+export const simulatedDumps =
+  (folder: string, system: SimulatedSystem): DumpThreads =>
+  (phase, timeNs) => {
+    outside(() => {
+      const nodes = system.nodes.filter(({ machine }) => machine.starts > 0).map(simulatedThreads);
+      writeThreads(folder, { timeMs: timeNs / 1e6, phase, nodes });
+    });
+    return undefined;
+  };
