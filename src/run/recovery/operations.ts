@@ -19,10 +19,11 @@ const fewestAttempts = 3;
 /** In election timeouts. One attempt may time out, and a new member has to catch up first. */
 const operationTimeouts = 60;
 
-const operatorFor = ({ run: { spec, stage } }: Recovery, kind: string): Operator | undefined =>
-  systems.get(spec.system)?.offers?.includes(kind) && !isExcluded(kind, [spec.system])
-    ? stage.system.world.operator
-    : undefined;
+const offered = ({ run: { spec, stage } }: Recovery, kind: string): Operator | undefined =>
+  systems.get(spec.system)?.offers?.includes(kind) ? stage.system.world.operator : undefined;
+
+const operatorFor = (recovery: Recovery, kind: string): Operator | undefined =>
+  isExcluded(kind, [recovery.run.spec.system]) ? undefined : offered(recovery, kind);
 
 /** Repeats the request until it is confirmed, and records the result. */
 async function complete(
@@ -132,7 +133,8 @@ export async function probeTransfers(recovery: Recovery): Promise<boolean | Miss
 export async function probeReconfiguration(recovery: Recovery): Promise<boolean | Miss> {
   const { run, core } = recovery;
   const { world } = run.stage.system;
-  const operator = operatorFor(recovery, membership.kind);
+  // A store in memory excludes that fault, which may restart a node. This check restarts none.
+  const operator = offered(recovery, membership.kind);
   if (operator === undefined) {
     return {
       cause: 'the system has no membership changes',
