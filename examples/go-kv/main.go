@@ -1,6 +1,6 @@
 // An in-memory key-value store on hashicorp/raft, with a bug that docs/quick-start-go.md finds.
 //
-// Arguments: CLIENT_ADDRESS PEER_ADDRESS OTHER_PEER_ADDRESS...
+// Arguments: CLIENT_ADDRESS PEER_ADDRESS OTHER_PEER_ADDRESS... [--join]
 package main
 
 import (
@@ -108,12 +108,15 @@ func main() {
 	config.LogLevel = "info"
 	logs, snapshots := raft.NewInmemStore(), raft.NewInmemSnapshotStore()
 	transport := must(raft.NewTCPTransport(peer, nil, 3, time.Second, os.Stderr))
-	if err := raft.BootstrapCluster(config, logs, logs, snapshots, transport, members); err != nil {
-		log.Fatal(err)
+	if !slices.Contains(os.Args, "--join") {
+		if err := raft.BootstrapCluster(config, logs, logs, snapshots, transport, members); err != nil {
+			log.Fatal(err)
+		}
 	}
 	s := &store{values: map[string]string{}}
 	s.node = must(raft.NewRaft(config, s, logs, logs, snapshots, transport))
 	http.HandleFunc("GET /kv/", s.get)
 	http.HandleFunc("PUT /kv/", s.put)
+	serveAdmin(s.node)
 	log.Fatal(http.ListenAndServe(client, nil))
 }

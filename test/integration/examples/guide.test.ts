@@ -38,5 +38,7 @@ describe('the guide', () => {
     const { inputs } = parse(readFileSync('action.yml', 'utf8'));
     const step = read('.github/workflows/dissent.yml').jobs.dissent.steps.at(-1);
     for (const name of Object.keys(step.with)) assert.ok(name in inputs, name);
+    // Last, because it changes the finished adapter.
+    await reader.follow('docs/guide-protocol.md');
   });
 });

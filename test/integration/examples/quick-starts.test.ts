@@ -38,7 +38,7 @@ for (const [language, tools] of Object.entries(toolsByLanguage)) {
     }
 
     it('finds the bug', async function () {
-      assert.match(await follow(this, ['Validate', 'Fix']), /stale read/);
+      assert.match(await follow(this, ['Validate', 'Fix', 'Test failover']), /stale read/);
     });
 
     it('validates the adapter, finds the bug and fixes it @nightly', async function () {
