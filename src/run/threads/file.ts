@@ -1,4 +1,6 @@
-/** The thread dumps in a run folder. The verdict does not depend on them, so nothing here throws. */
+/**
+ * The thread dumps in a run folder. The verdict does not depend on them, so nothing here throws.
+ */
 
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

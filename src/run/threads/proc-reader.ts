@@ -19,7 +19,9 @@ function regionsOf(pid: number) {
   );
 }
 
-/** Linux does not show the frame pointer, so a stack may end at the first function that needs it. */
+/**
+ * Linux does not show the frame pointer, so a stack may end at the first function that needs it.
+ */
 function registersOf(pid: number, tid: string) {
   const [sp, pc] = procFile(pid, `task/${tid}/syscall`).split(' ').slice(-2).map(Number);
   return sp && pc ? { sp, pc, fp: 0 } : undefined;

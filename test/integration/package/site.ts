@@ -14,6 +14,7 @@ const pagesByQuery = {
   fsync: 'disks.html',
   Java: 'quick-start-java.html',
   inconclusive: 'troubleshooting.html',
+  deadlock: 'liveness.html',
   I26: 'invariants.html',
 };
 
@@ -45,7 +46,7 @@ export function describeSite(folder: () => string): void {
         const results = page.locator(`ol a[href*="?h=${query}"]`);
         await results.first().filter({ hasText: query }).waitFor();
         const paths = await results.evaluateAll((links) => links.map((link) => link.pathname));
-        const first = paths.slice(0, 3).map((path) => basename(path));
+        const first = paths.slice(0, query === 'deadlock' ? 1 : 3).map((path) => basename(path));
         assert.ok(first.includes(expected), `${query}: ${first.join(', ')}`);
       }
     });

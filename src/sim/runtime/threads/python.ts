@@ -82,7 +82,9 @@ function* linked(first: number, next: (at: number) => number, end = 0): Generato
   for (let at = first; at !== end; at = next(at)) yield at;
 }
 
-/** The frames of each chain of coroutines that await one another, found by the collector's lists. */
+/**
+ * The frames of each chain of coroutines that await one another, found by the collector's lists.
+ */
 function tasksOf({ word, u8, i32 }: TargetMemory, layout: Layout, lists: number, type: number) {
   const coroutines = Array.from(
     { length: gc.generations },
