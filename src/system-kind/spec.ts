@@ -124,6 +124,11 @@ export const specSchema = z.strictObject({
   outageThresholdMs: z.number().positive().optional(),
   seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER),
   /**
+   * The seed with which a simulated program's cluster starts, so that many tests can branch from
+   * one start. If omitted, `seed`.
+   */
+  startSeed: z.int().min(0).optional(),
+  /**
    * Whether the run's random streams are independent, such as those that choose the targets of two
    * faults. Omitted in older tests, so that they replay.
    */

@@ -1,25 +1,30 @@
 /**
- * Finds the test whose variations show a failure most often for their cost. Each run goes to the
- * contender with the highest estimate of failures per cost. While none is strong, generated tests
- * get one run each, and those that fail join the race.
+ * Finds the test that shows a failure most often for its cost, in either world. Each run goes to
+ * the contender with the highest estimate of failures per cost. While none is strong, generated
+ * tests get one run each, and those that fail join the race.
  */
 
+import { pickFields } from '#packages/core/fields';
+import type { TestSpec } from '../../../run/spec/spec.ts';
 import { fixedCost, runCost } from '../generate/cost.ts';
 import { calibrationRunsMax } from '../repro/calibration.ts';
 import type { Contender, Fails } from './calibrate.ts';
 import { withUpcoming } from './lookahead.ts';
 import { type Varied, variationOf } from './variations.ts';
 
-export interface RaceOptions {
+export interface RaceOptions<C> {
   /** The runs of earlier commands, whose seeds this race avoids. */
   readonly tried?: number;
   /** Generates a further contender from a seed. */
-  readonly generate?: ((seed: number) => Contender) | undefined;
+  readonly generate?: ((seed: number) => C) | undefined;
 }
 
-interface Entry {
+/** The test for a numbered run of a contender. */
+type TestOf<C> = (contender: C, number: number) => TestSpec;
+
+interface Entry<C> {
   /** The entry of the generator has another contender for each run. */
-  readonly contenderFor: (number: number) => Contender;
+  readonly contenderFor: (number: number) => C;
   readonly isGenerator?: true;
   /** Failures that it is credited with before its first run. */
   readonly prior: number;
@@ -42,7 +47,7 @@ const generatorHandicap = 25 * fixedCost;
 /** In runs. A test with many inconclusive runs would leave the replay of a fix inconclusive. */
 const inconclusiveCost = 10;
 
-const entryOf = (contender: Contender, prior: number): Entry => ({
+const entryOf = <C>(contender: C, prior: number): Entry<C> => ({
   contenderFor: () => contender,
   prior,
   runs: 0,
@@ -51,15 +56,15 @@ const entryOf = (contender: Contender, prior: number): Entry => ({
 });
 
 /** The runs that follow as long as all pass. */
-function* heats(repro: Varied, entries: readonly Entry[], tried: number) {
-  const next = (entry: Entry, runs: number, before: number) => {
+function* heats<C>(testOf: TestOf<C>, entries: readonly Entry<C>[], tried: number) {
+  const next = (entry: Entry<C>, runs: number, before: number) => {
     // A generated test must not repeat the run for which it was chosen.
     const number = calibrationRunsMax * (1 + entries.indexOf(entry)) + tried + runs;
-    const calibration = entry.contenderFor(number);
-    const test = variationOf({ ...repro, calibration }, number);
+    const contender = entry.contenderFor(number);
+    const test = testOf(contender, number);
     const spent = before + runCost(test);
     const estimate = (entry.failed + entry.prior) / spent;
-    return { entry, calibration, test, runs, spent, estimate };
+    return { entry, contender, test, runs, spent, estimate };
   };
   const queue = entries.map((entry) => next(entry, entry.runs + 1, entry.spent));
   for (;;) {
@@ -70,31 +75,31 @@ function* heats(repro: Varied, entries: readonly Entry[], tried: number) {
 }
 
 /** A single failure may be luck, so it counts only half. */
-function leaderOf(entries: readonly Entry[]): Contender | undefined {
-  const score = ({ failed, spent }: Entry): number => (failed - 0.5) / spent;
+function leaderOf<C>(entries: readonly Entry<C>[]): C | undefined {
+  const score = ({ failed, spent }: Entry<C>): number => (failed - 0.5) / spent;
   const failing = entries.filter(({ failed }) => failed > 0);
   return failing.toSorted((a, b) => score(b) - score(a))[0]?.contenderFor(0);
 }
 
-const hasWon = ({ failed, runs }: Entry): boolean =>
+const hasWon = ({ failed, runs }: Entry<unknown>): boolean =>
   failed >= (runs <= strong.runs ? strong.failed : failuresMax);
 
 /** Undefined if none failed. Once `isLate`, the leading contender wins. */
-export async function strongest(
-  repro: Varied,
-  contenders: readonly Contender[],
+export async function race<C>(
+  testOf: TestOf<C>,
+  contenders: readonly C[],
   fails: Fails,
   isLate: () => boolean,
-  { tried = 0, generate }: RaceOptions = {},
-): Promise<Contender | undefined> {
+  { tried = 0, generate }: RaceOptions<C> = {},
+): Promise<C | undefined> {
   const entries = contenders.map((one) => entryOf(one, priors.given));
   if (generate !== undefined) {
-    const entry = { ...entryOf({}, priors.generator), spent: generatorHandicap };
+    const entry = { ...entryOf(undefined, priors.generator), spent: generatorHandicap };
     entries.push({ ...entry, contenderFor: generate, isGenerator: true });
   }
   for (;;) {
-    for (const [heat, upcoming] of withUpcoming(heats(repro, entries, tried))) {
-      const { entry, calibration, test, runs, spent } = heat;
+    for (const [heat, upcoming] of withUpcoming(heats(testOf, entries, tried))) {
+      const { entry, contender, test, runs, spent } = heat;
       const isOver = isLate() && leaderOf(entries) !== undefined;
       const later = upcoming.map((one) => one.test);
       const hasFailed = isOver ? undefined : await fails(test, later);
@@ -102,10 +107,27 @@ export async function strongest(
       Object.assign(entry, { runs, spent });
       if (hasFailed === false || (hasFailed === 'inconclusive' && entry.isGenerator)) continue;
       if (hasFailed === 'inconclusive') entry.spent += inconclusiveCost * runCost(test);
-      else if (entry.isGenerator) entries.push(entryOf(calibration, priors.generated));
+      else if (entry.isGenerator) entries.push(entryOf(contender, priors.generated));
       else entry.failed += 1;
-      if (hasWon(entry)) return calibration;
+      if (hasWon(entry)) return contender;
       break;
     }
   }
+}
+
+/** The race of a simulated repro, in which each run is another variation. */
+export function strongest(
+  repro: Varied,
+  contenders: readonly Contender[],
+  fails: Fails,
+  isLate: () => boolean,
+  options?: RaceOptions<Contender>,
+): Promise<Contender | undefined> {
+  // The race states no chance, so its runs can share a costly start.
+  const start = pickFields(repro.spec, ['startSeed']);
+  const testOf: TestOf<Contender> = (calibration, number) => ({
+    ...variationOf({ ...repro, calibration }, number),
+    ...start,
+  });
+  return race(testOf, contenders, fails, isLate, options);
 }

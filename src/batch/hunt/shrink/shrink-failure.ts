@@ -24,6 +24,7 @@ import type { Rate } from '../repro/reproduction-rate.ts';
 import type { Run } from '../runner.ts';
 import { amplifications } from './amplify.ts';
 import { guesses } from './guesses.ts';
+import { race } from './race.ts';
 import {
   fewFaults,
   type Hints,
@@ -166,19 +167,33 @@ class FailureShrinker<O extends Outcome> {
    * does. Returns the final rate.
    */
   async #amplify(rate: Rate): Promise<Rate> {
-    const { runsPerCandidate } = this.#candidates;
+    const tests = amplifications(this.#smallest).filter((test) => this.#fits(test));
+    if (rate.failed === rate.runs || tests.length === 0) return rate;
+    const rates = new Map<TestSpec, Rate & { readonly shown?: Run<O> }>();
+    const lastRun = this.#runs + this.#candidates.runsPerCandidate * tests.length;
+    const fails = async (spec: TestSpec): Promise<boolean | undefined> => {
+      const { value: run } = await this.#runsOf(spec, () => this.#runs >= lastRun).next();
+      if (!run) return undefined;
+      const { runs = 0, failed = 0, shown = run.isSame ? run : undefined } = rates.get(spec) ?? {};
+      rates.set(spec, {
+        runs: runs + 1,
+        failed: failed + Number(run.isSame),
+        ...(shown && { shown }),
+      });
+      if (shown !== run) this.#candidates.discard?.(run.outcome);
+      return run.isSame;
+    };
+    const winner = await race(
+      (test) => test,
+      tests,
+      fails,
+      () => false,
+    );
     let best = rate;
-    for (const spec of amplifications(this.#smallest)) {
-      if (best.failed === best.runs) break;
-      const tried = { runs: 0, failed: 0 };
-      const isOver = (): boolean =>
-        best !== tried && tried.failed + runsPerCandidate - tried.runs <= best.failed;
-      for await (const run of this.#runsOf(spec, isOver)) {
-        tried.runs += 1;
-        if (run.isSame) tried.failed += 1;
-        if (tried.failed > best.failed) best = tried;
-        this.#keepIf(run.isSame && best === tried, run);
-      }
+    for (const [test, { shown, ...own }] of rates) {
+      const isBetter = test === winner && own.failed / own.runs > rate.failed / rate.runs;
+      if (isBetter) best = own;
+      if (shown) this.#keepIf(isBetter, shown);
     }
     return best;
   }
@@ -236,6 +251,8 @@ class FailureShrinker<O extends Outcome> {
       const same = showing(this.#signature, outcome);
       // A run that was cut short has not passed.
       if (same === undefined && this.#leftMs() <= 0) return this.#candidates.discard?.(outcome);
+      this.#runs += 1;
+      this.#limits.onRun?.(this.#runs);
       yield { spec, outcome: same ?? outcome, isSame: same !== undefined };
     }
   }
@@ -282,8 +299,6 @@ class FailureShrinker<O extends Outcome> {
   }
 
   #keepIf(isKept: boolean, run: Run<O>): void {
-    this.#runs += 1;
-    this.#limits.onRun?.(this.#runs);
     this.#candidates.discard?.((isKept ? this.#smallest : run).outcome);
     if (isKept) [this.#smallest, this.#smallestMs] = [run, this.#lastMs];
   }
