@@ -92,7 +92,7 @@ export const sourceHash = (arch: Architecture): string =>
 export const compilerHere = (arch: Architecture): string =>
   execFileSync(compilerFor(arch), ['--version'], { encoding: 'utf8' }).split('\n')[0] ?? '';
 
-type Built = Readonly<Record<'code' | 'selfTest', Buffer>>;
+type Built = Readonly<Record<'code' | 'selfTest' | 'addon', Buffer>>;
 
 /** Throws when gcc is missing or fails. */
 export function build(arch: Architecture): Built {
@@ -108,14 +108,16 @@ export function build(arch: Architecture): Built {
     for (const [name, text] of files) writeFileSync(join(cwd, name), text);
     const units = files
       .map(([name]) => name)
-      .filter((name) => /(?<!vdso|self-test)\.[cS]$/.test(name));
+      .filter((name) => /(?<!vdso|self-test|addon)\.[cS]$/.test(name));
     gcc(...vdsoFlags, 'vdso.c', '-o', 'vdso.so');
     gcc(...shimFlags, ...units, '-o', 'shim');
     // Its `cpuid` can be patched only with unwind tables.
     gcc('-static', '-fasynchronous-unwind-tables', 'self-test.c', '-o', 'self-test');
+    gcc('-fPIC', '-shared', 'addon.c', '-o', 'addon');
     return {
       code: readFileSync(join(cwd, 'shim')),
       selfTest: readFileSync(join(cwd, 'self-test')),
+      addon: readFileSync(join(cwd, 'addon')),
     };
   } finally {
     rmSync(cwd, { recursive: true, force: true });
@@ -130,12 +132,13 @@ ${lines.map((line) => `      '${line}',`).join('\n')}
 }
 
 function render(arch: Architecture): string {
-  const { code, selfTest } = build(arch);
+  const { code, selfTest, addon } = build(arch);
   return `  ${arch}: {
     compiler: '${compilerHere(arch)}',
     sourceHash: '${sourceHash(arch)}',
     code: ${literal(code)},
     selfTest: ${literal(selfTest)},
+    addon: ${literal(addon)},
   },
 `;
 }

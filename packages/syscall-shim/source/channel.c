@@ -10,6 +10,7 @@
 #define QUIET_WORDS WORDS(LIMIT_MESSAGE_BYTES * 3 / 8)
 
 static int input, output;
+static long launcher;
 static long inbox[WORDS(LIMIT_MESSAGE_BYTES)], outbox[WORDS(LIMIT_MESSAGE_BYTES)];
 static long used = BATCH_WORDS, quiet_words;
 static long *request;
@@ -17,6 +18,7 @@ static long *request;
 void open_first_channel(void) {
   int down[2] = {0}, up[2] = {0};
   if (REAL(pipe2, down) < 0 || REAL(pipe2, up) < 0) REAL(exit_group, 1);
+  launcher = REAL(getpid, 0);
   input = down[0];
   output = up[1];
   if (REAL(dup3, down[1], FIRST_CHANNEL_DOWN) < 0 || REAL(dup3, up[0], FIRST_CHANNEL_UP) < 0) REAL(exit_group, 1);
@@ -25,15 +27,14 @@ void open_first_channel(void) {
 }
 
 /*
- * Returns 0 in the child. All processes are children of the launcher and die with it, even while
- * they compute.
+ * Returns 0 in the child. All processes are children of the first launcher and die with it, even
+ * while they compute.
  */
-long fork_with_channel(bool is_launcher) {
+long fork_with_channel(void) {
   int down[2] = {-1, -1}, up[2] = {-1, -1};
-  long launcher = is_launcher ? REAL(getpid, 0) : REAL(getppid, 0);
   long pid = REAL(pipe2, down);
   if (pid == 0) pid = REAL(pipe2, up);
-  if (pid == 0) pid = REAL(clone, SIGCHLD | (is_launcher ? 0 : CLONE_PARENT));
+  if (pid == 0) pid = REAL(clone, SIGCHLD | (REAL(getpid, 0) == launcher ? 0 : CLONE_PARENT));
   if (pid == 0) {
     REAL(prctl, PR_SET_PDEATHSIG, SIGKILL);
     if (REAL(getppid, 0) != launcher) REAL(exit_group, 1);

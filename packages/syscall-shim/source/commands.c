@@ -91,7 +91,7 @@ static void execute(struct command *command) {
   case COMMAND_MAP_FILE: map_file(command); break;
   case COMMAND_HOOK_LOCK: reply(hook_lock(a), 0, 0); break;
   case COMMAND_FORK:
-    if (fork_with_channel(!current) == 0 && current) start_cpu_timer(cpu_limit_ms);
+    if (fork_with_channel() == 0 && current) start_cpu_timer(cpu_limit_ms);
     break;
   case COMMAND_FUTEX_WAKE: reply(futex_wake(a, b, c), 0, 0); break;
   case COMMAND_SIGNAL: reply(send_signal(a, b, (struct signal_info *)command->data), 0, 0); break;

@@ -21,6 +21,7 @@ static struct sock_filter rules[] = {
     ALLOW(read), ALLOW(write), ALLOW(pipe2), ALLOW(close),
     /* Memory, and the files behind it. */
     ALLOW(mmap), ALLOW(munmap), ALLOW(mremap), ALLOW(mprotect), ALLOW(madvise), ALLOW(mincore), ALLOW(openat), ALLOW(lseek),
+    ALLOW(memfd_create),
     /* Traps. */
     ALLOW(rt_sigreturn), ALLOW(setitimer), ALLOW_ARCH_CALLS
     /* Processes. */

@@ -130,7 +130,7 @@ static inline bool store(long at, const void *from, long size) {
 
 /* channel.c */
 void open_first_channel(void);
-long fork_with_channel(bool is_launcher);
+long fork_with_channel(void);
 long receive(long **message);
 void reply(long value, const void *data, long size);
 void begin_request(long number, const long *args, long promised);

@@ -65,11 +65,11 @@ for (const arch of architectures) {
     });
 
     it('the shim matches a fresh build of its source', function () {
-      const [{ code, selfTest }, shim] = [build(arch), shims[arch]];
+      const [built, shim] = [build(arch), shims[arch]];
       if (compilerHere(arch) !== shim.compiler)
         skip(this, `made by ${shim.compiler}, and here is ${compilerHere(arch)}`);
       assert.ok(
-        code.toString('base64') === shim.code && selfTest.toString('base64') === shim.selfTest,
+        Object.entries(built).every(([name, bytes]) => bytes.toString('base64') === shim[name]),
         'run node packages/syscall-shim/build.ts',
       );
     });

@@ -101,6 +101,7 @@ export class Guest {
     if (this.program && this.tree.guests.includes(this))
       chargeProgram(this.program.elf, this.channel.realPid);
     this.tree.guests = this.tree.guests.filter((one) => one !== this);
+    this.space.close();
     endRealProcess(this.channel);
   }
 }

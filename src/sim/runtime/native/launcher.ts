@@ -4,44 +4,27 @@
  */
 
 import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
 import host from 'node:process';
 import { HarnessFailure } from '#packages/core/errors';
 import { firstChannel } from '#packages/syscall-shim/protocol';
 import { outside } from '../kernel/running.ts';
 import { abi, architecture } from './arch/abi.ts';
-import { Channel } from './shim/channel.ts';
+import { Channel, pathForShim } from './shim/channel.ts';
+import { loadCode } from './shim/temporary-code.ts';
 
 const [WNOHANG, SEEK_DATA, SEEK_HOLE, AT_FDCWD] = [1, 3, 4, -100];
 
 let started: Channel | undefined;
 
-/** Undefined if the folder is read-only or mounted `noexec`. */
-function spawnFrom(parent: string): number | undefined {
-  let folder: string | undefined;
-  try {
-    folder = mkdtempSync(join(parent, 'dissent-shim-'));
-    const file = join(folder, 'dissent-shim');
-    writeFileSync(file, abi.shim.code, { encoding: 'base64', mode: 0o700 });
+function start(): Channel {
+  const pid = loadCode(abi.shim.code, (file) => {
     // Not detached: Linux schedules each session as a group, and would run other work between the
     // worker and its programs. The shim leaves the process group itself, and dies with the worker.
     const child = spawn(file, [String(host.pid)], { env: {}, stdio: 'ignore' });
     child.on('error', () => undefined).unref();
     return child.pid;
-  } catch {
-    return undefined;
-  } finally {
-    if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
-  }
-}
-
-function start(): Channel {
-  const folders = [tmpdir(), '/dev/shm', homedir()];
-  let pid: number | undefined;
-  for (const folder of folders) pid ??= spawnFrom(folder);
-  if (pid === undefined) throw new HarnessFailure(`cannot execute a file in ${folders.join(', ')}`);
+  });
   try {
     // Node cannot create a blocking pipe, so the shim does.
     const pause = new Int32Array(new SharedArrayBuffer(4));
@@ -57,6 +40,8 @@ function start(): Channel {
     throw new HarnessFailure(`the system call shim does not start: ${needs} (${String(error)})`);
   }
 }
+
+export const hasLauncher = (): boolean => started !== undefined;
 
 export function launcher(): Channel {
   started ??= outside(start);
@@ -77,15 +62,19 @@ export function nativeProblem(): string | undefined {
   }
 }
 
-/** Collects ended processes. With `isLast` it waits for all, so every channel must be closed. */
-export function reap(isLast: boolean): void {
-  while (launcher().realCall('wait4', [-1, 0, isLast ? 0 : WNOHANG]) > 0);
+/**
+ * Collects ended processes, after waiting for the one with this pid. Those of a branch are left to
+ * its worker.
+ */
+export function reap(pid?: number): void {
+  if (pid !== undefined) launcher().realCall('wait4', [pid]);
+  while (launcher().realCall('wait4', [-1, 0, WNOHANG]) > 0);
 }
 
 /** The parts of a sparse file that are not holes. */
 export function dataRanges(hostPath: string): [start: number, end: number][] {
   const channel = launcher();
-  const fd = channel.realCall('openat', [AT_FDCWD, Buffer.from(`${hostPath}\0`)]);
+  const fd = channel.realCall('openat', [AT_FDCWD, pathForShim(hostPath)]);
   if (fd < 0) throw new HarnessFailure(`cannot open ${hostPath}: errno ${-fd}`);
   const ranges: [number, number][] = [];
   for (let at = channel.realCall('lseek', [fd, 0, SEEK_DATA]); at >= 0; ) {

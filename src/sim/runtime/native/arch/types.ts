@@ -56,7 +56,7 @@ export interface Abi {
   readonly isExperimental: boolean;
   readonly elfMachine: number;
   /** Executables, in Base64. */
-  readonly shim: Readonly<Record<'code' | 'selfTest', string>>;
+  readonly shim: Readonly<Record<'code' | 'selfTest' | 'addon', string>>;
   readonly callNames: CallNames;
   readonly openFlags: Readonly<Record<'DIRECT' | 'LARGEFILE' | 'DIRECTORY' | 'NOFOLLOW', number>>;
   /** MAP_32BIT, or 0. */

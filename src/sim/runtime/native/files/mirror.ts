@@ -5,7 +5,6 @@
  */
 
 import {
-  closeSync,
   ftruncateSync,
   mkdtempSync,
   openSync,
@@ -21,7 +20,9 @@ import type { VirtualProcess } from '../../kernel/process.ts';
 import { outside } from '../../kernel/running.ts';
 import type { TaskIo } from '../descriptors/io.ts';
 import { dataRanges } from '../launcher.ts';
+import { closeSharedFile, sharedFiles } from '../memory/shared-files.ts';
 import { pageBytes, pageCeil, pageFloor } from '../platform.ts';
+import { descriptorPath } from '../shim/channel.ts';
 
 const chunkBytes = 64 * pageBytes;
 const [mapped, known] = [Buffer.alloc(chunkBytes), Buffer.alloc(chunkBytes)];
@@ -78,7 +79,8 @@ export class Mirror {
     this.file = file;
     this.#process = owner;
     this.#fd = onHost(() => createUnnamed(contents.slice(0, 4).toString() === '\x7fELF'));
-    this.hostPath = `/proc/${outside(() => process.pid)}/fd/${this.#fd}`;
+    this.hostPath = descriptorPath(this.#fd);
+    sharedFiles.add(this.#fd);
     this.#copy(0, 0);
     for (const { offset, bytes } of contents.extents(0, contents.size))
       this.#copy(offset, bytes.length);
@@ -99,7 +101,7 @@ export class Mirror {
     this.#process.machine.volume.mappings.delete(this);
     this.file.contents.watchers.delete(this.#copy);
     mirrors.delete(this.file);
-    closeSync(this.#fd);
+    closeSharedFile(this.#fd);
   }
 
   expectStores(): void {

@@ -10,7 +10,8 @@ import { cpu } from '../arch/cpu.ts';
 import type { MappedFile, Region } from '../call.ts';
 import { check, fail } from '../errors.ts';
 import { mainStack, PROT, pageBytes, pageCeil, pageFloor } from '../platform.ts';
-import { type Channel, sixWords } from '../shim/channel.ts';
+import { type Channel, descriptorPath } from '../shim/channel.ts';
+import { SharedMemory } from './shared-files.ts';
 
 export const MAP = {
   SHARED: 1,
@@ -58,6 +59,12 @@ export class AddressSpace {
     this.#channel = channel;
     this.regions = [...(parent?.regions ?? [])];
     this.heap = parent?.heap ?? { start: 0, end: 0 };
+    for (const { object } of this.regions) if (object instanceof SharedMemory) object.attach(this);
+  }
+
+  /** Call it when the process ends. */
+  close(): void {
+    for (const { object } of this.regions) if (object instanceof SharedMemory) object.detach(this);
   }
 
   /** The index of the first region that ends after the address. */
@@ -116,23 +123,33 @@ export class AddressSpace {
     const isShared = (flags & MAP.SHARED) !== 0;
     // Without a reservation, the result does not depend on the host's free memory.
     const realFlags = (isShared ? MAP.SHARED : MAP.PRIVATE) | MAP.FIXED | MAP.NORESERVE;
-    if (file === undefined && size <= smallBytes && !(protection & ~ordinaryProtection)) {
+    let object = isShared ? (file?.identity ?? file?.path) : undefined;
+    if (file === undefined && isShared) {
+      object = this.#mapSharedMemory(size, [start, size, protection, realFlags]);
+    } else if (file === undefined && size <= smallBytes && !(protection & ~ordinaryProtection)) {
       this.#channel.queue(command.mapZeros, start, size, protection, realFlags | MAP.ANONYMOUS);
     } else if (file === undefined) {
       check(
         this.#channel.realCall('mmap', [start, size, protection, realFlags | MAP.ANONYMOUS, -1]),
       );
     } else {
-      const args = sixWords([start, size, protection, realFlags, 0, offset]);
-      const data = Buffer.concat([args, Buffer.from(`${file.hostPath}\0`)]);
+      const args = [start, size, protection, realFlags, 0, offset];
       const access = file.isWritable ? constants.O_RDWR : constants.O_RDONLY;
-      check(this.#channel.ask(command.mapFile, access, 0, 0, data));
+      check(this.#channel.mapFile(file.hostPath, access, args));
       if (protection & PROT.EXEC && !isShared)
         cpu.patchCode?.(this.#channel, file, { start, offset, size });
     }
-    const object = isShared ? (file?.identity ?? file?.path ?? {}) : undefined;
     this.#add({ start, end: start + pageCeil(size), isShared, file, offset, object });
     return start;
+  }
+
+  #mapSharedMemory(size: number, args: readonly number[]): SharedMemory {
+    const memory = new SharedMemory(pageCeil(size));
+    memory.attach(this);
+    const result = this.#channel.mapFile(descriptorPath(memory.fd), constants.O_RDWR, args);
+    if (result < 0) memory.detach(this);
+    check(result);
+    return memory;
   }
 
   /** Private, zeroed memory at a fixed address. */
@@ -152,7 +169,7 @@ export class AddressSpace {
     if (to < lowest || Math.max(to + size, from + oldSize) > address.shim) fail('EINVAL');
     const flags = to === from ? 0 : MREMAP.MAYMOVE | MREMAP.FIXED;
     check(this.#channel.realCall('mremap', [from, oldSize, size, flags, to]));
-    this.#remove(from, from + oldSize);
+    this.#remove(from, from + oldSize, region.object);
     this.#add({
       ...region,
       start: to,
@@ -162,7 +179,8 @@ export class AddressSpace {
     return to;
   }
 
-  #remove(start: number, end: number): void {
+  /** `moved`: an object that is about to be added again. */
+  #remove(start: number, end: number, moved?: unknown): void {
     const index = this.#indexAfter(start);
     const kept: Mapping[] = [];
     let count = 0;
@@ -174,7 +192,10 @@ export class AddressSpace {
       if (one.start < start) kept.push({ ...one, end: start });
       if (one.end > end) kept.push({ ...one, start: end, offset: one.offset + end - one.start });
     }
-    this.regions.splice(index, count, ...kept);
+    for (const { object } of this.regions.splice(index, count, ...kept)) {
+      if (!(object instanceof SharedMemory) || object === moved) continue;
+      if (!this.regions.some((one) => one.object === object)) object.detach(this);
+    }
   }
 
   /** Merges anonymous neighbors, which keeps the search for free ranges short. */
@@ -185,7 +206,7 @@ export class AddressSpace {
       if (before !== undefined && isPlain(before)) start = before.start;
       if (after !== undefined && isPlain(after)) end = after.end;
     }
-    this.#remove(start, end);
+    this.#remove(start, end, region.object);
     this.regions.splice(this.#indexAfter(start), 0, { ...region, start, end });
   }
 }

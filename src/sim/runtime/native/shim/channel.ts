@@ -40,16 +40,22 @@ const response = new Message(limit.messageBytes);
 export const chunkBytes = limit.messageBytes / 4;
 const commandWords = 6;
 
-export const sixWords = (args: readonly number[]): Buffer => Buffer.concat([words(...args)], 48);
+const sixWords = (args: readonly number[]): Buffer => Buffer.concat([words(...args)], 48);
+
+/** It stays valid in a copy of the worker. */
+export const descriptorPath = (fd: number): string => `/proc/self/fd/${fd}`;
+
+export const pathForShim = (hostPath: string): Buffer =>
+  Buffer.from(`${hostPath.replace(/^\/proc\/self\//, `/proc/${host.pid}/`)}\0`);
 
 /** Not a system error, which would become the result of the program's call. */
 const lost = (cause: unknown): Error =>
   new HarnessFailure(`lost the real process of a simulated program: ${String(cause)}`);
 
 export class Channel {
-  readonly realPid: number;
-  readonly #down: number;
-  readonly #up: number;
+  realPid: number;
+  #down: number;
+  #up: number;
   queued = new Message(16_384);
   #words = 1;
   #isClosed = false;
@@ -71,7 +77,7 @@ export class Channel {
   }
 
   queue(kind: number, a = 0, b = 0, c = 0, d = 0, data?: Uint8Array): void {
-    if (kind === command.write && 8 * this.#words > chunkBytes) this.ask(command.read);
+    if (kind === command.write && 8 * this.#words > chunkBytes) this.flush();
     const at = this.reserve(kind, a, b, c, d, data === undefined ? 0 : data.length);
     if (data !== undefined) this.queued.bytes.set(data, at);
   }
@@ -95,6 +101,10 @@ export class Channel {
     return 8 * (at + commandWords);
   }
 
+  flush(): void {
+    this.ask(command.read);
+  }
+
   /** Returns the value of the response. */
   ask(kind: number, a = 0, b = 0, c = 0, data?: Uint8Array): number {
     this.queue(kind, a, b, c, 0, data);
@@ -116,6 +126,12 @@ export class Channel {
     const index = args.findIndex((one) => typeof one !== 'number');
     const data = index < 0 ? numbers : Buffer.concat([numbers, args[index] as Buffer]);
     return this.ask(command.realCall, callNumber[name], index, 0, data);
+  }
+
+  /** `args` are those of `mmap`, whose descriptor is ignored. */
+  mapFile(hostPath: string, access: number, args: readonly number[]): number {
+    const data = Buffer.concat([sixWords(args), pathForShim(hostPath)]);
+    return this.ask(command.mapFile, access, 0, 0, data);
   }
 
   exchange(into: Message): void {
@@ -151,6 +167,13 @@ export class Channel {
     const pid = this.ask(command.fork);
     if (pid < 0) throw lost(`fork failed with ${getSystemErrorName(pid)}`);
     return new Channel(pid, this.data.readInt32LE(0), this.data.readInt32LE(4));
+  }
+
+  /** In a copy of the worker: leaves the real process to the original, and takes over its fork. */
+  moveTo(fork: Channel): void {
+    closeSync(this.#down);
+    closeSync(this.#up);
+    [this.realPid, this.#down, this.#up] = [fork.realPid, fork.#down, fork.#up];
   }
 
   /** Ends the real process. */

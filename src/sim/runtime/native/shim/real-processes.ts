@@ -13,6 +13,7 @@ const roundTripsPerMove = 8192;
 const maskBytes = 1024;
 
 const open = new Set<Channel>();
+export const realProcesses: ReadonlySet<Channel> = open;
 let mask: Buffer = Buffer.alloc(maskBytes);
 let roundTrips = 0;
 
@@ -49,7 +50,7 @@ export function startRealProcess(parent: Channel = launcher()): Channel {
 export function endRealProcess(channel: Channel): void {
   if (!open.delete(channel)) return;
   channel.close();
-  reap(open.size === 0);
+  reap(channel.realPid);
   if (open.size > 0) return;
   launcher().realCall('sched_getaffinity', [0, maskBytes, Buffer.alloc(maskBytes)]);
   mask = Buffer.from(launcher().data);
