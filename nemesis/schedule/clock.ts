@@ -9,6 +9,14 @@ export interface Clock {
   sleepUntil(ns: number, signal: AbortSignal): Promise<void>;
 }
 
+/** Sleeps whose ends move when a schedule is amended. Only a simulation has them. */
+export interface MovableSleeps {
+  /** Reserves a place in the order of simultaneous events, and the fractions up to the next one. */
+  place(): number;
+  /** As in `Clock`. `dueNs` is called again after each amendment. */
+  sleepUntil(dueNs: () => number, signal: AbortSignal, place?: number): Promise<void>;
+}
+
 /** Longer timers overflow and fire at once. */
 const longestTimerMs = 2 ** 31 - 1;
 

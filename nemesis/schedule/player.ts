@@ -15,7 +15,7 @@ import { type Roles, uniformRoles } from '#packages/core/roles';
 import type { During, Injected, Observe } from '../fault.ts';
 import { Bypassed } from '../world/meters.ts';
 import { type Node, Unavailable, Unconfirmed, type World } from '../world/world.ts';
-import type { Clock } from './clock.ts';
+import type { Clock, MovableSleeps } from './clock.ts';
 import { type ActiveFault, type Harm, hasQuorum, healthyNodes } from './harm.ts';
 import type { ScheduleEntry, Target } from './schedule.ts';
 import { type Strike, StrikeLog } from './strikes.ts';
@@ -139,6 +139,8 @@ const leaderPollMs = 50;
  */
 const batchSize = 1000;
 
+export const amendableEntriesMax: number = batchSize;
+
 const ownerOf = (index: number): string => `fault/${index}`;
 
 const randomFor = (options: PlayOptions, name: string): Random =>
@@ -149,6 +151,10 @@ const messageOf = (error: unknown): string =>
 
 /** The state of a running schedule. `active` is keyed by entry index. */
 interface Play extends PlayOptions {
+  schedule: readonly PlannedFault[];
+  readonly sleeps: MovableSleeps;
+  /** Entries that are due together start in this place, in the order of their indices. */
+  readonly place: number;
   readonly active: Map<number, ActiveFault>;
   readonly strikes: StrikeLog;
 }
@@ -509,19 +515,28 @@ function triggerOf(on: Trigger, entry: ScheduleEntry, { watchEvents, clock, sign
   return awaitTrigger(on, (_, listener) => watchEvents(on, listener, entry), clock, signal);
 }
 
+/** An amendment may change the duration of an entry that has started. */
+const entryOf = (index: number, { schedule }: Play): ScheduleEntry =>
+  (schedule[index] as PlannedFault).entry;
+
 /** Waits until it is time to heal an entry that took effect at `startNs`. */
-function untilDue(entry: ScheduleEntry, startNs: number, options: Play): Promise<unknown> {
-  const { watchEvents, clock, signal } = options;
-  const endNs = startNs + entry.for * 1e6;
-  return entry.until === undefined || watchEvents === undefined
-    ? clock.sleepUntil(endNs, signal)
-    : awaitTrigger(entry.until, watchEvents, clock, signal, endNs);
+function untilDue(index: number, startNs: number, options: Play): Promise<unknown> {
+  const { watchEvents, clock, sleeps, signal } = options;
+  const { until } = entryOf(index, options);
+  const endNs = (): number => startNs + entryOf(index, options).for * 1e6;
+  return until === undefined || watchEvents === undefined
+    ? sleeps.sleepUntil(endNs, signal)
+    : awaitTrigger(until, watchEvents, clock, signal, endNs());
 }
 
-async function playOne(planned: PlannedFault, index: number, options: Play): Promise<FaultRecord> {
-  const { clock, signal, report, active } = options;
+/** Undefined if an amendment removes the entry. */
+async function playOne(index: number, options: Play): Promise<FaultRecord | undefined> {
+  const { clock, sleeps, signal, report, active } = options;
+  const dueNs = (): number => (options.schedule[index]?.entry.at ?? 0) * 1e6;
+  await sleeps.sleepUntil(dueNs, signal, options.place + index / amendableEntriesMax);
+  const planned = options.schedule[index];
+  if (planned === undefined) return undefined;
   const { entry, fault, parameters } = planned;
-  await clock.sleepUntil(entry.at * 1e6, signal);
   if (signal.aborted) {
     const nowNs = clock.nowNs();
     const outcome = { kind: 'skipped', reason: 'the run ended before the fault was due' } as const;
@@ -547,7 +562,7 @@ async function playOne(planned: PlannedFault, index: number, options: Play): Pro
       timeNs: startNs,
       value: { ...value, ...fired, ...struck },
     });
-    if (fired.outcome.kind === 'installed') await untilDue(entry, startNs, options);
+    if (fired.outcome.kind === 'installed') await untilDue(index, startNs, options);
   } finally {
     const sustained = await end();
     // A failed injection may have had partial effects.
@@ -560,36 +575,58 @@ async function playOne(planned: PlannedFault, index: number, options: Play): Pro
   return { index, entry, ...fired, startNs, endNs: clock.nowNs(), ...failure };
 }
 
+function begin(options: PlayOptions, sleeps: MovableSleeps): Play {
+  const strikes = new StrikeLog(options.world, options.clock, options.rolesOf);
+  const place = sleeps.place();
+  return { ...options, world: strikes.world, strikes, active: new Map(), sleeps, place };
+}
+
+type Started = ReturnType<typeof playOne>;
+
+function start(index: number, playing: Play): Started {
+  const record = playOne(index, playing);
+  // It is awaited later, possibly by hours.
+  record.catch(() => undefined);
+  return record;
+}
+
+const recordsOf = (played: readonly PromiseSettledResult<Awaited<Started>>[], playing: Play) =>
+  played.flatMap((one, index): FaultRecord | readonly never[] => {
+    if (one.status === 'rejected') throw one.reason;
+    return one.value ? { ...one.value, entry: entryOf(index, playing) } : [];
+  });
+
 /**
  * Runs the schedule, whose entries may overlap, and returns one record per entry in schedule order.
  * A failed injection or heal is recorded, not thrown. Rejects only if `report` throws, and only
  * after all active faults are healed.
  */
 export async function play(options: PlayOptions): Promise<readonly FaultRecord[]> {
-  const strikes = new StrikeLog(options.world, options.clock, options.rolesOf);
-  const playing = {
-    ...options,
-    world: strikes.world,
-    strikes,
-    active: new Map<number, ActiveFault>(),
-  };
   const { schedule, clock, signal } = options;
-  const start = ([index, planned]: readonly [number, PlannedFault]): void => {
-    const record = playOne(planned, index, playing);
-    // Awaited below, possibly hours later.
-    record.catch(() => undefined);
-    records[index] = record;
-  };
-  const records = Array.from<Promise<FaultRecord>>({ length: schedule.length });
+  const playing = begin(options, {
+    place: () => 0,
+    sleepUntil: (dueNs) => clock.sleepUntil(dueNs(), signal),
+  });
+  const records = Array.from<Started>({ length: schedule.length });
   const byTime = [...schedule.entries()].sort(([, a], [, b]) => a.entry.at - b.entry.at);
   for (let from = 0; from < byTime.length; from += batchSize) {
     const batch = byTime.slice(from, from + batchSize);
     if (from > 0) await clock.sleepUntil((batch[0]?.[1].entry.at ?? 0) * 1e6, signal);
-    batch.sort(([a], [b]) => a - b).forEach(start);
+    for (const [index] of batch.sort(([a], [b]) => a - b)) records[index] = start(index, playing);
   }
-  const played = await Promise.allSettled(records);
-  return played.map((one) => {
-    if (one.status === 'rejected') throw one.reason;
-    return one.value;
-  });
+  return recordsOf(await Promise.allSettled(records), playing);
+}
+
+/**
+ * Returns a `play` that can be called again with an amended schedule, which differs only in what is
+ * not due yet.
+ */
+export function amendablePlayer(options: PlayOptions, sleeps: MovableSleeps) {
+  const playing = begin(options, sleeps);
+  let records: readonly Started[] = [];
+  return async (schedule: readonly PlannedFault[]): Promise<readonly FaultRecord[]> => {
+    playing.schedule = schedule;
+    records = schedule.map((_, index) => records[index] ?? start(index, playing));
+    return recordsOf(await Promise.allSettled(records), playing);
+  };
 }

@@ -1,11 +1,12 @@
 /** What `execute` and an environment, real or simulated, know of each other. */
 
-import type { Clock } from '#nemesis/schedule/clock';
+import type { Clock, MovableSleeps } from '#nemesis/schedule/clock';
 import type { WatchEvents } from '#nemesis/schedule/trigger';
 import type { Operation } from '#packages/core/history/operation';
 import type { ThrottledProcess } from '#packages/core/metrics/node-cpu';
 import type { HarnessUsage } from '#packages/core/metrics/usage';
 import type { ThreadDump } from '#reports/threads/types';
+import type { TestSpec } from './spec.ts';
 import type { Core, Stall } from './stall.ts';
 import type { RunningSystem } from './system.ts';
 import type { Timeline } from './timeline.ts';
@@ -57,6 +58,8 @@ export interface Stage {
    * failure.
    */
   readonly outlastsScript?: boolean;
+  /** Only where a branch can begin during the workload. */
+  readonly amendments?: Amendments;
   /** Aborting it heals all faults and ends the main phase. */
   readonly healEarly?: AbortSignal;
   /**
@@ -80,6 +83,26 @@ export interface Stage {
   readonly dumpThreads?: DumpThreads | undefined;
   /** What each node is waiting for, one sentence per node. */
   readonly describeWaiting?: () => readonly string[];
+}
+
+/** The fields of a test that can change during its workload. */
+export const planFields = [
+  'schedule',
+  'operations',
+  'time',
+  'finalChecks',
+  'checkTimeoutMs',
+  'focus',
+] as const;
+
+/** Changes a running test, as if it had been the other one from the start. */
+export interface Amendments extends MovableSleeps {
+  /**
+   * Called when the interpreter wakes up. It then has no timer that depends on the plan, so only
+   * this call amends the test.
+   */
+  readonly onDue: () => void;
+  subscribe(listener: (amended: TestSpec) => void): void;
 }
 
 /** An `info` record of the nemesis, such as a node's exit. `time` is by default the present. */

@@ -40,17 +40,16 @@ const invocationOf = ({ f, key, value }: ScriptedOperation): Invocation => ({
   ...(value === undefined ? {} : { value }),
 });
 
-/** The operations of each thread, in order of time; and how many of them have been emitted. */
+/** The operations of each thread, in order of time. */
+type Queues = readonly (readonly ScriptedOperation[])[];
+
 class Script implements Generator {
-  readonly #queues: readonly (readonly ScriptedOperation[])[];
+  readonly #queues: () => Queues;
+  /** How many operations of each thread have been emitted. */
   readonly #done: readonly number[];
   readonly #rebinding: Rebinding;
 
-  constructor(
-    queues: readonly (readonly ScriptedOperation[])[],
-    doneOf: readonly number[],
-    rebinding: Rebinding,
-  ) {
+  constructor(queues: () => Queues, doneOf: readonly number[], rebinding: Rebinding) {
     this.#queues = queues;
     this.#done = doneOf;
     this.#rebinding = rebinding;
@@ -59,8 +58,9 @@ class Script implements Generator {
   next(context: Context): Next {
     let soonest: ScriptedOperation | undefined;
     let left = false;
-    for (const [thread, queue] of this.#queues.entries()) {
-      const operation = queue[this.#done[thread] as number];
+    const queues = this.#queues();
+    for (const [thread, queue] of queues.entries()) {
+      const operation = queue[this.#done[thread] ?? 0];
       if (operation === undefined) continue;
       left = true;
       if (context.isFree(thread) && (soonest === undefined || operation.at < soonest.at)) {
@@ -72,7 +72,7 @@ class Script implements Generator {
     const timeNs = Math.max(context.timeNs, at * 1e6);
     const after = new Script(
       this.#queues,
-      this.#done.with(thread, (this.#done[thread] as number) + 1),
+      queues.map((_, i) => (this.#done[i] ?? 0) + Number(i === thread)),
       this.#rebinding,
     );
     const op = this.#rebinding.rebind(invocationOf(soonest), thread);
@@ -87,6 +87,13 @@ class Script implements Generator {
   }
 }
 
+function queuesOf(operations: readonly ScriptedOperation[]): Queues {
+  const threads = operations.reduce((most, { thread }) => Math.max(most, thread + 1), 0);
+  return Array.from({ length: threads }, (_, thread) =>
+    operations.filter((one) => one.thread === thread).toSorted((a, b) => a.at - b.at),
+  );
+}
+
 /**
  * Emits each operation once, on its thread, at its time or as soon afterwards as the thread is
  * free. A rebinding may change or skip it.
@@ -95,15 +102,20 @@ export function scripted(
   operations: readonly ScriptedOperation[],
   rebinding: Rebinding = unchanged,
 ): Generator {
-  const threads = operations.reduce((most, { thread }) => Math.max(most, thread + 1), 0);
-  const queues = Array.from({ length: threads }, (_, thread) =>
-    operations.filter((one) => one.thread === thread).toSorted((a, b) => a.at - b.at),
-  );
-  return new Script(
-    queues,
-    queues.map(() => 0),
-    rebinding,
-  );
+  return amendableScript(() => operations, rebinding);
+}
+
+/** As `scripted`. The operations that are not due yet may change. */
+export function amendableScript(
+  current: () => readonly ScriptedOperation[],
+  rebinding: Rebinding = unchanged,
+): Generator {
+  let [operations, queues] = [current(), queuesOf(current())];
+  const currentQueues = (): Queues => {
+    if (current() !== operations) [operations, queues] = [current(), queuesOf(current())];
+    return queues;
+  };
+  return new Script(currentQueues, [], rebinding);
 }
 
 /**

@@ -14,14 +14,25 @@ import { at, done, emit, lift, nothing, nsOf, pending, type Source, sooner } fro
  *
  * Throws RangeError for a bad time.
  */
-export const timeLimit = (
+export function timeLimit(
   ms: number,
   source: Source,
   isExtended: () => boolean = () => false,
-): Generator => new TimeLimit({ ns: nsOf('timeLimit', ms), isExtended }, lift(source), undefined);
+): Generator {
+  const ns = nsOf('timeLimit', ms);
+  return new TimeLimit({ ns: () => ns, isExtended }, lift(source), undefined);
+}
+
+/** As `timeLimit`, with a limit that may change until it is reached. */
+export const amendableTimeLimit = (
+  ms: () => number,
+  source: Source,
+  isExtended: () => boolean,
+): Generator =>
+  new TimeLimit({ ns: () => nsOf('timeLimit', ms()), isExtended }, lift(source), undefined);
 
 interface Limit {
-  readonly ns: number;
+  readonly ns: () => number;
   readonly isExtended: () => boolean;
 }
 
@@ -31,30 +42,31 @@ const extensionNs = 100_000_000;
 class TimeLimit implements Generator {
   readonly #limit: Limit;
   readonly #inner: Generator;
-  readonly #endNs: number | undefined;
+  readonly #startNs: number | undefined;
 
-  constructor(limit: Limit, inner: Generator, endNs: number | undefined) {
+  constructor(limit: Limit, inner: Generator, startNs: number | undefined) {
     this.#limit = limit;
     this.#inner = inner;
-    this.#endNs = endNs;
+    this.#startNs = startNs;
   }
 
   next(context: Context): Next {
-    if (this.#endNs !== undefined && context.timeNs >= this.#endNs) {
+    const ns = this.#limit.ns();
+    const endNs = this.#startNs === undefined ? undefined : this.#startNs + ns;
+    if (endNs !== undefined && context.timeNs >= endNs) {
       if (!this.#limit.isExtended()) return done;
-      return new TimeLimit(this.#limit, this.#inner, context.timeNs + extensionNs).next(context);
+      const extension = { ...this.#limit, ns: () => extensionNs };
+      return new TimeLimit(extension, this.#inner, context.timeNs).next(context);
     }
     const next = this.#inner.next(context);
     if (next.kind === 'done') return done;
-    if (next.kind === 'pending') {
-      return pending(this.#with(next.then), sooner(next.untilNs, this.#endNs));
-    }
+    if (next.kind === 'pending') return pending(this.#with(next.then), sooner(next.untilNs, endNs));
     const timeNs = Math.max(next.planned.timeNs, context.timeNs);
-    const endNs = this.#endNs ?? timeNs + this.#limit.ns;
+    const startNs = this.#startNs ?? timeNs;
     // This operation is past the limit, but an event may produce an earlier one, so wait until the
     // limit.
-    if (timeNs >= endNs) return this.#endNs === undefined ? done : pending(this, endNs);
-    return emit(next.planned, new TimeLimit(this.#limit, next.then, endNs));
+    if (timeNs >= startNs + ns) return endNs === undefined ? done : pending(this, endNs);
+    return emit(next.planned, new TimeLimit(this.#limit, next.then, startNs));
   }
 
   update(context: Context, event: Operation, thread: Thread): Generator {
@@ -62,7 +74,7 @@ class TimeLimit implements Generator {
   }
 
   #with(inner: Generator): TimeLimit {
-    return inner === this.#inner ? this : new TimeLimit(this.#limit, inner, this.#endNs);
+    return inner === this.#inner ? this : new TimeLimit(this.#limit, inner, this.#startNs);
   }
 }
 

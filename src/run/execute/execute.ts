@@ -56,7 +56,7 @@ export async function execute(
   observers: Observers,
 ): Promise<Executed> {
   const { system, control, historyFile } = environment;
-  const spec = fittedTest(given, system);
+  let spec = fittedTest(given, system);
   const plain = workloadOf({ spec });
   const workload = environment.watch?.(plain) ?? plain;
   await setUp(plain, spec, system, control.signal);
@@ -70,7 +70,12 @@ export async function execute(
   try {
     const stage = await environment.open({ spec, history });
     control.startHistory(recorder, stage.timeline);
-    performed = await perform({ ...observers, spec, workload, stage, recorder, control, sentinel });
+    const run = { ...observers, spec, workload, stage, recorder, control, sentinel };
+    stage.amendments?.subscribe((amended) => {
+      spec = fittedTest(amended, system);
+      run.spec = spec;
+    });
+    performed = await perform(run);
   } finally {
     control.endHistory();
     try {

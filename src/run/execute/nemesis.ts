@@ -4,6 +4,8 @@
 
 import { faults } from '#nemesis/index';
 import {
+  amendableEntriesMax,
+  amendablePlayer,
   type FaultEvent,
   leastLeaderWaitMs,
   type PlayOptions,
@@ -16,7 +18,7 @@ import { systems } from '../../systems/index.ts';
 import { known } from '../spec/known.ts';
 import { nodesByRegion, nodesOfClients } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
-import { streamIn } from '../spec/spec.ts';
+import { streamIn, type TestSpec } from '../spec/spec.ts';
 import type { Performance } from './perform.ts';
 import { watchService } from './service.ts';
 
@@ -57,15 +59,24 @@ export function startNemesis(run: Performance): Nemesis {
     run.log?.(`nemesis ${f} ${JSON.stringify(value)}${error === undefined ? '' : ` ${error}`}`);
   };
   const signal = AbortSignal.any([control.signal, ended.signal]);
-  const { over: played, isOwing } = playSchedule(run, signal, report);
-  const over = played.finally(() => {
-    isOver = true;
+  const follow = (played: Playing['over']): Playing['over'] => {
+    isOver = false;
+    const followed = played.finally(() => {
+      isOver ||= followed === over;
+    });
+    // It is awaited at the end of the run, perhaps long after it has rejected.
+    followed.catch(() => undefined);
+    return followed;
+  };
+  const { over: played, isOwing } = playSchedule(run, signal, report, (amended) => {
+    over = follow(amended);
   });
-  // It is awaited at the end of the run, perhaps long after it has rejected.
-  over.catch(() => undefined);
-  const areMembersFinal = watchMembers(run, over, ended.signal);
+  let over = follow(played);
+  const areMembersFinal = watchMembers(run, () => over, ended.signal);
   return {
-    over,
+    get over() {
+      return over;
+    },
     isOwing,
     isOver: () => isOver,
     isHealed: () => isOver && areMembersFinal(),
@@ -78,16 +89,17 @@ export function startNemesis(run: Performance): Nemesis {
 
 /** Returns whether the operator's last request has taken effect, once the faults have ended. */
 function watchMembers(
-  { spec, stage }: Performance,
-  over: Playing['over'],
+  run: Performance,
+  over: () => Playing['over'],
   ended: AbortSignal,
 ): () => boolean {
-  const { operator } = stage.system.world;
-  const mayChange = spec.schedule.some(({ fault }) => faults.get(fault.kind)?.onRequest);
-  let isSettled = operator === undefined || !mayChange;
-  if (isSettled) return () => true;
+  const { operator } = run.stage.system.world;
+  let isSettled = false;
   ended.addEventListener('abort', () => {
-    const settled = over.then(() => operator?.settled());
+    const mayChange = run.spec.schedule.some(({ fault }) => faults.get(fault.kind)?.onRequest);
+    isSettled = operator === undefined || !mayChange;
+    if (isSettled) return;
+    const settled = over().then(() => operator?.settled());
     void settled.catch(() => undefined).then(() => (isSettled = true));
   });
   return () => isSettled;
@@ -100,11 +112,15 @@ function playSchedule(
   { spec, stage, recorder }: Performance,
   signal: AbortSignal,
   report: PlayOptions['report'],
+  onAmended: (over: Playing['over']) => void,
 ): Playing {
   const { world } = stage.system;
   const electionMs = known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
+  const firstNodes = [...world.nodes];
+  const planned = ({ schedule }: TestSpec) =>
+    validateSchedule(schedule, { nodes: firstNodes, faults });
   const options: PlayOptions = {
-    schedule: validateSchedule(spec.schedule, { nodes: world.nodes, faults }),
+    schedule: planned(spec),
     world,
     clock: stage.clock,
     watchEvents: stage.watchEvents,
@@ -130,7 +146,11 @@ function playSchedule(
       isOwing,
     };
   }
-  return spec.nemesis.length > 0
-    ? playWithRetries(options, spec.require)
-    : { over: play(options), isOwing };
+  if (spec.nemesis.length > 0) return playWithRetries(options, spec.require);
+  const { amendments } = stage;
+  if (!amendments || spec.schedule.length > amendableEntriesMax)
+    return { over: play(options), isOwing };
+  const playAmended = amendablePlayer(options, amendments);
+  amendments.subscribe((amended) => onAmended(playAmended(planned(amended))));
+  return { over: playAmended(options.schedule), isOwing };
 }

@@ -11,10 +11,11 @@ import {
   clients,
   type Generator,
   phases,
-  scripted,
   stagger,
   timeLimit,
 } from '#packages/core/generator/index';
+import { amendableScript } from '#packages/core/generator/script';
+import { amendableTimeLimit } from '#packages/core/generator/time';
 import { isReadOnly } from '#packages/core/metrics/read-only';
 import type { Workload } from '#workloads/workload';
 import type { Stage } from '../../system-kind/stage.ts';
@@ -65,6 +66,7 @@ export interface Observers {
 
 /** A test in progress. */
 export interface Performance extends Observers {
+  /** An amendment replaces it, so read its `planFields` only when they are needed. */
   readonly spec: TestSpec;
   readonly workload: Workload<unknown>;
   readonly stage: Stage;
@@ -187,6 +189,7 @@ function runClients(
       return nodeOf(run, thread, hooks.avoided?.());
     },
     preparesClients: stage.system.startClients !== undefined,
+    onWake: stage.amendments?.onDue,
     signal: control.signal,
     graceMs: spec.opTimeoutMs + 500,
     ...(run.onProgress && { onProgress: hooks.onProgress }),
@@ -248,7 +251,8 @@ function wholeRun(
   return phases(main, lazily(heal), lazily(rest), ...choose, final);
 }
 
-function mainPhase({ spec, workload, stage }: Performance, nemesis: Nemesis): Generator {
+function mainPhase(run: Performance, nemesis: Nemesis): Generator {
+  const { spec, workload, stage } = run;
   const paced =
     spec.closedLoop === true
       ? workload.generator
@@ -256,10 +260,15 @@ function mainPhase({ spec, workload, stage }: Performance, nemesis: Nemesis): Ge
   const operations =
     spec.operations === undefined
       ? inBursts(spec.bursts, paced)
-      : scripted(spec.operations, workload.rebinding?.());
-  const whole = timeLimit(spec.time * 1000, clients(operations), nemesis.isOwing);
+      : amendableScript(() => run.spec.operations ?? [], workload.rebinding?.());
+  const whole = amendableTimeLimit(
+    () => run.spec.time * 1000,
+    clients(operations),
+    nemesis.isOwing,
+  );
   const isPadded = stage.outlastsScript === true && spec.operations !== undefined;
-  const timed = isPadded ? phases(whole, pause(spec.time * 1e9)) : whole;
+  const padding = lazily(() => pause(run.spec.time * 1e9));
+  const timed = isPadded ? phases(whole, padding) : whole;
   return spec.inTurn === true ? unless(nemesis.isOver, timed) : timed;
 }
 

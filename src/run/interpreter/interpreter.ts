@@ -52,6 +52,8 @@ export interface InterpreterOptions {
    * the end.
    */
   readonly nemesis?: Client;
+  /** Called when a time has come for which the generator was waiting. */
+  readonly onWake?: (() => void) | undefined;
   /** Aborting it ends the run at once, as if the generator were exhausted. */
   readonly signal?: AbortSignal;
   /**
@@ -210,6 +212,7 @@ class Interpreter {
 
   readonly #onWake = (): boolean => {
     this.#wake = undefined;
+    this.#options.onWake?.();
     return this.#turn();
   };
 
