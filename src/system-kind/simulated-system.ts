@@ -26,6 +26,11 @@ export interface SimulatedContext
   readonly onEvent?: (event: LogEvent) => void;
   /** Decodes the traffic between the nodes' sockets. The result tells why some was not decoded. */
   readonly watchMessages?: ((sink: MessageSink) => () => readonly string[]) | undefined;
+  /**
+   * Called once the cluster serves, before it has clients. A branch may begin there, so the result
+   * replaces those fields.
+   */
+  readonly onServing?: () => Pick<SimulatedContext, 'workload' | 'retryPauseMs'>;
   /** Called when a node exits by itself. */
   readonly onEnd: (end: NodeEnd) => void;
   /** A response made no sense, unlike earlier ones. Returns whether the history records that. */

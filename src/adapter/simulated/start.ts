@@ -158,9 +158,10 @@ export async function startAdapter(
   } catch (error) {
     throw withException(await startFailure(error, file, cluster, context.seed), exception());
   }
+  const own = { ...context, ...context.onServing?.() };
   const launcher = simulatedLauncher(simulation);
-  const target = targetOf(system, file, cluster, context);
-  const session = await openSession(target, launcher, context).catch((error: Error) => {
+  const target = targetOf(system, file, cluster, own);
+  const session = await openSession(target, launcher, own).catch((error: Error) => {
     const advice = startDateAdvice(error.message);
     if (advice !== undefined) error.message += `\nnote: ${advice}`;
     throw withException(error, exception());

@@ -19,7 +19,7 @@ export class DebugReplay {
 
   async run(debug: DebugTask): Promise<ProgramRun> {
     const run = await this.worker
-      .run({ ...this.#job, debug })
+      .run({ ...this.#job, debug, usesCheckpoints: true })
       .finally(() => this.signal.throwIfAborted());
     if (run === undefined) throw new BadInput('a source file has changed during the replay');
     return run;

@@ -21,6 +21,12 @@ export type DebugTask =
   | DumpTask
   | ({ readonly kind: 'gdb' } & GdbTarget);
 
+/** The task can begin at any checkpoint before this time. */
+export function latestStartNs(task: DebugTask): number {
+  if (task.kind === 'survey') return 0;
+  return task.kind === 'dump' ? task.timeNs : (task.rewound?.goal ?? task.start).timeNs;
+}
+
 export interface DebugResults {
   readonly lifetimes?: readonly Lifetime[];
   readonly dumped?: readonly DumpedNode[];

@@ -39,6 +39,8 @@ export interface SimulateOptions extends InProcessOptions, BuiltinObservers {
   readonly findsPoints?: boolean | undefined;
   /** Native programs: collects `source`. Has no effect on the run. */
   readonly coversLines?: boolean | undefined;
+  /** Programs: as in `ProgramJob`. */
+  readonly usesCheckpoints?: boolean | undefined;
   /** Programs: waits for a debugger on this port. */
   readonly inspectPort?: number | undefined;
 }

@@ -46,6 +46,10 @@ export interface ProgramFields extends DebugResults {
   /** Time 0 of the history on the simulation's timeline. */
   readonly originNs: number;
   readonly traceHash: string;
+  /** If it continued from a checkpoint: the time of that on the simulation's timeline. */
+  readonly branchedAtNs?: number;
+  /** The steps until the cluster served. */
+  readonly startSteps: number;
   readonly build?: ModuleBuild;
   /** Of an installed server. */
   readonly version?: string;

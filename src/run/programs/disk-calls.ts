@@ -39,13 +39,13 @@ export class DiskCalls {
   readonly #machines: Machine[] = [];
 
   /** No fault starts after `untilNs`. */
-  attach(machine: Machine, untilNs: number): void {
+  attach(machine: Machine, untilNs: () => number): void {
     this.#machines.push(machine);
     let { starts } = machine;
     let previous: string | undefined;
     machine.volume.onCall = (operation, path) => {
       const { process } = running;
-      if (process?.machine !== machine || process.nowNs() >= untilNs || path.startsWith('/dev/'))
+      if (process?.machine !== machine || process.nowNs() >= untilNs() || path.startsWith('/dev/'))
         return undefined;
       const gap = {
         before: callName(operation, path),

@@ -26,6 +26,11 @@ export interface ProgramJob {
   readonly files?: { readonly folder: string } | undefined;
   /** Has no effect on the run. */
   readonly debug?: DebugTask;
+  /**
+   * Lets the run branch from the checkpoints of earlier jobs, and save its own. Has no effect on
+   * the run, unless the program is rebuilt meanwhile. Not with `files` or `isTrial`.
+   */
+  readonly usesCheckpoints?: boolean | undefined;
   /** Only starts the cluster, and fits the test to its clients. */
   readonly isTrial?: boolean;
   /**
@@ -37,7 +42,9 @@ export interface ProgramJob {
 
 export type ProgramRun = SimulatedRun & ProgramFields;
 
-export type Request = { readonly job: ProgramJob } | 'abort' | 'interrupt' | 'heap';
+export type Signal = 'abort' | 'interrupt';
+
+export type Request = { readonly job: ProgramJob } | Signal | 'heap';
 
 export type Response =
   | { readonly kind: 'progress'; readonly progress: Parameters<OnProgress> }
@@ -45,12 +52,18 @@ export type Response =
   | { readonly kind: 'print' | 'slow-build'; readonly text: string }
   | { readonly kind: 'done'; readonly run: ProgramRun }
   | { readonly kind: 'failed'; readonly error: SentError }
+  /** From a branch to its worker: the run has stopped for an `interrupt`. */
+  | { readonly kind: 'interrupted' }
+  /** gdb has asked to go back, and this job continues its session. */
+  | { readonly kind: 'rewind'; readonly job: ProgramJob }
   | { readonly kind: 'heap'; readonly bytes: number; readonly residentBytes: number }
   /**
    * A source file has changed since this worker loaded it, or was loaded without the coverage that
    * the job needs.
    */
   | { readonly kind: 'stale' };
+
+export const isFinal = ({ kind }: Response): boolean => ['done', 'failed', 'rewind'].includes(kind);
 
 /** Precedes the watchdog's message on the worker's stderr. */
 export const busyMarker = 'dissent-busy-loop:';

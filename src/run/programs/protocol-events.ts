@@ -13,18 +13,20 @@ import { allNodes } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { ProgramRun } from './jobs.ts';
 
+export const erasesStorage = ({ schedule }: TestSpec): boolean =>
+  schedule.some(({ fault }) => storageEffectOf(fault.kind, fault) === 'erases');
+
 /**
  * Returns whether the events so far violate an invariant. It assumes the worst of the faults, whose
  * times and targets only the history will tell, so the final check confirms whatever it finds.
  */
 export function violationWatch(spec: TestSpec): (event: LogEvent) => boolean {
-  const erases = spec.schedule.some(({ fault }) => storageEffectOf(fault.kind, fault) === 'erases');
   const worst: Disturbance = {
     kind: 'any',
     nodes: allNodes(spec),
     fromNs: -Infinity,
     untilNs: Infinity,
-    effect: erases ? 'erases' : 'delays',
+    effect: erasesStorage(spec) ? 'erases' : 'delays',
   };
   const invariants = new LogInvariants([worst]);
   return (event) => {

@@ -4,346 +4,41 @@
  */
 
 import { judgeAssertions } from '#checkers/assertions';
-import type { LogEvent } from '#checkers/invariants/log-event';
-import { sparesSetUp } from '#nemesis/power-loss';
-import type { Clock } from '#nemesis/schedule/clock';
-import { triggersOf, type WatchEvents } from '#nemesis/schedule/trigger';
-import type { World } from '#nemesis/world/world';
-import { BadInput, Interrupted, SeedFailure, Undecided } from '#packages/core/errors';
+import { BadInput, SeedFailure } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
 import { plainLines } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { describeWithStack } from '../../adapter/mistakes.ts';
-import type { NodeEnd } from '../../sim/process.ts';
-import { watchRemovals } from '../../sim/runtime/fs/removals.ts';
 import type { RunSimulation } from '../../sim/runtime/install.ts';
-import type { NodeEvent, Simulation } from '../../sim/runtime/kernel/simulation.ts';
+import type { Simulation } from '../../sim/runtime/kernel/simulation.ts';
 import { prepareProcess } from '../../sim/runtime/launch.ts';
 import { beginCoverage, takeCoverage } from '../../sim/runtime/loader/coverage.ts';
-import { LineCoverage } from '../../sim/runtime/native/coverage/line-coverage.ts';
 import { MessageCapture } from '../../sim/runtime/net/capture.ts';
 import type { SimLog } from '../../sim/runtime/node-log.ts';
-import { defaultSimOptions } from '../../sim/test-options.ts';
-import type { EventOffer } from '../../system-kind/protocol.ts';
 import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
-import type { ProgramSimulator } from '../../system-kind/simulator.ts';
-import type { Stage } from '../../system-kind/stage.ts';
-import type { Timeline } from '../../system-kind/timeline.ts';
 import { systems } from '../../systems/index.ts';
-import { remarkUnexplained } from '../analyze/unexplained-response.ts';
-import { RunControl } from '../execute/control.ts';
-import { type Environment, type Executed, execute } from '../execute/execute.ts';
+import type { Executed } from '../execute/execute.ts';
 import { trafficRemark } from '../execute/link-traffic.ts';
-import type { OnProgress } from '../execute/perform.ts';
-import { nativeWorkloadOf } from '../folder/recorded.ts';
 import { unsupportedRemark } from '../rules/unsupported-calls.ts';
 import { fittedTest, supportedBy } from '../spec/abilities.ts';
-import { nodesOf } from '../spec/build-spec.ts';
-import { known } from '../spec/known.ts';
 import { loadParts } from '../spec/parts.ts';
 import { rolesOf } from '../spec/roles.ts';
-import { spareNames } from '../spec/spares.ts';
 import { registerSystemFile } from '../spec/system-files.ts';
 import { valueTypesOf } from '../spec/value-types.ts';
-import { simulatedDumps } from '../threads/simulated.ts';
-import { PointObserver } from '../triggers/observer.ts';
-import { DiskCalls } from './disk-calls.ts';
-import { ProgramFeatures } from './features.ts';
 import { hostInputsOf } from './host-inputs.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
-import { withLeaderPolls } from './leader-polls.ts';
 import { loadMessageWatch } from './message-watch.ts';
-import { eventSummary, violationWatch } from './protocol-events.ts';
-import { largestShares } from './shares.ts';
-import { type SlowTest, slowTestMs } from './slow-tests.ts';
-import { keepLogs, startProgress } from './start-progress.ts';
-import { programEvents } from './triggers.ts';
+import { startOptionsOf } from './prefix.ts';
+import { type JobHost, ProgramTest, type StartSystem } from './program-test.ts';
+import { eventSummary } from './protocol-events.ts';
+import { keepLogs } from './start-progress.ts';
 import { UnsupportedCalls } from './unsupported-calls.ts';
-import { WorkBudget } from './work-budget.ts';
 import { writeWorkerFiles } from './worker-files.ts';
-
-export interface JobHost {
-  readonly runSimulation: RunSimulation;
-  readonly isAborted: () => boolean;
-  readonly onProgress: OnProgress;
-  readonly onSlow: (test: SlowTest) => void;
-  /** Writes to the user's stderr. */
-  readonly print: (text: string) => void;
-}
 
 /** Virtual time for the start of the cluster, healing and the liveness check, in ms. */
 const overheadMs = 3_600_000;
-/** Enough for the exit that may follow. */
-const afterPanicNs = 500e6;
-const abortPollMs = 200;
 /** A long run keeps at least this many of its latest events. */
 const eventsKept = 250_000;
-
-/**
- * The history starts at 0 when the cluster is up. Every wake-up drains promises, so that no node
- * runs the harness's callbacks.
- */
-function timelineFrom({ timeline }: Simulation, originNs: number): Timeline & Clock {
-  return {
-    nowNs: () => timeline.nowNs() - originNs,
-    at: (ns, run) => timeline.at(originNs + Math.ceil(ns), () => void run()),
-    soon: (run) => timeline.soon(() => void run()),
-    sleepUntil: (ns, signal) => timeline.sleepUntil(originNs + Math.ceil(ns), signal),
-  };
-}
-
-class ProgramTest {
-  readonly samples: string[] = [];
-  readonly usage: string[] = [];
-  readonly log: string[] = [];
-  readonly features: ProgramFeatures | undefined;
-  readonly lines: LineCoverage | undefined;
-  readonly points: PointObserver | undefined;
-  /** Time 0 of the history on the simulation's timeline. */
-  originNs = 0;
-  readonly #job: ProgramJob;
-  readonly #host: JobHost;
-  readonly #simulation: Simulation;
-  readonly #control = new RunControl();
-  readonly #offer: EventOffer | undefined;
-  readonly #isViolated: ((event: LogEvent) => boolean) | undefined;
-  readonly #ends: NodeEnd[] = [];
-  readonly #removals = new Map<string, ReturnType<typeof watchRemovals>>();
-  readonly #triggers = programEvents((run) => this.#simulation.harness.at(0, run));
-  readonly #budget: WorkBudget;
-  #history: History | undefined;
-  /** Where the run was cut off. What the harness then saw of frozen nodes is no evidence. */
-  #cut: { readonly records: number; readonly atNs: number } | undefined;
-
-  constructor(job: ProgramJob, host: JobHost, simulation: Simulation, calls: UnsupportedCalls) {
-    this.#job = job;
-    this.#host = host;
-    this.#simulation = simulation;
-    const { nodes, system, systemOptions } = job.spec;
-    const electionTimeoutMs = known(systems, 'system', system).electionTimeoutMs(systemOptions);
-    this.#budget = new WorkBudget(
-      simulation,
-      { nodes, electionTimeoutMs, factor: job.spec.sim?.workBudget ?? 1 },
-      {
-        remark: (remark) => this.#control.remark(remark),
-        stop: (reason) => this.#cutOff(new Undecided(reason)),
-      },
-    );
-    this.#watchRealTime();
-    // Stalls are faults: the cluster forms without them, and must recover once they have ended.
-    simulation.stallsUntilNs = 0;
-    simulation.nodeEnv = job.spec.env;
-    simulation.onUnsupportedCall = (process, call) => calls.record(this.#control, process, call);
-    if (job.stopsAtCrash) simulation.onPanic = () => this.#onPanic();
-    this.#offer = systems.get(job.spec.system)?.events?.(job.spec.systemOptions, 'sim');
-    this.#isViolated = job.spec.sim?.followsEvents ? violationWatch(job.spec) : undefined;
-    this.features = job.findsFeatures ? new ProgramFeatures() : undefined;
-    this.lines = job.coversLines ? new LineCoverage(simulation) : undefined;
-    this.points = job.findsPoints ? new PointObserver(job.spec) : undefined;
-    if (job.findsFeatures || job.findsPoints || job.spec.schedule.flatMap(triggersOf).length > 0) {
-      simulation.onNodeEvent = (event) => this.#onNodeEvent(event);
-    }
-  }
-
-  /** On the clock of the history. */
-  get ends(): readonly NodeEnd[] {
-    return this.#ends.map((end) => ({ ...end, timeNs: Math.max(0, end.timeNs - this.originNs) }));
-  }
-
-  get endNs(): number {
-    return (this.#cut?.atNs ?? this.#simulation.timeline.nowNs()) - this.originNs;
-  }
-
-  get removed(): ProgramRun['removed'] {
-    return [...this.#removals].flatMap(([node, list]) => list().map((one) => ({ node, ...one })));
-  }
-
-  start(startSystem: StartSystem): Promise<SimulatedSystem> {
-    const { spec, files } = this.#job;
-    setInterval(() => this.#stopIfInterrupted(), abortPollMs);
-    return startSystem({
-      simulation: this.#simulation,
-      nodes: nodesOf(spec),
-      spares: spareNames(spec),
-      seed: spec.seed,
-      options: spec.systemOptions,
-      workload: this.#job.values === undefined ? nativeWorkloadOf(spec) : undefined,
-      retryPauseMs: spec.sim?.clients.retryPauseMs,
-      signal: this.#control.signal,
-      print: files && ((what, text) => this.#host.print(`${what}: ${plainLines(text)}\n`)),
-      followsEvents: spec.sim?.followsEvents === true,
-      onEvent: (event) => this.#onProtocolEvent(event),
-      onSuspectResponse: (what) => remarkUnexplained(this.#control, what),
-      onEnd: (end) => this.#onEnd(end),
-    });
-  }
-
-  async execute(system: SimulatedSystem): Promise<Executed> {
-    const logsLeaders = this.#job.spec.sim?.followsEvents && this.#offer?.logsLeaders;
-    const environment: Environment = {
-      system,
-      control: this.#control,
-      open: ({ history }) => this.#open(system, history),
-    };
-    const executed = await execute(this.#job.spec, environment, {
-      log: (line) => this.log.push(`${line}\n`),
-      // Also without a run folder, because status requests are part of the run.
-      onSamples: logsLeaders ? undefined : (lines) => this.samples.push(lines),
-      onUsage: this.#job.files && ((lines) => this.usage.push(lines)),
-      onProgress: this.#host.onProgress,
-    });
-    if (this.#cut === undefined) return executed;
-    return { ...executed, history: executed.history.slice(0, this.#cut.records), ended: 'aborted' };
-  }
-
-  /** Ends the run at once. Without a history to check, the run rejects with the error. */
-  #cutOff(error: Error): void {
-    this.#simulation.freeze();
-    if (this.#history === undefined) return this.#simulation.abort(error);
-    this.#cut ??= { records: this.#history.length, atNs: this.#simulation.timeline.nowNs() };
-    this.#control.stop(error.message);
-  }
-
-  #stopIfInterrupted(): void {
-    if (!this.#host.isAborted()) return;
-    this.#cutOff(new Interrupted('stopped while the simulated cluster was starting'));
-  }
-
-  /** Reports a slow test, and notices an interruption even if virtual time hardly passes. */
-  #watchRealTime(): void {
-    const simulation = this.#simulation;
-    const { work, timeline, harness } = simulation;
-    const { seed, time } = this.#job.spec;
-    let startMs: number | undefined;
-    let reported = { realMs: 0, used: work.byName('realMs') };
-    work.onTurn = (nowMs) => {
-      if (this.#host.isAborted() && !simulation.isFrozen) {
-        simulation.freeze();
-        harness.at(0, () => this.#stopIfInterrupted());
-      }
-      startMs ??= nowMs;
-      const realMs = nowMs - startMs;
-      if (realMs < reported.realMs + slowTestMs) return;
-      const used = work.byName('realMs');
-      const virtualMs = this.#history && (timeline.nowNs() - this.originNs) / 1e6;
-      const busiest = largestShares(used, reported.used);
-      const start = this.#history ? undefined : startProgress(simulation);
-      this.#host.onSlow({ seed, realMs, virtualMs, start, workloadMs: time * 1000, busiest });
-      reported = { realMs, used };
-    };
-  }
-
-  /** The stage is not strict: those rules assume the built-in algorithms. */
-  async #open(system: SimulatedSystem, history: History): Promise<Stage> {
-    if (sparesSetUp(this.#job.spec.schedule)) await system.world.disks.settle?.();
-    this.originNs = this.#simulation.timeline.nowNs();
-    this.#history = history;
-    this.#budget.startHistory({ system, history, originNs: this.originNs });
-    const { time, sim } = this.#job.spec;
-    this.#simulation.stallsUntilNs = this.originNs + time * 1e9;
-    if (sim?.goroutines && !system.build && this.#simulation.nativeMachines.size === 0) {
-      this.#simulation.notice(
-        'the simulator option goroutines has no effect on a Node or WASI program',
-      );
-    }
-    this.#stopAfterCrash();
-    const timeline = timelineFrom(this.#simulation, this.originNs);
-    for (const { id, disk } of system.nodes) {
-      this.#removals.set(id, watchRemovals(disk, timeline.nowNs));
-    }
-    const world: World = Object.create(system.world, { nowNs: { value: () => timeline.nowNs() } });
-    const isGone = (node: string): boolean =>
-      this.#ends.some((end) => end.node === node && (end.cause === 'system' || end.isForGood));
-    return {
-      system: { ...system, world },
-      timeline,
-      clock: timeline,
-      chooseCore: () => world.nodes.filter((node) => !isGone(node)),
-      isLost: (node) =>
-        sim?.shortFinalPhase === true &&
-        system.nodes.some(({ id, isDown, end }) => id === node && isDown && end?.isForGood),
-      watchEvents: this.#watchEvents(system, timeline),
-      dumpThreads: this.#job.files && simulatedDumps(this.#job.files.folder, system),
-      outlastsScript: true,
-      healEarly: this.#budget.healEarly,
-      isWaitingCostly: true,
-      sampleEveryMs: sim?.statusMs,
-    };
-  }
-
-  #watchEvents({ nodes, leads }: SimulatedSystem, clock: Clock): WatchEvents {
-    const { points } = this;
-    const { schedule, time } = this.#job.spec;
-    const calls = new DiskCalls();
-    calls.onCall = points && ((node, gap) => points.call(node, gap, clock.nowNs() / 1e6));
-    if (points || schedule.flatMap(triggersOf).some(({ before }) => before)) {
-      for (const { machine } of nodes) calls.attach(machine, this.originNs + time * 1e9);
-    }
-    const { watchEvents } = this.#triggers;
-    const watch =
-      leads && this.#offer?.pollsLeaders
-        ? withLeaderPolls(
-            watchEvents,
-            leads,
-            this.#simulation,
-            nodes.map(({ id }) => id),
-          )
-        : watchEvents;
-    return (on, ...rest) => (on.before ? calls.watch : watch)(on, ...rest);
-  }
-
-  #onNodeEvent(event: NodeEvent): void {
-    if (this.#control.phase !== 'recording') return;
-    const { timeline } = this.#simulation;
-    const ms = (timeline.nowNs() - this.originNs) / 1e6;
-    if (ms < this.#job.spec.time * 1000) this.features?.add(event, ms, timeline.events);
-    if (event.source === 'log') this.points?.line(event.node, event.text, ms);
-    this.#triggers.emit(event);
-  }
-
-  #onProtocolEvent(event: LogEvent): void {
-    const isViolated = this.#isViolated?.(event);
-    if (this.#control.phase !== 'recording') return;
-    if (!event.isSecondary)
-      this.#triggers.emit({ node: event.node, source: 'event', text: event.ev });
-    if (isViolated)
-      this.#simulation.harness.at(0, () => this.#control.stop('an invariant was violated'));
-  }
-
-  #onEnd(end: NodeEnd): void {
-    const { node, error, cause, isForGood, timeNs, logLines } = end;
-    this.#ends.push(end);
-    const f = cause === 'system' ? 'node-exit' : isForGood ? 'node-lost' : 'node-stopped';
-    this.#control.remark({
-      time: timeNs - this.originNs,
-      f,
-      node,
-      error,
-      ...(logLines && { value: { logLines } }),
-    });
-    if (this.#control.phase === 'recording') this.#stopAfterCrash();
-  }
-
-  /**
-   * The log has failed the run. Waiting for a node that has lost a thread to recover would cost far
-   * more than the test.
-   */
-  #onPanic(): void {
-    const { harness, timeline } = this.#simulation;
-    harness.at(timeline.nowNs() + afterPanicNs, () => {
-      if (this.#control.phase === 'recording') this.#control.stop('a node panicked');
-    });
-  }
-
-  #stopAfterCrash(): void {
-    const { stopsAtCrash, spec } = this.#job;
-    const stops = stopsAtCrash || systems.get(spec.system)?.endsWithNode === true;
-    const hasCrashed = this.#ends.some(({ cause }) => cause === 'system');
-    if (stops && hasCrashed) this.#control.stop('a node crashed');
-  }
-}
-
-type StartSystem = Awaited<ReturnType<ProgramSimulator['load']>>;
 
 function failSeed(error: unknown): never {
   throw error instanceof BadInput ? new SeedFailure(error.message, { cause: error }) : error;
@@ -402,6 +97,7 @@ function summary(
   );
   return {
     originNs: test.originNs,
+    startSteps: test.startSteps ?? 0,
     endNs: test.endNs,
     traceHash: hash.digest(),
     counters: {
@@ -442,8 +138,8 @@ async function supportedWorkloads({ spec, values }: ProgramJob, system: Simulate
 }
 
 const simulationOptionsOf = ({ spec }: ProgramJob) => ({
-  seed: spec.seed,
-  environment: spec.sim ?? defaultSimOptions,
+  seed: spec.startSeed ?? spec.seed,
+  environment: startOptionsOf(spec),
   halfOpen: spec.halfOpen,
   diskProfile: spec.diskProfile,
   limitMs: spec.time * 1000 + 2 * spec.recoveryTimeoutMs + overheadMs,
@@ -468,7 +164,6 @@ export function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
 
 async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCalls) {
   const startSystem = await loadTest(job, host.print);
-  const { time } = job.spec;
   let logged: LoggedEvent[] = [];
   const log = (event: LoggedEvent): void => {
     if (logged.push(event) === 2 * eventsKept) logged = logged.slice(eventsKept);
@@ -509,7 +204,7 @@ async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCal
   // Block coverage has no times.
   test.features?.addBlocks(
     takeCoverage(),
-    Math.min(time * 1e3, run.endNs / 1e6) / 2,
+    Math.min(run.spec.time * 1e3, run.endNs / 1e6) / 2,
     run.counters.events / 2,
   );
   const inputs = hostInputsOf(simulation);

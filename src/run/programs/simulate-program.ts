@@ -24,6 +24,7 @@ export async function simulateProgram(
     findsFeatures: features,
     coversLines: options.coversLines,
     findsPoints,
+    usesCheckpoints: options.usesCheckpoints && !isVerified && !files,
   };
   return (isVerified ? runProgramTwice : runProgram)(job, options);
 }
@@ -39,17 +40,19 @@ export async function traceHashOf(
 
 /**
  * Probes the capabilities that are known only at run time, by starting the test's cluster once.
- * Shipped adapters need no probe.
+ * Of a shipped adapter, only the cost of a native start is unknown.
  */
 export async function simulatedTrial(
   spec: TestSpec,
   signal?: AbortSignal,
-): Promise<Pick<ProgramRun, 'supported' | 'isNative' | 'host'>> {
+): Promise<Partial<Pick<ProgramRun, 'supported' | 'isNative' | 'host' | 'startSteps'>>> {
   const adapter = adapterOf(spec.system);
-  if (adapter !== undefined && systems.get(spec.system)?.file === undefined) {
-    return { isNative: !simulatesBuild(adapter, spec.systemOptions as Options) };
-  }
   const job = { spec, stopsAtCrash: true, isTrial: true };
+  if (adapter !== undefined && systems.get(spec.system)?.file === undefined) {
+    if (simulatesBuild(adapter, spec.systemOptions as Options)) return { isNative: false };
+    // The tests report a cluster that does not start.
+    return { ...(await runProgram(job, { signal }).catch(() => undefined)), isNative: true };
+  }
   if (adapter === undefined || spec.workloadFile !== undefined) return runProgram(job, { signal });
   return runProgram({ ...job, values: 'tried' }, { signal }).catch((error: unknown) => {
     // A client that cannot send a string ends the simulation. Any other cause will recur.

@@ -10,11 +10,25 @@ import { outside } from '../../sim/runtime/kernel/running.ts';
 import { startCoverage } from '../../sim/runtime/loader/coverage.ts';
 import { sourcesChanged } from '../../sim/runtime/loader/sources.ts';
 import { toSentError } from '../execute/sent-error.ts';
-import { busyMarker, type ProgramJob, type Request, type Response } from './jobs.ts';
-import type { JobHost } from './run-job.ts';
+import type { Branches } from './branches.ts';
+import { busyMarker, type ProgramJob, type Request, type Response, type Signal } from './jobs.ts';
+import type { JobHost } from './program-test.ts';
 
 const host = process;
-const send = (response: Response): void => void outside(() => host.send?.(response));
+let branches: Branches | undefined;
+/** A fork has none of V8's other threads. */
+let canOpenBranches = host.execArgv.includes('--single-threaded');
+
+let isAborted = false;
+/** Until a run stops for it, which may be a later one of gdb's session. */
+let isInterrupted = false;
+
+const send = (response: Response): void =>
+  outside(() => {
+    if (branches?.isBranch) branches.respond(response);
+    else if (response.kind === 'interrupted') isInterrupted = false;
+    else host.send?.(response);
+  });
 
 // On demand, because `--expose-gc` invalidates the code cache of Node's own modules.
 globalThis.gc = (() =>
@@ -33,19 +47,33 @@ const runSimulation = installRuntime((error) => {
 // Only now: the harness must find the virtual timers when it loads Node's modules.
 const loading = import('./run-job.ts');
 
-let isAborted = false;
-let isInterrupted = false;
-
 function takeInterrupt(): boolean {
   const was = isInterrupted;
   isInterrupted = false;
+  if (was) send({ kind: 'interrupted' });
   return was;
+}
+
+function onSignal(signal: Signal): void {
+  isInterrupted = signal === 'interrupt';
+  isAborted ||= signal === 'abort';
+}
+
+async function branchesFor(job: ProgramJob): Promise<Branches | undefined> {
+  if (!job.usesCheckpoints) return undefined;
+  if (canOpenBranches) branches = (await import('./branches.ts')).Branches.open(send, onSignal);
+  canOpenBranches = false;
+  return isAborted ? undefined : branches;
 }
 
 async function respond(job: ProgramJob): Promise<Response> {
   const { runJob } = await loading;
   if (sourcesChanged() || (job.findsFeatures && !startCoverage())) return { kind: 'stale' };
+  const usable = await branchesFor(job);
+  const branched = await usable?.run(job, isInterrupted);
+  if (branched !== undefined) return branched;
   const jobHost: JobHost = {
+    onPoint: usable && ((point) => usable.pass(point)),
     runSimulation,
     isAborted: () => isAborted,
     onProgress: (...progress) => job.files && send({ kind: 'progress', progress }),
@@ -55,14 +83,14 @@ async function respond(job: ProgramJob): Promise<Response> {
   if (job.debug === undefined) {
     const run = await runJob(job, jobHost);
     // Line coverage needs an unoptimized build.
-    if (run.isNative && !job.coversLines) {
+    if (run.isNative && !job.coversLines && !branches?.isBranch) {
       const text = await (await import('../../sim/runtime/native/build-cost.ts')).buildAdvice();
       if (text !== undefined) send({ kind: 'slow-build', text });
     }
     return { kind: 'done', run };
   }
   const { runDebugTask } = await import('../debug/run-task.ts');
-  return { kind: 'done', run: await runDebugTask(job, job.debug, jobHost, takeInterrupt) };
+  return runDebugTask(job, job.debug, jobHost, takeInterrupt);
 }
 
 function heap(): Response {
@@ -73,10 +101,11 @@ function heap(): Response {
 
 host.on('message', (request: Request) => {
   if (request === 'heap') return send(heap());
-  isInterrupted = request === 'interrupt';
-  if (request === 'interrupt') return;
-  isAborted = request === 'abort';
-  if (request === 'abort') return;
+  if (typeof request === 'string') {
+    branches?.forward(request);
+    return onSignal(request);
+  }
+  isAborted = false;
   // The cache is otherwise written at exit, and a worker is killed.
   respond(request.job)
     .finally(flushCompileCache)

@@ -55,6 +55,8 @@ const longLivedFlags = [
   // Pauses do not matter in virtual time, and one full collection costs a fraction of an
   // incremental one.
   '--no-incremental-marking',
+  // Checkpoints fork the worker, and a fork has only one thread.
+  ...(process.platform === 'linux' ? ['--single-threaded', '--wasm-sync-tier-up'] : []),
   // Each switch to a native program evicts TLB entries, and Node's code then needs far fewer.
   ...(process.platform === 'linux' && process.arch === 'x64' ? ['--use-largepages=silent'] : []),
 ];
@@ -118,6 +120,7 @@ export class SimWorker {
     signal?.addEventListener('abort', abort);
     const response = await responding.finally(() => signal?.removeEventListener('abort', abort));
     if (response.kind === 'failed') throw fromSentError(response.error);
+    if (response.kind === 'rewind') return this.run(response.job, { signal, onProgress });
     return response.kind === 'done' ? response.run : undefined;
   }
 

@@ -59,7 +59,7 @@ function registerRequests(workload: Workload<unknown>): Requests {
 }
 
 /** The system may then be a single register that ignores keys. */
-const usesOneKey = ({ workloadOptions, rate, time }: TestSpec): boolean =>
+export const usesOneKey = ({ workloadOptions, rate, time }: TestSpec): boolean =>
   workloadOptions['activeKeys'] === 1 && Number(workloadOptions['operationsPerKey']) >= rate * time;
 
 type System = Pick<Stage['system'], 'world' | 'connect' | 'marker'>;

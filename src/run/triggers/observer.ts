@@ -59,12 +59,13 @@ export const isHarmful = ({ fault }: FaultRecord['entry']): boolean =>
   (fault.kind === 'disk' && fault['mode'] === 'error');
 
 export class PointObserver {
-  readonly #spec: TestSpec;
+  /** A branch replaces it. */
+  spec: TestSpec;
   readonly #calls = new Map<string, Event>();
   readonly #lines = new Map<string, Event>();
 
   constructor(spec: TestSpec) {
-    this.#spec = spec;
+    this.spec = spec;
   }
 
   call(node: string, gap: CallGap, ms: number): void {
@@ -72,7 +73,7 @@ export class PointObserver {
   }
 
   line(node: string, line: string, ms: number): void {
-    if (ms >= this.#spec.time * 1000) return;
+    if (ms >= this.spec.time * 1000) return;
     // An indented line continues the previous one.
     const template = /^\S/.test(line) ? templateOf(line) : undefined;
     if (template === undefined) return;
@@ -80,7 +81,7 @@ export class PointObserver {
   }
 
   sightings(records: readonly FaultRecord[]): readonly Sighting[] {
-    const { system, systemOptions, seed } = this.#spec;
+    const { system, systemOptions, seed } = this.spec;
     const t = known(systems, 'system', system).electionTimeoutMs(systemOptions);
     const random = independentStream(seed + records.length, 'sightings');
     const installed = records.filter(({ outcome }) => outcome.kind === 'installed');
@@ -119,7 +120,7 @@ export class PointObserver {
     node: string,
     ms: number,
   ): void {
-    if (ms >= this.#spec.time * 1000) return;
+    if (ms >= this.spec.time * 1000) return;
     if (!events.has(name) && events.size < maxEvents)
       events.set(name, { on: on(), occurrences: [] });
     const occurrences = events.get(name)?.occurrences;

@@ -94,14 +94,18 @@ describe('debugging a replay', function () {
       cwd,
       all: true,
       reject: false,
-      env: { DEBUGINFOD_URLS: '' },
+      env: { DEBUGINFOD_URLS: '', DISSENT_TEST_CHECKPOINT_MS: '240' },
       ...options,
     });
 
   /** Each step is a command, and patterns for its output. */
-  async function session(args: string, steps: readonly (readonly [string, ...RegExp[]])[]) {
+  async function session(
+    args: string,
+    steps: readonly (readonly [string, ...RegExp[]])[],
+    options = {},
+  ) {
     const input = steps.map(([command]) => `${command}\n`).join('');
-    const { stdout, all, exitCode } = await cli(args, { input });
+    const { stdout, all, exitCode } = await cli(args, { input, ...options });
     assertInOrder(stdout, [
       ...steps.flatMap(([, ...patterns]) => patterns),
       /trace hash \w+, as recorded/,
@@ -152,6 +156,14 @@ describe('debugging a replay', function () {
       assert.match(script.file, /core\.\d+$/);
       const expected = [/SIGSEGV/, /put \(value=13\) at .*debuggee\.c:\d+/, /\$1 = 4/, /accept/];
       assertInOrder(await backtraces(server.command), expected);
+    });
+
+    it('writes the same from a checkpoint', async () => {
+      const { all } = await cli('fault --dump branched');
+      assert.match(all, /terminated by SIGSEGV.*as recorded/s);
+      assert.equal(read('branched/n1/data/journal'), '1\n2\n3\n4\n');
+      assert.equal(read('branched/n1/data/mapped'), '4');
+      assert.match(await backtraces(`gdb ${at('debuggee')} ${at('branched/n1/core')}`), /= 4\n/);
     });
 
     it('stops a panicking thread before it is gone', async () => {
@@ -261,6 +273,16 @@ describe('debugging a replay', function () {
         ['continue', /put \(value=2\)/],
       ]);
       assert.match(output, /Cannot step backwards/);
+    });
+
+    it('also runs backwards without checkpoints', async () => {
+      const steps = [
+        ['break put'],
+        ['reverse-continue', /put \(value=3\)/],
+        ['reverse-continue', /put \(value=2\)/],
+      ] as const;
+      const env = { DEBUGINFOD_URLS: '', DISSENT_SIM_CHECKPOINT_MB: '0' };
+      await session('lost --gdb n1', steps, { env });
     });
 
     it('leaves Ctrl-C to gdb, and no process behind when it is terminated', async () => {

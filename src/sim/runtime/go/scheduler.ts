@@ -53,8 +53,6 @@ export class GoScheduler {
   isInterrupted = false;
   readonly #process: VirtualProcess;
   readonly #memory: Memory;
-  readonly #goroutines: Goroutines;
-  readonly #sites: StallSites;
   readonly #loggedSites = new Set<number>();
   readonly #polling = new ClockPolling();
   /**
@@ -70,13 +68,18 @@ export class GoScheduler {
   constructor(process: VirtualProcess, memory: Memory) {
     this.#process = process;
     this.#memory = memory;
-    this.#goroutines = process.simulation.environment.goroutines ?? defaultGoroutines;
-    this.#sites = this.#goroutines.sites ?? allSites;
+  }
+
+  get #goroutines(): Goroutines {
+    return this.#process.simulation.environment.goroutines ?? defaultGoroutines;
+  }
+
+  get #sites(): StallSites {
+    return this.#goroutines.sites ?? allSites;
   }
 
   attach(state: number): void {
     this.#state = state;
-    this.#memory.set32(state + field.yieldBelow, threshold(this.#goroutines.yields));
     this.beforeTurn();
     // Stalls begin with the second turn: they would stretch the initialization of packages to
     // seconds.
@@ -93,6 +96,7 @@ export class GoScheduler {
     this.#turnStartNs = this.#process.nowNs();
     if (this.#state === undefined) return;
     this.#setStalls(false);
+    this.#memory.set32(this.#state + field.yieldBelow, threshold(this.#goroutines.yields));
     this.#memory.set32(this.#state + field.random, this.#process.bits('goroutines'));
   }
 

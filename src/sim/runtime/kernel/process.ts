@@ -101,6 +101,7 @@ export class VirtualProcess {
   /** Blocks the process, as a synchronous system call does. */
   block(ns: number): void {
     this.#busyUntilNs = this.nowNs() + Math.ceil(ns);
+    this.simulation.reachedNs = Math.max(this.simulation.reachedNs, this.#busyUntilNs);
   }
 
   /**

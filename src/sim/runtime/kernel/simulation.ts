@@ -48,7 +48,9 @@ export class Simulation {
   readonly timeline: SimTimeline = new SimTimeline(turnsOf(() => this.harness));
   readonly hash = new TraceHash();
   readonly work = new WorkMeter();
-  readonly environment: Environment;
+  environment: Environment;
+  /** The latest time to which a blocking call has taken a process ahead of the timeline. */
+  reachedNs = 0;
   readonly halfOpen: boolean;
   readonly network: TcpNetwork;
   /** Runs the adapter, the workload and the faults. */
@@ -131,6 +133,12 @@ export class Simulation {
     const problem = `cause more than ${eventsPerSecondMax} events in one virtual second, probably in an endless exchange`;
     const reached = (): void => this.abort(cannotSimulate('the nodes', problem));
     this.timeline.limitEvents({ count: eventsPerSecondMax, withinNs: 1e9, reached });
+  }
+
+  /** From now on, random choices follow this seed, and delays and thread switches these options. */
+  reseed(seed: number, environment: Environment): void {
+    this.timeline.course = mixName(seed, 'course') | 0;
+    this.environment = environment;
   }
 
   addMachine(name: string): Machine {

@@ -43,6 +43,11 @@ export class WorkMeter {
     this.onTurn?.(realMs);
   }
 
+  /** Charges no account for the time since the previous turn. */
+  skipRealTime(): void {
+    this.#turnMs = undefined;
+  }
+
   byName(cost: 'steps' | 'realMs'): ReadonlyMap<string, number> {
     return new Map([...this.#accounts].map(([name, account]) => [name, account[cost]]));
   }

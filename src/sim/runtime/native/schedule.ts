@@ -5,7 +5,7 @@
 
 import { command } from '#packages/syscall-shim/protocol';
 import { draw } from '../../mix.ts';
-import { allSites, defaultGoroutines, type Goroutines } from '../../options.ts';
+import { allSites, defaultGoroutines } from '../../options.ts';
 import type { Draws } from '../kernel/draws.ts';
 import type { VirtualProcess } from '../kernel/process.ts';
 import type { Channel } from './shim/channel.ts';
@@ -23,18 +23,16 @@ export const hasQuietCalls = ({ simulation }: VirtualProcess): boolean =>
 export class ThreadSchedule {
   readonly #process: VirtualProcess;
   readonly #channel: Channel;
-  readonly #options: Goroutines;
   readonly #stallsFromNs: number;
   readonly #draws: Draws;
   #turnNs = -1;
+  #yields = -1;
   #stalls = -1;
 
   constructor(process: VirtualProcess, channel: Channel) {
-    const { goroutines = defaultGoroutines } = process.simulation.environment;
     this.#process = process;
     this.#channel = channel;
     this.#draws = process.machine.drawsFor('threads');
-    this.#options = process.isAuxiliary ? defaultGoroutines : goroutines;
     this.#stallsFromNs = process.nowNs() + startNs;
   }
 
@@ -46,17 +44,20 @@ export class ThreadSchedule {
     if (turnNs === this.#turnNs) return;
     this.#turnNs = turnNs;
     const process = this.#process;
-    const { yields, stallMs, sites = allSites } = this.#options;
+    const { goroutines = defaultGoroutines } = process.simulation.environment;
+    const options = process.isAuxiliary ? defaultGoroutines : goroutines;
+    const { yields, stallMs, sites = allSites } = options;
     const nowNs = process.nowNs();
     const canStall = nowNs >= this.#stallsFromNs && nowNs < process.simulation.stallsUntilNs;
-    const stalls = canStall ? this.#options.stalls : 0;
-    if (stalls !== this.#stalls)
+    const stalls = canStall ? options.stalls : 0;
+    if (stalls !== this.#stalls || yields !== this.#yields)
       this.#channel.queue(
         command.rates,
         outOf32Bits(yields),
         outOf32Bits(stalls),
         Number(hasQuietCalls(process)),
       );
+    this.#yields = yields;
     this.#stalls = stalls;
     // The seed also feeds `getrandom`, where 32 bits alone would soon repeat a UUID.
     const high = (Math.floor(nowNs / seedPeriodNs) + process.key) & 0xf_ffff;

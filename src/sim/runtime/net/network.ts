@@ -246,9 +246,10 @@ export class TcpNetwork implements FaultyLinks {
     const name = `${from}->${to}`;
     let route = this.#routes.get(name);
     if (route === undefined) {
-      const { latencyMs, clientLatencyMs, loss } = this.#simulation.environment.network;
+      const { clientLatencyMs, loss } = this.#simulation.environment.network;
       const isPeer = from !== to && this.#hosts.has(from) && this.#hosts.has(to);
-      const spread = isPeer ? latencyMs : from === to ? loopbackMs : clientLatencyMs;
+      const fixedMs = from === to ? loopbackMs : clientLatencyMs;
+      const spread = () => (isPeer ? this.#simulation.environment.network.latencyMs : fixedMs);
       route = new Route(from, to, mixName(this.#key, name), spread, isPeer ? loss : 0);
       route.endsAtNode = this.#hosts.has(to);
       route.isDestinationOff = from !== to && this.#off.has(to);

@@ -45,11 +45,11 @@ export class Route {
   sentBytes = 0;
   /** The connections that faults have reset. */
   severed = 0;
-  readonly #latencyMs: Spread;
+  readonly #latencyMs: () => Spread;
   readonly #loss: number;
   #freeNs = 0;
 
-  constructor(from: string, to: string, key: number, latencyMs: Spread, loss: number) {
+  constructor(from: string, to: string, key: number, latencyMs: () => Spread, loss: number) {
     this.from = from;
     this.to = to;
     this.key = key;
@@ -69,7 +69,7 @@ export class Route {
 
   arrivalNs(sentNs: number, bytes: number, bits: number): number {
     const { latencyMs = 0, jitterMs = 0, bytesPerSecond } = this.quality;
-    const ms = draw(this.#latencyMs, bits) + latencyMs + jitterMs * unit(mix(bits, jitterSalt));
+    const ms = draw(this.#latencyMs(), bits) + latencyMs + jitterMs * unit(mix(bits, jitterSalt));
     const delayNs = Math.round(ms * 1e6) + this.#stallNs(bits);
     if (bytesPerSecond === undefined) return sentNs + delayNs;
     this.#freeNs = Math.max(sentNs, this.#freeNs) + Math.ceil((bytes * 1e9) / bytesPerSecond);

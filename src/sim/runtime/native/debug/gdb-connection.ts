@@ -11,14 +11,26 @@ export const fromHex = (digits = ''): number => Number.parseInt(digits, 16);
 const escaped = (character: string): string =>
   `}${String.fromCharCode(character.charCodeAt(0) ^ 0x20)}`;
 
+/** What another process needs to take over the descriptor. */
+export interface ConnectionState {
+  readonly unread: string;
+  readonly acknowledges: boolean;
+}
+
 export class GdbConnection {
   readonly #fd: number;
   readonly #chunk = Buffer.alloc(packetBytes);
-  #unread = '';
-  #acknowledges = true;
+  #unread: string;
+  #acknowledges: boolean;
 
-  constructor(fd: number) {
+  constructor(fd: number, state: ConnectionState = { unread: '', acknowledges: true }) {
     this.#fd = fd;
+    this.#unread = state.unread;
+    this.#acknowledges = state.acknowledges;
+  }
+
+  get state(): ConnectionState {
+    return { unread: this.#unread, acknowledges: this.#acknowledges };
   }
 
   /** gdb ignores a stray acknowledgement, but the parent process waits for it. */

@@ -86,12 +86,15 @@ function stopReply({ signal, tid, reason }: Stopped): string {
 
 export class GdbStub {
   /** They outlive a process: after a restart, the program has the same addresses. */
-  readonly breakpoints = new Set<number>();
+  readonly breakpoints: Set<number>;
   readonly #connection: GdbConnection;
-  #isAttached = false;
+  #isAttached: boolean;
   #selectedTid = 0;
 
-  constructor(connection: GdbConnection) {
+  /** `breakpoints`: those of a session that an earlier run has begun. */
+  constructor(connection: GdbConnection, breakpoints?: ReadonlySet<number>) {
+    this.breakpoints = new Set(breakpoints);
+    this.#isAttached = breakpoints !== undefined;
     this.#connection = connection;
   }
 

@@ -8,20 +8,39 @@ import type { Stop } from './stops.ts';
 
 export interface Position {
   readonly moment: number;
-  /** Both are omitted at the moment itself. */
-  readonly stop?: Stop;
-  readonly previous?: Position;
+  /** Of the moment, or earlier. */
+  readonly timeNs: number;
+  /** All positions of a moment share this list, which keeps growing. */
+  readonly stops: Stop[];
+  /** How many of those lead here. */
+  readonly count: number;
 }
+
+export const atMoment = (moment: number, timeNs: number): Position => ({
+  moment,
+  timeNs,
+  stops: [],
+  count: 0,
+});
+
+/** `latest` must be the last position of its moment so far. */
+export const afterStop = (latest: Position, stop: Stop): Position => ({
+  ...latest,
+  count: latest.stops.push(stop),
+});
+
+/** Undefined at the moment itself. */
+export const stopAt = ({ stops, count }: Position): Stop | undefined => stops[count - 1];
 
 /** Recognizes a position in another run. */
 export class Route {
   readonly #moment: number;
   /** The next one is last. */
-  readonly #stops: Stop[] = [];
+  readonly #stops: Stop[];
 
-  constructor(goal: Position) {
-    this.#moment = goal.moment;
-    for (let at: Position | undefined = goal; at?.stop; at = at.previous) this.#stops.push(at.stop);
+  constructor({ moment, stops, count }: Position) {
+    this.#moment = moment;
+    this.#stops = stops.slice(0, count).reverse();
   }
 
   /** The address that needs a breakpoint when the run continues from here. */
@@ -30,9 +49,9 @@ export class Route {
   }
 
   /** Call it at each moment and stop. Returns whether that is the goal, or beyond it. */
-  arrives({ moment, stop }: Position): boolean {
-    if (moment !== this.#moment) return moment > this.#moment;
-    const next = this.#stops.at(-1);
+  arrives(position: Position): boolean {
+    if (position.moment !== this.#moment) return position.moment > this.#moment;
+    const [next, stop] = [this.#stops.at(-1), stopAt(position)];
     if (next?.tid === stop?.tid && next?.pc === stop?.pc) this.#stops.pop();
     return this.#stops.length === 0;
   }

@@ -1,16 +1,16 @@
 /**
- * Runs one node's server under gdb's control, across its restarts. A session outlives a run: for
- * `reverse-continue`, one new run lists the earlier breakpoint hits, and another stops at the last.
+ * Runs one node's server under gdb's control, across its restarts. For `reverse-continue`, new runs
+ * scan for breakpoint hits from ever earlier checkpoints, and a further run stops at the last hit.
  */
 
 import type { Guest } from '../guest.ts';
 import { signals } from '../processes/signals.ts';
-import { GdbConnection } from './gdb-connection.ts';
+import { type ConnectionState, GdbConnection } from './gdb-connection.ts';
 import { GdbStub, type Resumption, type StopReport } from './gdb-stub.ts';
 import { mappingsOf } from './memory.ts';
 import { describeMoment, isOriginal, type Moment, type MomentObserver, nodeOf } from './moments.ts';
 import { panicEntriesOf } from './panics.ts';
-import { type Position, Route } from './position.ts';
+import { afterStop, atMoment, type Position, Route, stopAt } from './position.ts';
 import type { Stop } from './stops.ts';
 
 export interface GdbTarget {
@@ -21,10 +21,36 @@ export interface GdbTarget {
   readonly lastMoment: number;
   /** Time 0 of the report on the simulation's timeline. */
   readonly originNs: number;
+  /** Replaces `start` in a later run of the session. */
+  readonly rewound?: Rewound;
 }
 
-/** Aborts a run that the session needs to begin again. */
-export class Rewind extends Error {}
+/** The hits before a position, which save a run for each further `reverse-continue`. */
+interface Scanned {
+  readonly breakpoints: ReadonlySet<number>;
+  readonly hits: Position[];
+  /** Undefined if the scan began at the start of the run. */
+  readonly from: Position | undefined;
+}
+
+/** The state of a session, for its next run. That may be in another process. */
+interface Rewound {
+  readonly kind: 'scan' | 'seek';
+  readonly goal: Position;
+  readonly earlier: Scanned | undefined;
+  readonly breakpoints: ReadonlySet<number>;
+  readonly connection: ConnectionState;
+}
+
+/** Aborts a run. The session continues in a run with this target. */
+export class Rewind extends Error {
+  readonly target: GdbTarget;
+
+  constructor(target: GdbTarget) {
+    super('gdb has asked to go back');
+    this.target = target;
+  }
+}
 
 type Mode =
   | { readonly kind: 'start' }
@@ -58,24 +84,28 @@ export class GdbSession implements MomentObserver {
   readonly #stub: GdbStub;
   readonly #takeInterrupt: () => boolean;
   #mode: Mode = { kind: 'start' };
-  #position: Position = { moment: 0 };
+  #position = atMoment(0, 0);
   #timeNs = 0;
   #guest: Guest | undefined;
   #isEnding = false;
   #isRewinding = false;
-  /** The hits before this position, which save a run for each further `reverse-continue`. */
-  #earlier: { readonly breakpoints: ReadonlySet<number>; readonly hits: Position[] } | undefined;
+  #earlier: Scanned | undefined;
+  readonly #checkpointNs: number | undefined;
+  #firstMoment: number | undefined;
 
-  /** `takeInterrupt` tells whether the user has pressed Ctrl-C since its last call. */
-  constructor(target: GdbTarget, fd: number, takeInterrupt: () => boolean) {
+  /**
+   * `takeInterrupt` tells whether the user has pressed Ctrl-C since its last call. `checkpointNs`:
+   * where the run begins, unless at its start.
+   */
+  constructor(target: GdbTarget, fd: number, takeInterrupt: () => boolean, checkpointNs?: number) {
+    const { rewound } = target;
     this.#target = target;
-    this.#connection = new GdbConnection(fd);
-    this.#stub = new GdbStub(this.#connection);
+    this.#connection = new GdbConnection(fd, rewound?.connection);
+    this.#stub = new GdbStub(this.#connection, rewound?.breakpoints);
     this.#takeInterrupt = takeInterrupt;
-  }
-
-  beginRun(): void {
-    this.#isRewinding = false;
+    this.#checkpointNs = checkpointNs;
+    this.#earlier = rewound?.earlier;
+    if (rewound) this.#mode = { kind: rewound.kind, route: new Route(rewound.goal), hits: [] };
   }
 
   onMoment(guest: Guest, moment: Moment): void {
@@ -84,7 +114,8 @@ export class GdbSession implements MomentObserver {
     if (guest.program?.file.path !== path || !isOriginal(guest)) return;
     const isNew = guest !== this.#guest;
     this.#guest = guest;
-    this.#position = { moment: moment.index };
+    this.#firstMoment ??= moment.index;
+    this.#position = atMoment(moment.index, moment.timeNs);
     this.#isEnding = moment.kind === 'exit' || moment.kind === 'kill';
     this.#timeNs = moment.timeNs;
     if (this.#mode.kind === 'start') {
@@ -100,8 +131,8 @@ export class GdbSession implements MomentObserver {
 
   onStop(guest: Guest, stop: Stop): void {
     // The child of a fork inherits the breakpoints.
-    if (guest !== this.#guest) return setBreakpoints(guest, []);
-    this.#position = { moment: this.#position.moment, stop, previous: this.#position };
+    if (guest !== this.#guest || this.#isRewinding) return setBreakpoints(guest, []);
+    this.#position = afterStop(this.#position, stop);
     this.#timeNs = guest.tree.process.simulation.timeline.nowNs();
     const mode = this.#mode;
     if (mode.kind !== 'forward') this.#proceed(guest, this.#retrace(guest));
@@ -140,11 +171,13 @@ export class GdbSession implements MomentObserver {
       return { signal: signals.SIGINT };
     }
     const hasArrived = mode.route.arrives(position);
-    if (mode.kind === 'seek') return hasArrived ? (position.stop ? hit : beginning) : undefined;
+    if (mode.kind === 'seek') return hasArrived ? (stopAt(position) ? hit : beginning) : undefined;
     const { breakpoints } = this.#stub;
-    const pc = position.stop?.pc;
+    const pc = stopAt(position)?.pc;
     if (hasArrived) {
-      this.#earlier = { breakpoints: new Set(breakpoints), hits: mode.hits };
+      const ns = this.#checkpointNs;
+      const from = ns === undefined ? undefined : atMoment(this.#firstMoment ?? 0, ns);
+      this.#earlier = { breakpoints: new Set(breakpoints), hits: mode.hits, from };
       this.#rewind(guest);
     } else if (pc !== undefined && breakpoints.has(pc) && !isInLinker(guest, pc)) {
       mode.hits.push(position);
@@ -152,16 +185,26 @@ export class GdbSession implements MomentObserver {
     return undefined;
   }
 
-  #rewind(guest: Guest): void {
+  #nextRun(): Pick<Rewound, 'kind' | 'goal'> {
     const earlier = this.#earlier;
-    this.#mode =
-      earlier?.breakpoints.symmetricDifference(this.#stub.breakpoints).size === 0
-        ? { kind: 'seek', route: new Route(earlier.hits.pop() ?? { moment: 0 }) }
-        : { kind: 'scan', route: new Route(this.#position), hits: [] };
+    if (earlier?.breakpoints.symmetricDifference(this.#stub.breakpoints).size !== 0)
+      return { kind: 'scan', goal: this.#position };
+    const last = earlier.hits.pop();
+    if (last === undefined && earlier.from) return { kind: 'scan', goal: earlier.from };
+    return { kind: 'seek', goal: last ?? atMoment(0, 0) };
+  }
+
+  #rewind(guest: Guest): void {
+    const rewound = {
+      ...this.#nextRun(),
+      earlier: this.#earlier,
+      breakpoints: this.#stub.breakpoints,
+      connection: this.#connection.state,
+    };
     this.#isRewinding = true;
     const { simulation } = guest.tree.process;
     simulation.freeze();
-    simulation.abort(new Rewind());
+    simulation.abort(new Rewind({ ...this.#target, rewound }));
   }
 
   /** Serves gdb if there is a report, and then prepares the guest to run. */
