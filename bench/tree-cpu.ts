@@ -24,8 +24,9 @@ export const childrenOf = (pid: number): number[] =>
 function sample(pid: number, ticks: Map<number, number>): void {
   try {
     const [name = '', rest = ''] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ');
-    // Simulated programs are too short-lived for sampling, but their launcher waits for them.
-    const isLauncher = name.endsWith('(dissent-shim');
+    // Simulated programs and branches are too short-lived for sampling, but their launcher or their
+    // checkpoint waits for them.
+    const isLauncher = /\(dissent-(?:shim|checkpt)$/.test(name);
     const times = rest.split(' ').slice(11, isLauncher ? 15 : 13);
     ticks.set(
       pid,

@@ -20,6 +20,7 @@ const documented: Readonly<Record<string, string>> = {
   envelope: 'adapter-reference.md',
   minSuccesses: 'formats.md',
   sentinel: 'formats.md',
+  startSeed: 'checkpoints.md',
 };
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));

@@ -14,6 +14,7 @@ import { ignoreInterruption, Workers } from '../worker/workers.ts';
 import { cheapFirst } from './first-test.ts';
 import { startsJvms } from './generate/costly-clients.ts';
 import { isGo, programStrategy } from './generate/program.ts';
+import { isStartCostly, type ProbedSubject } from './generate/shared-start.ts';
 import type { Strategy } from './generate/strategy.ts';
 import { type Measurement, measuredMs, planProtocol } from './protocol-depth.ts';
 import { openReal, type RealSettings, realHistory } from './real.ts';
@@ -139,14 +140,16 @@ async function probe(
   strategy: Strategy,
   trial: Trial,
   workers: Workers,
-): Promise<Partial<HuntSubject>> {
+): Promise<Partial<ProbedSubject>> {
   if (strategy === programStrategy) {
     const probing = workers.call('simulatedTrial', strategy.generate(subject, 1));
-    const { isNative, supported, host } = (await probing.catch(ignoreInterruption)) ?? {};
+    const probed = (await probing.catch(ignoreInterruption)) ?? {};
+    const { isNative, supported, host } = probed;
     const hasCostlyClients = startsJvms(subject, host);
     return {
       ...(isNative && { isNative }),
       ...(hasCostlyClients && { hasCostlyClients }),
+      ...(isStartCostly(probed) && { hasCostlyStart: true }),
       ...supported,
     };
   }

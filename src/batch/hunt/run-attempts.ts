@@ -1,5 +1,7 @@
 /** Generates, runs and checks the tests of a simulated hunt, in a worker thread. */
 
+import type { SimulatedOutcome } from '../../run/outcome.ts';
+import { notDeterministic, noteExecution } from '../../run/programs/run-program.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Attempt, Origin } from './attempt.ts';
 import { isHarnessError, unfinished } from './harness-errors.ts';
@@ -23,11 +25,41 @@ export type AttemptOptions = Pick<
  */
 const verifiedEvery = 50;
 
+let usesCheckpoints = true;
+
 /** Built-in algorithms hash their events only on request. */
 async function unshrunkOf({ spec, outcome }: Run, seed: number): Promise<Repro> {
   const { traceHash = '' } = outcome.traceHash ? outcome : await runSimulated(spec, { hash: true });
   const run = { spec, outcome: { ...outcome, traceHash } };
   return reproOf(run, { ...originOf(run), seed });
+}
+
+/**
+ * A branch counts only if its repro would replay it, so each failure and a sample of the others run
+ * again from the start, in a fresh process.
+ */
+async function runVerified(
+  spec: TestSpec,
+  options: AttemptOptions,
+  isNative: boolean,
+  seed: number,
+): Promise<SimulatedOutcome> {
+  const outcome = await runSimulated(spec, { ...options, usesCheckpoints }).catch(inconclusive);
+  const { traceHash, verdict } = outcome;
+  const isBranch = outcome.branchedAtNs !== undefined;
+  const isSampled = seed % verifiedEvery === 0;
+  const isDue = isBranch ? isSampled || newSymptoms(verdict).length > 0 : isSampled && isNative;
+  if (!isDue || traceHash === undefined) return outcome;
+  noteExecution(spec, traceHash);
+  // If a program is not deterministic, this rejects, and no later result counts either.
+  const again = await runSimulated(spec, { ...options, isVerified: true });
+  if (again.traceHash === traceHash) return outcome;
+  if (!isBranch) throw notDeterministic(spec, 'Two further runs were identical.');
+  usesCheckpoints = false;
+  process.stderr.write(
+    `warning: a branch for seed ${seed} differs from its run from the start, so its worker continues without checkpoints\n`,
+  );
+  return again;
 }
 
 async function attempt(
@@ -36,10 +68,7 @@ async function attempt(
   spec: TestSpec,
   options: AttemptOptions,
 ): Promise<Attempt> {
-  const isVerified = subject.isNative === true && seed % verifiedEvery === 0;
-  const running = runSimulated(spec, { ...options, isVerified });
-  // If a program is not deterministic, no later result counts either.
-  const outcome = await (isVerified ? running : running.catch(inconclusive));
+  const outcome = await runVerified(spec, options, subject.isNative === true, seed);
   const { verdict, endNs, coverage, features } = outcome;
   const run = { spec, outcome };
   const facts = factsOf(run, subject);

@@ -34,6 +34,8 @@ export interface SimulatedOptions {
    * differ.
    */
   readonly isVerified?: boolean;
+  /** Programs: whether the run may branch from an earlier one of this thread. */
+  readonly usesCheckpoints?: boolean;
   /** Built-in algorithms: called with every message, disk operation and process change. */
   readonly witness?: (event: SimEvent) => void;
   /** Built-in algorithms: called with every protocol event. */
@@ -127,6 +129,7 @@ async function outcomeOf(
     features: options.features,
     coversLines: options.coversLines,
     findsPoints: options.findsPoints,
+    usesCheckpoints: options.usesCheckpoints,
     hash: options.hash === true,
     isVerified: options.isVerified === true,
     // Even if liveness is not checked, so that the run stays the same.

@@ -4,6 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
+import { armedLate } from '#src/batch/hunt/crash-points/derive';
 import { runReal } from '#src/batch/hunt/run-real';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { buildSpec, loadSystemFile } from '#src/index';
@@ -66,6 +67,19 @@ describe('crash points', function () {
     assert.equal(outcome.verdict.by, 'checker');
     assert.ok(hitsIn(outcome).includes(recoveryPoint));
     assert.equal((await runSimulated(spec)).traceHash, outcome.traceHash);
+  });
+
+  it('a trigger that is armed just before its point gives the same execution', async () => {
+    const spec = testOf('window', []);
+    const { sightings } = await runSimulated(spec, { findsPoints: true });
+    const route = { ...sightings.find(({ on }) => on.after === window.after), spec };
+    const early = {
+      ...spec,
+      schedule: [at(window, { kind: 'kill' }, { at: route.sinceMs + 1e-5 })],
+    };
+    const late = armedLate(early, route, 40);
+    assert.ok(late.schedule[0].at > early.schedule[0].at);
+    assert.equal((await runSimulated(late)).traceHash, (await runSimulated(early)).traceHash);
   });
 
   it('one fsync fails, and a node that exits because of it is restarted', async () => {

@@ -110,3 +110,20 @@ export function deriveTest(random: Random, derivation: Derivation): TestSpec {
   const spec = finalChecks?.includes('reconfiguration') ? route.spec : plain;
   return { ...spec, focus: 'crash-point', time: endMs / 1000, schedule };
 }
+
+/**
+ * A derived test with the same execution, whose triggers are armed just before the point, so that
+ * it can branch from its route there. Undefined if that gains nothing.
+ */
+export function armedLate(test: TestSpec, route: Route, t: number): TestSpec | undefined {
+  // A process that blocks in disk calls reaches the point ahead of the timeline, and on a slow disk
+  // far ahead.
+  const prefix = prefixOf(route, t);
+  const isSlow = prefix.some(({ fault }) => fault.kind === 'disk');
+  const [earlyMs, lateMs] = [route.sinceMs + armingMs, Math.floor(route.ms - t / 2)];
+  if (worldKindOf(test).hasHosts || isSlow || lateMs <= earlyMs) return undefined;
+  const schedule = test.schedule.map((entry, i) =>
+    i >= prefix.length && entry.on && entry.at === earlyMs ? { ...entry, at: lateMs } : entry,
+  );
+  return { ...test, schedule };
+}

@@ -14,9 +14,10 @@ import type { CrashPointCoverage } from '../../formats/hunt-coverage.ts';
 import { declaredSpace } from '../generate/declared.ts';
 import { isElectionLayout } from '../generate/focus.ts';
 import { adapterFaultSpace, focusFor, kindsOf } from '../generate/swarm.ts';
+import { newSymptoms } from '../known/match.ts';
 import type { HuntSubject } from '../subject.ts';
 import { Catalog, cheapest } from './catalog.ts';
-import { deriveTest } from './derive.ts';
+import { armedLate, deriveTest } from './derive.ts';
 import { PointStore } from './store.ts';
 
 /** What the search needs to know of a finished test. */
@@ -48,6 +49,24 @@ const isAimed = (seed: number): boolean => ((seed % 2 ** 32) * 0.618_033_988_75)
  * so neither does the test.
  */
 const lagAt = (tests: number): number => Math.min(128, 2 + Math.floor(tests / 8));
+
+interface Derived {
+  readonly spec: TestSpec;
+  /** See `armedLate`. */
+  readonly late: TestSpec | undefined;
+}
+
+/** A repro needs the early triggers, because shrinking and edits move its point. */
+async function runDerived<T extends Observed | undefined>(
+  { spec, late }: Derived,
+  run: (spec: TestSpec) => Promise<T>,
+): Promise<T> {
+  const isNew = (one: T): boolean => one !== undefined && newSymptoms(one.verdict).length > 0;
+  const observed = await run(late ?? spec);
+  if (late === undefined || !isNew(observed)) return observed;
+  const again = await run(spec);
+  return isNew(again) ? again : observed;
+}
 
 export class CrashPointSearch {
   readonly #subject: HuntSubject;
@@ -90,8 +109,9 @@ export class CrashPointSearch {
         isAimed(seed) &&
         !isElectionLayout(focusFor(this.#subject, this.#world, seed));
       if (isDue) await this.#learnAllBut(lagAt(this.#tests));
-      const spec = isDue ? this.#derive(seed) : undefined;
-      const one = { isDerived: spec !== undefined, result: run(spec) };
+      const derived = isDue ? this.#derive(seed) : undefined;
+      const result = derived ? runDerived(derived, run) : run(undefined);
+      const one = { isDerived: derived !== undefined, result };
       this.#tests += 1;
       this.#unseen.push(one);
       return one;
@@ -120,7 +140,7 @@ export class CrashPointSearch {
       .filter(({ faults }) => faults.length > 0);
   }
 
-  #derive(seed: number): TestSpec | undefined {
+  #derive(seed: number): Derived | undefined {
     const random = independentStream(seed, 'crash-point');
     const aim = this.#catalog.take(random);
     if (aim === undefined) return undefined;
@@ -129,7 +149,8 @@ export class CrashPointSearch {
     const others = this.#catalog
       .along(route.spec, random)
       .filter(({ point }) => point !== aim.point);
-    return deriveTest(random, { aim, route, others, space, time: this.#subject.time });
+    const spec = deriveTest(random, { aim, route, others, space, time: this.#subject.time });
+    return { spec, late: armedLate(spec, route, space.t) };
   }
 
   async #learnAllBut(count: number): Promise<void> {

@@ -14,9 +14,11 @@ const maxRestartMs = 10_000;
 const minClients = 3;
 
 /** `host` is what a trial run read, which also reveals a JVM behind a start script. */
-export const startsJvms = ({ system }: HuntSubject, host: HostInputs | undefined): boolean =>
-  adapterOf(system)?.clientProgram !== undefined &&
+export const hasJvm = (host: HostInputs | undefined): boolean =>
   Object.keys(host?.files ?? {}).some((file) => file.endsWith('/libjvm.so'));
+
+export const startsJvms = ({ system }: HuntSubject, host: HostInputs | undefined): boolean =>
+  adapterOf(system)?.clientProgram !== undefined && hasJvm(host);
 
 type Generate = (subject: HuntSubject, seed: number) => TestSpec;
 

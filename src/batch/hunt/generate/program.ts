@@ -14,6 +14,7 @@ import { declaredSpace, toleratedKinds } from './declared.ts';
 import { withElections } from './election-test.ts';
 import { withFinalChecks } from './final-checks.ts';
 import { shuffledKinds, withScheduleStyle } from './schedule.ts';
+import { startSeedOf } from './shared-start.ts';
 import { type FaultSpace, faultSpaceOf } from './space.ts';
 import type { SimulatedStrategy } from './strategy.ts';
 import { adapterFaultSpace, focusFor, generateAdapterTest, kindsOf } from './swarm.ts';
@@ -114,11 +115,12 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
   const random: Streams = (name) => independentStream(seed, `program/${name}`);
   const declared = declaredSpace(subject);
   if (declared !== undefined) {
-    return generateAdapterTest(subject, declared, seed, {
-      ...drawSimulation(subject, random),
-      oddValues: false,
-      world: 'sim',
-    });
+    const drawn = drawSimulation(subject, random);
+    // A connection keeps its segment size, so these are the tests with a start of their own.
+    const startSeed = drawn.sim.network.segmentBytes ? undefined : startSeedOf(subject, seed);
+    const settings = { ...drawn, oddValues: false, world: 'sim' } as const;
+    const test = generateAdapterTest(subject, declared, seed, settings, startSeed);
+    return startSeed === undefined ? test : { ...test, startSeed };
   }
   const sizes = random('sizes');
   const nodes = fittingNodes(subject, pick(sizes, [3, 3, 5]));

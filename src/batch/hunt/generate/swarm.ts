@@ -155,8 +155,10 @@ export function generateAdapterTest(
   space: HuntSpace,
   seed: number,
   settings: Partial<TestRequest> & Pick<TestSpec, 'world'>,
+  startSeed?: number,
 ): TestSpec {
-  const random = (name: string): Random => independentStream(seed, `real-swarm/${name}`);
+  const random = (name: string, from = seed): Random =>
+    independentStream(from, `real-swarm/${name}`);
   const [profile, kinds] = [profiles[settings.world], kindsOf(subject, settings.world)];
   const name = focusFor(subject, settings.world, seed);
   const focus = foci[name];
@@ -169,7 +171,7 @@ export function generateAdapterTest(
   const limits = focus.limits ?? pick(random('limits'), ['lowest', undefined, undefined] as const);
   const draft = buildTest(subject, seed, {
     name: `hunt-${subject.system}`,
-    systemOptions: variedOptions(subject, space, random('options'), limits),
+    systemOptions: variedOptions(subject, space, random('options', startSeed), limits),
     ...workload,
     workloadOptions: withKeyLifetime(workload.workloadOptions, random('keys'), focus, {
       nodes,

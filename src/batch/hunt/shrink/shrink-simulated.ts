@@ -83,7 +83,7 @@ export const runCandidate = (
 ): Promise<SimulatedOutcome> =>
   runSimulated(
     { ...spec, checkTimeoutMs: Math.min(spec.checkTimeoutMs, candidateCheckMs) },
-    options,
+    { ...options, usesCheckpoints: true },
   ).catch(skipSeedFailure);
 
 /** `runnerOf` gets the detectors that can show the failure. */

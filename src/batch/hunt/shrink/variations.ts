@@ -119,7 +119,9 @@ export function variationOf(varied: Varied, number: number): TestSpec {
   const random = independentStream(number, 'variation');
   if (keepsSeed(varied, number)) return reshaped(varied.spec, number, random);
   const larger = largerTest(varied, number);
-  const reseeded = { ...(larger ?? varied.spec), seed: random.below(2 ** 31) };
+  // An edit changes the start too, so a rate must not depend on one.
+  const { startSeed: _, ...unshared } = larger ?? varied.spec;
+  const reseeded = { ...unshared, seed: random.below(2 ** 31) };
   const moved = withOtherSites(reseeded, fraction(random));
   if (larger) {
     const test = retimed(moved, random, 1.25);
