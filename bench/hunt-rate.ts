@@ -1,18 +1,21 @@
 /**
- * Tests per CPU minute of default simulated hunts, in this checkout and in another. Linux only.
+ * Tests and crash points per CPU minute of default simulated hunts, in this checkout and in
+ * another. Linux only.
  *
- *     node bench/hunt-rate.ts [--against CHECKOUT] [--systems etcd,nats,examples/systems/kv.yaml] [--seconds 120] [--seed 1]
+ *     node bench/hunt-rate.ts [--against CHECKOUT] [--systems etcd,nats,examples/systems/kv.yaml] [--seconds 120] [--runs N] [--seed 1] [--cache DIR]
  *
  * Each figure is of a whole `dissent hunt` command with one worker and this time budget, so it
- * includes start-up and the checkers. An earlier test builds a Go server.
+ * includes start-up and the checkers. `--runs` replaces the budget. An earlier test builds a Go
+ * server. `sim-cost:java` names a subject of that benchmark.
  */
 
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { aligned } from '#reports/kit/aligned';
 import type { HuntResult } from '#src/batch/formats/hunt-result';
+import { subjects } from './sim-cost/subjects.ts';
 import { withCpuTime } from './tree-cpu.ts';
 
 const { values } = parseArgs({
@@ -20,29 +23,40 @@ const { values } = parseArgs({
     against: { type: 'string' },
     systems: { type: 'string', default: 'etcd,nats,examples/systems/kv.yaml' },
     seconds: { type: 'string', default: '120' },
+    runs: { type: 'string' },
+    cache: { type: 'string', default: '.cache/sim-cost' },
     seed: { type: 'string', default: '1' },
   },
 });
 
-async function measure(root: string, system: string) {
+async function measure(root: string, name: string) {
+  const subject = subjects[/^sim-cost:(.*)/.exec(name)?.[1] ?? ''];
+  const { system = name, systemOptions } = subject?.prepare(resolve(values.cache), root) ?? {};
   using out = mkdtempDisposableSync(join(tmpdir(), 'dissent-bench-'));
   const run = (command: string, flags: string) =>
     withCpuTime(process.execPath, [
       join(root, 'bin/dissent.js'),
       command,
       system,
+      ...(systemOptions ? ['--system-options', JSON.stringify(systemOptions)] : []),
       ...`--world sim ${flags}`.split(' '),
       out.path,
     ]);
-  await run('test', '--nemesis none --time 0.1 --out');
-  const limits = `--time-budget ${values.seconds} --seed ${values.seed} --failures 1000 --shrink-budget 0.001`;
+  if (subject === undefined) await run('test', '--nemesis none --time 0.1 --out');
+  const budget = values.runs ? `--runs ${values.runs}` : `--time-budget ${values.seconds}`;
+  const limits = `${budget} --seed ${values.seed} --failures 1000 --shrink-budget 0.001`;
   const { stdout, stderr, cpuSeconds } = await run('hunt', `--json --workers 1 ${limits} --out`);
-  const { runs, failures = [] } = JSON.parse(stdout || '{}') as Partial<HuntResult>;
+  const {
+    runs,
+    failures = [],
+    crashPoints = [],
+  } = JSON.parse(stdout || '{}') as Partial<HuntResult>;
   if (runs === undefined) throw new Error(stderr);
   const rate = (60 * runs) / cpuSeconds;
+  const points = crashPoints.flatMap(({ covered }) => covered).length;
   return {
     rate,
-    text: `${rate.toFixed(0)} (${runs} in ${cpuSeconds.toFixed(0)} s, ${failures.length} failed)`,
+    text: `${rate.toFixed(1)} (${runs} in ${cpuSeconds.toFixed(0)} s, ${failures.length} failed, ${points} crash points)`,
   };
 }
 
@@ -52,6 +66,6 @@ const rows = [
 for (const system of values.systems.split(',')) {
   const own = await measure(join(import.meta.dirname, '..'), system);
   const other = values.against ? await measure(values.against, system) : undefined;
-  rows.push([system, own.text, ...(other ? [other.text, (own.rate / other.rate).toFixed(1)] : [])]);
+  rows.push([system, own.text, ...(other ? [other.text, (own.rate / other.rate).toFixed(2)] : [])]);
 }
 console.log(aligned(rows).join('\n'));
