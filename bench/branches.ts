@@ -3,7 +3,7 @@
  *
  *     npm run bench -- branches [--subjects raft-rs,hashicorp,python,etcd,java,postgres] [--branches 100] [--seed 8100] [--cache DIR]
  *
- * The subjects are those of `sim-cost`. It exits with 1 if a hash differs.
+ * A subject is one of `sim-cost`, or any other system. It exits with 1 if a hash differs.
  */
 
 import { join, resolve } from 'node:path';
@@ -37,8 +37,7 @@ async function timed(worker: SimWorker, spec: TestSpec, usesCheckpoints = false)
 
 async function compare(name: string): Promise<void> {
   const prepared = subjects[name]?.prepare(resolve(values.cache), join(import.meta.dirname, '..'));
-  if (prepared === undefined) throw new Error(`unknown subject ${name}`);
-  const system = await systemNamed(prepared.system);
+  const system = await systemNamed(prepared?.system ?? name);
   const hunted = {
     workload: 'register',
     ...prepared,
