@@ -1,8 +1,8 @@
 /** Compiles and instantiates Go programs, and adapts V8 to their large and growing memories. */
 
+import { readFileSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { outside } from '../kernel/running.ts';
-import { readSource } from '../loader/sources.ts';
 import { WebAssembly } from '../wasi/engine.ts';
 
 const flags = [
@@ -53,7 +53,8 @@ export class GoModule {
 
   constructor(file: string) {
     this.file = file;
-    this.#module = outside(() => new WebAssembly.Module(readSource(file)));
+    // It is named after its contents, and not watched: every worker's `go build` touches it.
+    this.#module = outside(() => new WebAssembly.Module(readFileSync(file)));
   }
 
   instantiate(importOf: (name: string) => Import): GoInstance {
