@@ -27,14 +27,25 @@ interface Task {
   readonly isInterrupted: boolean;
 }
 
-/** Saving a checkpoint, or starting a branch, costs about half of this CPU time. */
+/** Forking for a checkpoint, or for a branch, costs about a third of this CPU time. */
 const leastSavedMs = 300;
+
+/**
+ * What V8 optimizes in a branch is lost with it, so branches are slower than a warm worker. They
+ * must skip a start of this much CPU time, or else this share of the workload.
+ */
+const leastSkipped = { startMs: 600, share: 1 / 3 };
 
 /** In a long run, a checkpoint also saves at least this share of the CPU time so far. */
 const leastSavedShare = 0.1;
 
 /** Our tests save checkpoints by virtual time, whatever they cost. */
 const forcedIntervalNs = 1e6 * Number(process.env['DISSENT_TEST_CHECKPOINT_MS']);
+
+const skipsEnough = ({ spec }: ProgramJob, point: BranchPoint): boolean =>
+  forcedIntervalNs > 0 ||
+  point.kind !== 'workload' ||
+  point.ms >= leastSkipped.share * 1000 * spec.time;
 
 const jobsRemembered = 100;
 
@@ -95,7 +106,8 @@ export class Branches {
   /** Call it at each point of the job of `run`. In a new branch, it returns the branch's job. */
   pass(point: BranchPoint): ProgramJob | undefined {
     const job = this.#job;
-    if (job === undefined || !this.#willRecur(job, point)) return undefined;
+    if (job === undefined || !skipsEnough(job, point) || !this.#willRecur(job, point))
+      return undefined;
     const savedMs = this.#savedMs(point);
     if (savedMs === undefined) return undefined;
     this.#savedNs = point.timeNs;
@@ -133,6 +145,7 @@ export class Branches {
     const beforeNs = job.debug ? latestStartNs(job.debug) : Infinity;
     return this.#checkpoints
       .list()
+      .filter(({ label }) => skipsEnough(job, label.point))
       .toSorted((a, b) => b.label.point.timeNs - a.label.point.timeNs)
       .find(
         ({ label }) => label.point.timeNs < beforeNs && commonPrefix(label.job, job)(label.point),
@@ -176,7 +189,7 @@ export class Branches {
   }
 
   /** Undefined if a checkpoint here would not repay its cost. */
-  #savedMs({ timeNs }: BranchPoint): number | undefined {
+  #savedMs({ kind, timeNs }: BranchPoint): number | undefined {
     if (forcedIntervalNs > 0)
       return timeNs < this.#savedNs + forcedIntervalNs ? undefined : leastSavedMs;
     const nowMs = performance.now();
@@ -185,7 +198,8 @@ export class Branches {
     const { begun } = this.#cpuMs;
     this.#cpuMs.saved = Math.min(this.#cpuMs.saved, cpuMs);
     const savedMs = cpuMs - this.#cpuMs.saved;
-    const lackingMs = Math.max(leastSavedMs, leastSavedShare * (cpuMs - begun)) - savedMs;
+    const leastMs = kind === 'start' ? leastSkipped.startMs : leastSavedMs;
+    const lackingMs = Math.max(leastMs, leastSavedShare * (cpuMs - begun)) - savedMs;
     this.#notBeforeMs = nowMs + lackingMs;
     return lackingMs > 0 ? undefined : savedMs;
   }
