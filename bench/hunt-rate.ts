@@ -44,7 +44,7 @@ async function measure(root: string, name: string) {
     ]);
   if (subject === undefined) await run('test', '--nemesis none --time 0.1 --out');
   const budget = values.runs ? `--runs ${values.runs}` : `--time-budget ${values.seconds}`;
-  const limits = `${budget} --seed ${values.seed} --failures 1000 --shrink-budget 0.001`;
+  const limits = `${budget} --seed ${values.seed} --known published --failures 1000 --shrink-budget 0.001`;
   const { stdout, stderr, cpuSeconds } = await run('hunt', `--json --workers 1 ${limits} --out`);
   const {
     runs,
