@@ -212,6 +212,16 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
     { program: 'node build/dissent/src/app.js' },
   ],
   [
+    'one that runs with tsx',
+    { 'package.json': '{"devDependencies": {"tsx": "4"}}', 'http/index.ts': 'util.parseArgs({})' },
+    { program: 'node --import tsx http/index.ts', build: '(test -d node_modules || npm install)' },
+  ],
+  [
+    'an entry point in setup.py',
+    { 'setup.py': 'setup(entry_points={"console_scripts": ["kv = kv:main"]})', 'kv.py': '' },
+    { program: `python3 ${callsMain}` },
+  ],
+  [
     'another build system',
     { Makefile: '', 'package.json': '{}' },
     { program: './server', build: 'make' },

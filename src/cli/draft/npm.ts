@@ -75,8 +75,9 @@ export const npm: Toolchain = {
     const named = [...declared, ...filesNamedIn(fields['scripts'])];
     const tool = has(tree, 'pnpm-lock.yaml') ? 'pnpm' : has(tree, 'yarn.lock') ? 'yarn' : 'npm';
     const { command, outputOf: compiled } = compilerOf(tree, fields, tool);
+    const hasTsx = ['dependencies', 'devDependencies'].some((one) => 'tsx' in tableAt(fields, one));
     const install =
-      (command ?? fields['dependencies']) && `(test -d node_modules || ${tool} install)`;
+      (command ?? fields['dependencies'] ?? hasTsx) && `(test -d node_modules || ${tool} install)`;
     const build =
       [install, command].filter((one) => typeof one === 'string').join(' && ') || undefined;
     const sources = sourcesOf(tree);
@@ -85,9 +86,11 @@ export const npm: Toolchain = {
       const file = compiled(source);
       const isIn = (list: readonly string[]) => list.includes(source) || list.includes(file);
       const isProgram =
-        isIn(named) || /^#!|process\.argv|^\w.*\.listen\(/m.test(sourceText(tree, source));
+        isIn(named) || /^#!|process\.argv|\bparseArgs\(|^\w.*\.listen\(/m.test(sourceText(tree, source));
       if (!isProgram || outputs.has(source)) return [];
-      return { source, words: ['node', file], build, isDeclared: isIn(declared) };
+      // Node alone does not find the TypeScript source of an import that ends in `.js`.
+      const loader = hasTsx && file.endsWith('ts') ? ['--import', 'tsx'] : [];
+      return { source, words: ['node', ...loader, file], build, isDeclared: isIn(declared) };
     });
     return { name: textsIn(fields['name'])[0]?.replace(/^@.*\//, ''), candidates };
   },

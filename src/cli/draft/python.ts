@@ -90,6 +90,14 @@ function entryPoints(tree: Tree, project: string): readonly Candidate[] {
     .flatMap((one) => entryPoint(tree, bases, one));
 }
 
+/** Strings such as `"kv = kv.server:main"`, since only running the file would tell for certain. */
+function setupEntryPoints(tree: Tree): readonly Candidate[] {
+  const text = has(tree, 'setup.py') ? sourceText(tree, 'setup.py') : '';
+  return [...text.matchAll(/['"][\w.-]+ *= *([\w.]+:[\w.]+)['"]/g)].flatMap(([, reference]) =>
+    entryPoint(tree, sourceFolders({}), reference),
+  );
+}
+
 const isScript = (tree: Tree, file: string): boolean =>
   /^(?!setup\.py|test).*(?<!_test)\.py$/.test(basename(file)) &&
   (/^(?:__main__|main|run(?:_\w+)?)\.py$/.test(basename(file)) ||
@@ -102,7 +110,8 @@ export const python: Toolchain = {
     const project = metadataOf(has(tree, manifest) ? readToml(join(tree.root, manifest)) : {});
     const declared = tree.files
       .filter((file) => basename(file) === manifest)
-      .flatMap((file) => entryPoints(tree, dirname(file)));
+      .flatMap((file) => entryPoints(tree, dirname(file)))
+.concat(setupEntryPoints(tree));
     const scripts = tree.files
       .filter((file) => isScript(tree, file) && !declared.some(({ source }) => source === file))
       .map((file) => scriptAt(tree, file));

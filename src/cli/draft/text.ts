@@ -79,6 +79,7 @@ export function projectLines(project: Project, given: Choices): readonly string[
     '# form: { POST: /init }     # requests that form the cluster',
     "# cwd: '{dir}'     # if it writes to its working directory",
     '# listen: [127.0.0.1:8001, 127.0.0.1:8002, 127.0.0.1:8003]     # if its addresses are fixed',
+    "# ready: { run: 'true' }     # if it listens only on UDP",
     '# excludeFaults: [kill]     # if it keeps its state only in memory; then also remove `hunt`',
     '# tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down',
     '# electionTimeoutMs: 5000     # if elections take seconds',
