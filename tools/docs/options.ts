@@ -59,11 +59,15 @@ function workloadTable(kinds: Iterable<{ name: string; options: z.ZodType }>): s
   const all = [...kinds].flatMap(({ name, options }) =>
     rowsOf(options).map((row) => ({ name, row })),
   );
-  const rows = [...Map.groupBy(all, ({ row }) => row.join()).values()].flatMap((same) =>
-    same.slice(0, 1).map(({ row }) => [...row, same.map(({ name }) => name).join(', ')]),
-  );
+  const meanings = Map.groupBy(all, ({ row }) => row.toSpliced(2, 1).join());
+  const rows = [...meanings.values()].flatMap((same) => {
+    const byDefault = [...Map.groupBy(same, ({ row }) => row[2])].map(([usual, some]) =>
+      [usual, some.map(({ name }) => name).join(', ')].filter(Boolean).join(': '),
+    );
+    return same.slice(0, 1).map(({ row }) => [...row.toSpliced(2, 1), byDefault.join('; ')]);
+  });
   return table(
-    [...head, 'Workloads'],
+    [...head.toSpliced(2, 1), 'Workloads, by default value'],
     rows.toSorted(([a = ''], [b = '']) => a.localeCompare(b, 'en')),
   );
 }

@@ -86,7 +86,8 @@ export const npm: Toolchain = {
       const file = compiled(source);
       const isIn = (list: readonly string[]) => list.includes(source) || list.includes(file);
       const isProgram =
-        isIn(named) || /^#!|process\.argv|\bparseArgs\(|^\w.*\.listen\(/m.test(sourceText(tree, source));
+        isIn(named) ||
+        /^#!|process\.argv|\bparseArgs\(|^\w.*\.listen\(/m.test(sourceText(tree, source));
       if (!isProgram || outputs.has(source)) return [];
       // Node alone does not find the TypeScript source of an import that ends in `.js`.
       const loader = hasTsx && file.endsWith('ts') ? ['--import', 'tsx'] : [];

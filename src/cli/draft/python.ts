@@ -111,7 +111,7 @@ export const python: Toolchain = {
     const declared = tree.files
       .filter((file) => basename(file) === manifest)
       .flatMap((file) => entryPoints(tree, dirname(file)))
-.concat(setupEntryPoints(tree));
+      .concat(setupEntryPoints(tree));
     const scripts = tree.files
       .filter((file) => isScript(tree, file) && !declared.some(({ source }) => source === file))
       .map((file) => scriptAt(tree, file));

@@ -65,8 +65,10 @@ export function projectLines(project: Project, given: Choices): readonly string[
       ? ['# build: ./build.sh     # so that no stale program is tested']
       : []),
     ...(go
-      ? [`${fields({ go })}     # built and run in place of the first word of \`command\``,
-          '#   It is simulated as WebAssembly. For --gdb and --coverage, run `go build` in `build` instead.']
+      ? [
+          `${fields({ go })}     # built and run in place of the first word of \`command\``,
+          '#   It is simulated as WebAssembly. For --gdb and --coverage, run `go build` in `build` instead.',
+        ]
       : []),
     ...(given.command === undefined ? todo : []),
     fields({ command, env }),

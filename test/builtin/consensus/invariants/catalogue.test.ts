@@ -6,7 +6,9 @@ import { catalogue, corners, createCoverage } from '#src/builtin/consensus/invar
 import { members, recordedTrace } from './support/recorded.ts';
 import { PaxosScript, RaftScript } from './support/script.ts';
 
-const page = readFileSync(new URL('../../../../docs/invariants.md', import.meta.url), 'utf8');
+const page = ['docs/invariants.md', 'src/builtin/consensus/invariants/README.md']
+  .map((file) => readFileSync(file, 'utf8'))
+  .join('');
 const tests = [...algorithms.values()]
   .filter(traceKindOf)
   .map(({ name }) => readFileSync(new URL(`./${name}.test.ts`, import.meta.url), 'utf8'));
@@ -23,8 +25,7 @@ describe('the catalogue of invariants', () => {
   });
 
   it('has a row for every coverage point', () => {
-    const list = readFileSync('src/builtin/consensus/invariants/README.md', 'utf8');
-    for (const corner of Object.keys(corners)) assert.ok(list.includes(`| ${corner} |`), corner);
+    for (const corner of Object.keys(corners)) assert.ok(page.includes(`| ${corner} |`), corner);
   });
 });
 
