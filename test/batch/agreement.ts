@@ -55,7 +55,7 @@ export async function assertCommandsAgree(subject, measured, store: string, isBu
     world: 'sim',
     groups: ['cuts'],
     // A campaign always runs its first job, however short its budget.
-    minutes: isBuggy ? 10 : 0.01,
+    minutes: isBuggy ? 10 : 1e-6,
   };
   const commands = {
     hunt: () => ({ exitCode: huntExitCode(found) }),

@@ -9,6 +9,7 @@ import { verdictName } from '#reports/compare/text';
 import { compare } from '#src/batch/compare/compare';
 import { durabilityWarning } from '#src/batch/compare/durability';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 /** n1 is its leader. It logs every write, and syncs none. */
 const server = `
@@ -24,14 +25,15 @@ const server = `
   }).listen(Number(port), host);`;
 
 describe('a comparison of unequal systems', () => {
+  useWarmWorker();
   const store = mkdtempSync(join(tmpdir(), 'dissent-unequal-'));
+  before(() => writeFileSync(join(store, 'kv.mjs'), server));
   after(() => rmSync(store, { recursive: true }));
   const schedule = [{ at: 1000, for: 500, fault: { kind: 'pause' }, target: 'leader' }];
 
   async function withRaft(name, declared, faults) {
     const client = { read: { GET: '/{key}' }, write: { PUT: '/{key}?{value}' }, refused: 503 };
     const command = 'node kv.mjs {node} {dir} {client.host} {client.port}';
-    writeFileSync(join(store, 'kv.mjs'), server);
     writeFileSync(
       join(store, `${name}.yaml`),
       JSON.stringify({ name, command, client, ...declared }),

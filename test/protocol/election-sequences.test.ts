@@ -10,6 +10,7 @@ import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 function testOf(sequence, mode, placement = {}) {
   const request = { system: 'elect', systemOptions: { mode }, world: 'sim', nodes: 3 };
@@ -22,6 +23,7 @@ function testOf(sequence, mode, placement = {}) {
 
 describe('the election sequence', function () {
   this.timeout(120_000);
+  useWarmWorker();
   before(() => loadSystemFile('test/protocol/fixtures/elect.yaml'));
 
   it('`second-vote` exposes a vote that is not persisted', async () => {

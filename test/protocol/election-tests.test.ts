@@ -16,6 +16,7 @@ import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { refuseUnobservable } from '#src/run/triggers/observable';
 import { addSystem } from '#src/systems/index';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 const testsOf = (subject, world = 'sim', count = 120) =>
   Array.from({ length: count }, (_, i) =>
@@ -25,6 +26,7 @@ const electionTests = (...args) => testsOf(...args).filter(({ focus }) => focus 
 const entriesOf = (tests) => tests.flatMap(({ schedule }) => schedule);
 
 describe('election tests', () => {
+  useWarmWorker();
   before(async () => {
     await loadSystemFile('test/protocol/fixtures/elect.yaml');
     await loadSystemFile('examples/systems/kv.yaml');

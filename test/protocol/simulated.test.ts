@@ -11,6 +11,7 @@ import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { type SystemKind, systems } from '#src/systems/index';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 const fixture = (name: string): string => join(import.meta.dirname, 'fixtures', name);
 const isolate = { kind: 'partition', shape: 'isolate', style: 'drop' };
@@ -27,6 +28,7 @@ const doubleVote = (delay: number, fault: object = { kind: 'kill' }) => [
 
 describe('protocol events in simulation', function () {
   this.timeout(120_000);
+  useWarmWorker();
   let folder = '';
   let copies = 0;
   before(() => {

@@ -7,12 +7,14 @@ import { join } from 'node:path';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 const fixture = (name: string): string => join(import.meta.dirname, 'fixtures', name);
 
 for (const world of ['sim', 'real'] as const) {
   describe(`protocol events (${world})`, function () {
     this.timeout(120_000);
+    useWarmWorker();
     let store = '';
     before(() => {
       store = mkdtempSync(join(tmpdir(), 'dissent-events-'));

@@ -9,10 +9,12 @@ import { join } from 'node:path';
 import { buildSpec, loadSystemFile, runTest, type TestRequest } from '#src/index';
 import { runInMemory } from '#src/run/run-in-memory';
 import { judge } from '#src/sim-api';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 const echo = new URL('../../examples/maelstrom/echo.js', import.meta.url).href;
 
 describe('one check for every run', () => {
+  useWarmWorker();
   let store = '';
   before(() => {
     store = mkdtempSync(join(tmpdir(), 'check-'));

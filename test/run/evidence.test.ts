@@ -12,9 +12,11 @@ import { systemGiven } from '#src/batch/system-argument';
 import { readReport } from '#src/run/analyze/render';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 describe('the report of a simulated relay', function () {
   this.timeout(120_000);
+  useWarmWorker();
   const store = mkdtempSync(join(tmpdir(), 'dissent-evidence-'));
   after(() => rmSync(store, { recursive: true }));
   const adapter = (name) => join(import.meta.dirname, 'fixtures', 'relay', `${name}.yaml`);

@@ -5,8 +5,10 @@ import { BadInput, buildSpec, checkFile, runTest } from 'dissent';
 import { hunt, judge } from 'dissent/sim';
 import { huntNotes } from '#reports/hunt/console';
 import { originOf, reproOf } from '#src/batch/hunt/repro/repro';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 describe('a minimum of successful operations', () => {
+  useWarmWorker();
   const store = mkdtempSync(`${tmpdir()}/dissent-successes-`);
   after(() => rmSync(store, { recursive: true }));
   const small = { system: 'raft', workload: 'register', nodes: 3, time: 2, rate: 50 };

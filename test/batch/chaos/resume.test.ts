@@ -6,8 +6,10 @@ import { stamped } from '#packages/core/format';
 import { runCampaign } from '#src/batch/chaos/chaos';
 import type { CampaignOptions } from '#src/batch/chaos/options';
 import { readCampaign } from '#src/batch/formats/merge-campaigns';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 describe('a campaign that was stopped', () => {
+  useWarmWorker();
   const store = mkdtempSync(join(tmpdir(), 'dissent-campaign-'));
   after(() => rmSync(store, { recursive: true }));
 

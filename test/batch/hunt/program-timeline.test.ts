@@ -8,8 +8,10 @@ import { readReport } from '#src/run/analyze/render';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 describe('the timeline of a program', () => {
+  useWarmWorker();
   async function eventsOf(request, fault) {
     const schedule = [{ at: 300, for: 400, fault, target: 'n2' }];
     const small = { world: 'sim', nodes: 3, clients: 3, rate: 20, time: 1, schedule };

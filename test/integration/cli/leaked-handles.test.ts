@@ -6,7 +6,6 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { dissent, temporaryStore } from '../../safety/support.ts';
 
 describe('a leaked timer', () => {
@@ -14,11 +13,11 @@ describe('a leaked timer', () => {
   after(() => store.remove());
 
   it('does not keep a finished test alive, or truncate its output', async () => {
-    const leak = join(store.path, 'leak.mjs');
+    const leak = join(store.path, 'leak.cjs');
     writeFileSync(leak, 'setInterval(() => {}, 100);');
     const args = ['test', 'raft', '--world', 'sim', '--time', '1', '--json', '--out', store.path];
     const { exitCode, stdout } = await dissent(args, {
-      env: { NODE_OPTIONS: `--import=${pathToFileURL(leak).href}` },
+      env: { NODE_OPTIONS: `--require "${leak}"` },
       timeout: 50_000,
       killSignal: 'SIGKILL',
     });

@@ -9,6 +9,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chaos, loadSystemFile } from '#src/index';
 import { hunt, readRepro, replayRepro } from '#src/sim-api';
+import { useWarmWorker } from '#test/support/warm-worker';
 import {
   assertCommandsAgree,
   assertSameVerdicts,
@@ -76,15 +77,18 @@ describe('all commands agree', function () {
     'a Maelstrom node': { sweep: { ...slowLinks, nodes: 3, rate: 10 } },
   };
 
-  for (const [kind, subjectOf] of Object.entries(kinds)) {
-    for (const isBuggy of [true, false]) {
-      it(`that ${kind} ${isBuggy ? 'has a' : 'has no'} violation`, async () => {
-        const subject = await subjectOf(isBuggy);
-        await assertSameVerdicts(subject, store, 1);
-        await assertCommandsAgree(subject, measured[kind], store, isBuggy);
-      });
+  describe('on violations:', () => {
+    useWarmWorker();
+    for (const [kind, subjectOf] of Object.entries(kinds)) {
+      for (const isBuggy of [true, false]) {
+        it(`${kind} ${isBuggy ? 'has one' : 'has none'}`, async () => {
+          const subject = await subjectOf(isBuggy);
+          await assertSameVerdicts(subject, store, 1);
+          await assertCommandsAgree(subject, measured[kind], store, isBuggy);
+        });
+      }
     }
-  }
+  });
 
   describe('with custom parts', () => {
     const small = { nodes: 3, rate: 10, time: 1 };

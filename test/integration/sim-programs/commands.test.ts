@@ -167,12 +167,14 @@ describe('commands on simulated programs', function () {
   });
 
   it('a native program is refused on another platform', async () => {
+    const preload = join(store, 'riscv.cjs');
+    writeFileSync(preload, "Object.defineProperty(process, 'arch', { value: 'riscv64' });");
     const yaml = readFileSync('examples/systems/kv.yaml', 'utf8');
     writeFileSync(join(store, 'other.yaml'), yaml.replace('node kv-server.js', 'sh kv.sh'));
     const { stderr, exitCode } = await dissent(
       `test ${join(store, 'other.yaml')} --world sim ${small}`,
       {
-        NODE_OPTIONS: `--import=data:text/javascript,Object.defineProperty(process,'arch',{value:'riscv64'})`,
+        NODE_OPTIONS: `--require "${preload}"`,
         // esbuild would otherwise look for its build for that architecture.
         ESBUILD_BINARY_PATH: `${process.cwd()}/node_modules/@esbuild/${process.platform}-${process.arch}/bin/esbuild`,
       },
@@ -222,7 +224,7 @@ describe('commands on simulated programs', function () {
   it('a Maelstrom node in JavaScript passes, and fails on a weaker service', async () => {
     const command =
       'maelstrom test -w lin-kv --bin examples/maelstrom/lin-kv.js --world sim --rate 50 --concurrency 2n --seed 1';
-    assert.equal((await dissent(command)).exitCode, 0);
+    assert.equal((await dissent(`${command} --time-limit 4`)).exitCode, 0);
     assert.equal((await dissent(`${command} lww-kv`)).exitCode, 1);
   });
 

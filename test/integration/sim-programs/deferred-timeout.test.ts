@@ -11,9 +11,11 @@ import { openSimulated } from '#src/batch/hunt/simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { Workers } from '#src/batch/worker/workers';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 describe('an election timeout that is not declared', function () {
   this.timeout(600_000);
+  useWarmWorker();
   let [out, system, systemFile] = ['', '', ''];
   before(async () => {
     out = mkdtempSync(join(tmpdir(), 'dissent-deferred-'));

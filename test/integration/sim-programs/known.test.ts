@@ -4,10 +4,12 @@ import { join } from 'node:path';
 import { huntSummary } from '#reports/hunt/console';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { hunt } from '#src/sim-api';
+import { useWarmWorker } from '#test/support/warm-worker';
 import { temporaryStore } from '../../batch/agreement.ts';
 
 describe('a store with two bugs that cause stale reads', function () {
   this.timeout(180_000);
+  useWarmWorker();
   const out = temporaryStore();
 
   it('still fails for one after the summary of the other was pasted into the known failures', async () => {

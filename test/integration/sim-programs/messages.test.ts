@@ -19,8 +19,10 @@ import { runProgram } from '#src/run/programs/run-program';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 describe('the messages of a simulated program', () => {
+  useWarmWorker();
   let store: string;
   before(() => {
     store = mkdtempSync(join(tmpdir(), 'dissent-messages-'));

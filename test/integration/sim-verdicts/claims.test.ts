@@ -15,6 +15,7 @@ import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { customKinds, eventKinds } from '#src/system-kind/events/events';
+import { useWarmWorker } from '#test/support/warm-worker';
 import { fixture } from './support.ts';
 
 const size = {
@@ -31,10 +32,10 @@ const cluster = { nodes: 2, workloadOptions: { readShare: 1 } };
 
 describe('the claims of a program', function () {
   this.timeout(600_000);
+  useWarmWorker();
   const store = mkdtempSync(join(tmpdir(), 'dissent-claims-'));
   after(() => rmSync(store, { recursive: true, force: true }));
 
-  /** Each adapter costs the start of a worker, so the tests vary its options. */
   function adapter(name: string, events: object, lines: readonly string[] = []) {
     const fields = {
       name,

@@ -1,7 +1,7 @@
 /** Correct designs pass, and a bug with the same symptom fails (test/fixtures/designs). */
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { huntSummary } from '#reports/hunt/console';
 import { drawTest } from '#src/batch/hunt/strategies';
@@ -27,7 +27,7 @@ describe('designs of Raft and Paxos', function () {
   const store = temporaryStore();
 
   const design = async (switches) => ({
-    system: await loadDesigns([switches], join(store(), switches)),
+    system: await loadDesigns([switches], mkdtempSync(join(store(), 'design-'))),
   });
   const figure2 = async (edits) => ({
     system: await loadSystemFile(plain('raft.yaml')),

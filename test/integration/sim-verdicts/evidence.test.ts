@@ -12,6 +12,7 @@ import { runInMemory } from '#src/run/run-in-memory';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadParts } from '#src/run/spec/parts';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { useWarmWorker } from '#test/support/warm-worker';
 import {
   fixture,
   requestOf,
@@ -34,6 +35,7 @@ async function verdictOf(defect: string, request: object = {}): Promise<string> 
 
 describe('the evidence for a pass', function () {
   this.timeout(600_000);
+  useWarmWorker();
   const store = temporaryStore();
 
   it('lacks a write after the heal, also when the run is analyzed again', async () => {

@@ -12,18 +12,20 @@ import { runInMemory } from '#src/run/run-in-memory';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { useWarmWorker } from '#test/support/warm-worker';
 import { fixture, temporaryStore, workload } from './support.ts';
 
 describe('fault tolerance', function () {
   this.timeout(600_000);
+  useWarmWorker();
   const store = temporaryStore();
   let adapters = 0;
+  beforeEach(() => copyFileSync(fixture('quorum.mjs'), join(store(), 'quorum.mjs')));
 
   /** The store with one more line in its adapter. */
   function systemWith(line = 'tolerates: minority') {
     const name = `quorum-${adapters++}`;
     const text = readFileSync(fixture('quorum.yaml'), 'utf8').replace('quorum', name);
-    copyFileSync(fixture('quorum.mjs'), join(store(), 'quorum.mjs'));
     writeFileSync(join(store(), `${name}.yaml`), `${text}${line}\n`);
     return loadSystemFile(join(store(), `${name}.yaml`));
   }

@@ -2,12 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { execa } from 'execa';
+import { mock } from 'node:test';
 import { shuffle, stream } from '#packages/core/random/random';
 import { chaos } from '#src/batch/chaos/api';
 import { compare } from '#src/batch/compare/compare';
 import { huntExitCode } from '#src/batch/formats/hunt-result';
 import { hunt } from '#src/batch/hunt/hunt';
+import { replayCommand } from '#src/cli/replay';
+import { useWarmWorker } from '#test/support/warm-worker';
 import {
   faultOf,
   requestOf,
@@ -60,7 +62,7 @@ const commands: Readonly<Record<string, Command>> = {
   /** A campaign is limited by time, so the shortest ones are repeated. */
   async chaos(defect, store, expected) {
     const subject = { systems: [await storeSystem()], systemOptions: { defect }, ...workload };
-    const limits = { groups: ['processes'], minutes: 0.002, workers: 1, shrinkBudgetSeconds: 0 };
+    const limits = { groups: ['processes'], minutes: 1e-6, workers: 1, shrinkBudgetSeconds: 0 };
     for (let seed = 1; ; seed += 1) {
       const { exitCode } = await chaos({ ...subject, ...limits, world: 'sim', seed }, { store });
       if ([expected, 1, 3].includes(exitCode) || seed === 2 * seedsMax) return exitCode;
@@ -76,8 +78,14 @@ const commands: Readonly<Record<string, Command>> = {
 
   async replay(defect, store) {
     const { folder } = await testOf(defect, store);
-    const args = ['bin/dissent.js', 'replay', folder, '--out', store];
-    return (await execa(process.execPath, args, { reject: false })).exitCode;
+    const muted = mock.method(process.stdout, 'write', () => true);
+    try {
+      await replayCommand().parseAsync([folder, '--out', store], { from: 'user' });
+      return process.exitCode as number | undefined;
+    } finally {
+      process.exitCode = undefined;
+      muted.mock.restore();
+    }
   },
 };
 
@@ -123,6 +131,7 @@ const correct = {
 
 describe('the matrix of stores', function () {
   this.timeout(600_000);
+  useWarmWorker();
   const store = temporaryStore();
 
   function check(title: string, defect: string, command: string, code: number, isInGate: boolean) {

@@ -39,12 +39,17 @@ export async function testOf(defect: string, store: string, request: object = {}
   return runTest(buildSpec({ ...subject, ...requestOf(defect), ...request }, 1), { store });
 }
 
-/** A new results directory for each test of the suite. */
+/**
+ * A new results directory for each test of the suite. All stay until its end, because removing an
+ * adapter restarts the simulation worker.
+ */
 export function temporaryStore(): () => string {
-  let store = '';
+  const stores: string[] = [];
   beforeEach(() => {
-    store = mkdtempSync(join(tmpdir(), 'dissent-verdicts-'));
+    stores.unshift(mkdtempSync(join(tmpdir(), 'dissent-verdicts-')));
   });
-  afterEach(() => rmSync(store, { recursive: true, force: true }));
-  return () => store;
+  after(() => {
+    for (const store of stores) rmSync(store, { recursive: true, force: true });
+  });
+  return () => stores[0];
 }

@@ -14,6 +14,7 @@ import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { skip } from '#test/support/skip';
+import { useWarmWorker } from '#test/support/warm-worker';
 import { dissent } from '../../safety/support.ts';
 import { needsNamespaces } from '../network/support.ts';
 
@@ -21,13 +22,16 @@ const client = { read: { GET: '/{key}', field: 'Ok' }, write: { PUT: '/{key}', b
 
 describe('a run of a YAML adapter', function () {
   this.timeout(180_000);
+  useWarmWorker();
   let folder = '';
   let count = 0;
+  // Removing an adapter would restart the simulation worker.
+  const root = mkdtempSync(join(tmpdir(), 'dissent-yaml-'));
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'dissent-yaml-'));
+    folder = mkdtempSync(join(root, 'test-'));
     cpSync(join(import.meta.dirname, 'fixtures'), folder, { recursive: true });
   });
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
+  after(() => rmSync(root, { recursive: true, force: true }));
 
   function saved(program, more) {
     const name = `yaml-run-${++count}`;

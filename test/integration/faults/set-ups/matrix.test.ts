@@ -15,6 +15,7 @@ import { buildSpec } from '#src/run/spec/build-spec';
 import { lackHere } from '#src/run/spec/possible-faults';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { skip } from '#test/support/skip';
+import { useWarmWorker } from '#test/support/warm-worker';
 import { type SetUp, setUps } from './cases.ts';
 
 const fixture = (name: string): string => join(import.meta.dirname, name);
@@ -99,6 +100,7 @@ async function resultsOf(setUp: SetUp, root: string, test: Mocha.Context) {
 }
 
 describe('the matrix of set-ups', () => {
+  useWarmWorker();
   let root = '';
   before(() => {
     root = mkdtempSync(join(tmpdir(), 'dissent-set-ups-'));
