@@ -21,9 +21,6 @@ export const viewers = {
   history: entryIn('run', 'history.ts', 'run.css'),
   comparison: entryIn('compare'),
   curves: entryIn('curves'),
-  isolation: entryIn('isolation'),
-  campaign: entryIn('campaign'),
-  hunt: entryIn('hunt'),
   store: entryIn('store'),
   scenario: entryIn('scenario'),
   // The playground bundles the built-in algorithms, so its sources are beside them.

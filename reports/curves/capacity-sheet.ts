@@ -103,7 +103,7 @@ function throttledSections({ systems, throttled }: CapacityComparison, fault?: n
   if (throttled === undefined) return [];
   const under = fault === undefined ? undefined : throttled.faults[fault];
   const { heads, rows } = capacityTable(under ?? throttled, under && throttled);
-  const withoutLatency = (cells: readonly string[]) => cells.slice(0, -2);
+  const withoutLatency = <T>(cells: readonly T[]) => cells.slice(0, -2);
   return [
     {
       title: `${under ? `While ${under.title}` : 'Without faults'},${allowanceInWords(throttled.nodeCpu)}`,

@@ -6,13 +6,33 @@ import { renderPage } from '../kit/html.ts';
 import { plain } from '../kit/text.ts';
 import { type Case, junitSuite } from '../run/junit.ts';
 import { fenced, table as markdownTable, md } from '../run/markdown.ts';
-import type { Section, Sheet, SheetPage } from './sheet.ts';
+import type { Card, Cell, Section, Sheet, SheetPage, Table } from './sheet.ts';
 import type { CheckedPart, Outcome } from './types.ts';
 
-const tabulated = ({ sections }: Sheet) =>
-  sections.flatMap(({ isDetail, table, ...section }: Section) =>
-    table && !isDetail ? { ...section, table } : [],
+function cellText(cell: Cell): string {
+  if (typeof cell === 'string') return cell;
+  if (!('text' in cell)) return cell.map(cellText).join(', ') || '–';
+  return cell.note ? `${cell.text} (${cell.note})` : cell.text;
+}
+
+const titleOf = ({ word, headline }: Sheet): string => (word ? `${word}: ${headline}` : headline);
+
+const printed = ({ sections }: Sheet): Section[] =>
+  sections.filter(({ isDetail, table, cards }) => !isDetail && (table ?? cards));
+
+const rowsOf = ({ rows }: Table): string[][] => rows.map((row) => row.map(cellText));
+
+const tableMarkdown = (table: Table): string =>
+  markdownTable(
+    table.heads.map((head) => [md(head), 'left'] as const),
+    rowsOf(table).map((row) => row.map(md)),
   );
+
+const cardMarkdown = ({ title, lines, command }: Card): string[] => [
+  `### ${md(title)}`,
+  lines.map((line) => `- ${md(cellText(line))}`).join('\n'),
+  ...(command === undefined ? [] : [fenced(command)]),
+];
 
 /** Plain text, no trailing line break. */
 export const sheetText = (sheet: Sheet, report: string): string =>
@@ -21,10 +41,10 @@ export const sheetText = (sheet: Sheet, report: string): string =>
     sheet.headline,
     ...sheet.findings,
     ...sheet.warnings.map((warning) => `  · ${warning}`),
-    ...tabulated(sheet).flatMap(({ title, findings, table }) => [
+    ...printed(sheet).flatMap(({ title, findings = [], table }) => [
       '',
       title,
-      ...aligned([table.heads, ...table.rows]),
+      ...(table ? aligned([table.heads, ...rowsOf(table)]) : []),
       ...findings,
     ]),
     '',
@@ -37,14 +57,12 @@ export const sheetText = (sheet: Sheet, report: string): string =>
 
 export const sheetMarkdown = (sheet: Sheet): string =>
   [
-    `# ${md(sheet.headline)}`,
+    `# ${md(titleOf(sheet))}`,
     ...[...sheet.warnings, ...sheet.findings].map(md),
-    ...tabulated(sheet).flatMap(({ title, findings, table }) => [
+    ...printed(sheet).flatMap(({ title, findings = [], cards = [], table }) => [
       `## ${md(title)}`,
-      markdownTable(
-        table.heads.map((head) => [md(head), 'left'] as const),
-        table.rows.map((row) => row.map(md)),
-      ),
+      ...(table ? [tableMarkdown(table)] : []),
+      ...cards.flatMap(cardMarkdown),
       ...findings.map(md),
     ]),
     md([`${sheet.setup}.`, ...sheet.notes].join(' ')),
@@ -55,8 +73,8 @@ export const sheetMarkdown = (sheet: Sheet): string =>
 export const sheetHtml = (page: SheetPage): string =>
   renderPage({
     viewer: 'curves',
-    title: page.sheet.headline,
-    heading: page.sheet.headline,
+    title: titleOf(page.sheet),
+    heading: titleOf(page.sheet),
     sentence: page.sheet.findings.join(' '),
     elsewhere:
       page.elsewhere ?? (page.csv === undefined ? 'summary.md' : 'results.json and results.csv'),

@@ -10,7 +10,7 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) =>
 
 function electionsText({ elections = {} }: ProtocolRow): string {
   const rows = Object.entries(elections).map(([count, tests]) => ({ count: Number(count), tests }));
-  if (rows.length === 0) return 'elections: not counted, which needs `leads` or `events.leader`';
+  if (rows.length === 0) return 'elections: not counted, because no leader is known';
   const testsWith = (least: number): number =>
     sum(rows.map(({ count, tests }) => (count >= least ? tests : 0)));
   const mean = sum(rows.map(({ count, tests }) => count * tests)) / testsWith(0);

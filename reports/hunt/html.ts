@@ -1,18 +1,108 @@
 /** The HTML report of a hunt. */
 
-import { renderPage } from '../kit/html.ts';
-import { huntHeadline } from './console.ts';
-import type { HuntReportData } from './types.ts';
+import { type Claim, gapsOfHunt } from '#packages/core/claim';
+import { sheetHtml } from '../curves/render.ts';
+import { type Card, code, type Section, tableSection } from '../curves/sheet.ts';
+import {
+  claimHeads,
+  claimsCaption,
+  claimTitle,
+  evidenceText,
+  statusText,
+} from '../kit/claim-text.ts';
+import { grouped } from '../kit/text.ts';
+import { failureTitle } from '../verdict/failure-title.ts';
+import { huntHeadline, huntNotes, replayLine, reproductionText, reproSize } from './console.ts';
+import { coveredText, dimensionsOf } from './coverage.ts';
+import { coverageSections, seedSections, sourceSections } from './coverage-sections.ts';
+import { entriesOf, entryOf, seedsText } from './entries.ts';
+import type { FailureRow, HuntReportData } from './types.ts';
+
+type LinkTo = (page: string) => string;
+
+const worlds = { sim: 'in simulation', real: 'on real clusters' };
+const words = { true: 'Valid', false: 'Failure found', unknown: 'Inconclusive' };
+
+function failureCard(failure: FailureRow, linkTo: LinkTo): Card {
+  const { seed, headline, explanation, liveness = [], logged = [], page, again, trouble } = failure;
+  const [signature] = failure.signatures ?? [];
+  const name = signature
+    ? entryOf(signature, failure.faultKinds)
+    : failureTitle({ ...failure, name: failure.invariant });
+  const size = [reproSize(failure), ...(again ? [reproductionText(again)] : [])].join('; ');
+  const [title = '', ...lines] = [
+    headline,
+    `Seed ${seed}: ${name}`,
+    ...explanation.split('\n'),
+    ...liveness,
+    ...logged,
+    trouble,
+    failure.repro && `Repro: ${size}`,
+  ].flatMap((line) => line || []);
+  return {
+    title,
+    look: 'bad',
+    lines: [...lines, ...(page ? [{ text: 'Report of this failure', path: linkTo(page) }] : [])],
+    command: failure.repro === '' ? undefined : replayLine(failure),
+  };
+}
+
+function failureSections({ failures, signatures = [] }: HuntReportData, linkTo: LinkTo): Section[] {
+  const cards = failures.map((one) => failureCard(one, linkTo));
+  return [
+    ...(cards.length > 0 ? [{ id: 'failures', title: 'Failures', cards }] : []),
+    ...tableSection(
+      {
+        id: 'signatures',
+        title: 'Signatures',
+        notes: ['To mute one, copy its line to the file of --known.'],
+      },
+      ['signature', 'status', 'tests', 'first seen'],
+      signatures
+        .toSorted((a, b) => Number(a.known !== undefined) - Number(b.known !== undefined))
+        .map((row) => [
+          entriesOf(row).map(code),
+          row.known === undefined ? { text: 'new', look: 'bad' } : `known: ${row.known}`,
+          grouped(row.tests),
+          seedsText(row),
+        ]),
+    ),
+  ];
+}
+
+function claimSections({ claims = [] }: HuntReportData): Section[] {
+  const gaps: readonly Claim[] = gapsOfHunt(claims);
+  return tableSection(
+    { id: 'claims', title: 'Claims', notes: [claimsCaption] },
+    claimHeads,
+    [...new Set([...gaps, ...claims])].map((claim) => [
+      claimTitle(claim),
+      { text: statusText(claim, gaps), look: gaps.includes(claim) ? 'unsure' : undefined },
+      evidenceText(claim),
+    ]),
+  );
+}
 
 /** `linkTo` makes the path of a failure's page relative to this report. */
-export function renderHunt(result: HuntReportData, linkTo: (page: string) => string): string {
-  const failures = result.failures.map((one) => ({ ...one, page: one.page && linkTo(one.page) }));
-  return renderPage({
-    viewer: 'hunt',
-    title: `Hunt of ${result.system}`,
-    heading: `Hunt of ${result.system}`,
-    sentence: huntHeadline(result),
+export const renderHunt = (data: HuntReportData, linkTo: LinkTo): string =>
+  sheetHtml({
     elsewhere: 'results.json',
-    data: new TextEncoder().encode(JSON.stringify({ ...result, failures })),
+    sheet: {
+      valid: data.valid,
+      setup: `hunt of ${data.system}, ${worlds[data.world ?? 'sim']}`,
+      word: words[`${data.valid}`],
+      headline: huntHeadline(data),
+      warnings: [],
+      findings: huntNotes(data),
+      figures: dimensionsOf(data).map((one) => [coveredText(one), one.title]),
+      sections: [
+        ...failureSections(data, linkTo),
+        ...coverageSections(data),
+        ...sourceSections(data),
+        ...claimSections(data),
+        ...seedSections(data),
+      ],
+      notes: [],
+      command: undefined,
+    },
   });
-}

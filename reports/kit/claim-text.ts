@@ -48,3 +48,6 @@ export const gapTexts = (gaps: readonly MissedClaim[]): string[] =>
   [...Map.groupBy(gaps, (gap) => gap.kind + evidenceText(gap)).values()].flatMap(
     ([first, ...others]) => (first ? gapText([first, ...others]) : []),
   );
+
+export const claimsCaption =
+  'What each checker, invariant and fault observed. A claim that is “NOT tested” prevents a pass; one that is “not reached” does not.';

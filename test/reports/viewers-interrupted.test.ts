@@ -11,7 +11,7 @@ describe('a viewer', () => {
       viewer('store');
       process.on('SIGINT', () => {});
       process.kill(-process.pid, 'SIGINT');
-      console.log(viewer('hunt').style.length);
+      console.log(viewer('curves').style.length);
     })()`;
     // Detached, so that it has a process group of its own.
     const { stdout } = await execa(process.execPath, ['-e', script], { detached: true });

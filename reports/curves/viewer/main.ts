@@ -8,6 +8,7 @@ import { loadJson } from '../../kit/viewer/load.ts';
 import { showPage } from '../../kit/viewer/show-page.ts';
 import { type Chart, chartFile, chartTree, type SvgNode } from '../chart.ts';
 import type { Section, Sheet, SheetPage, Table } from '../sheet.ts';
+import { cardOf, cellOf } from './cells.ts';
 
 const drawn = ({ tag, attributes, children }: SvgNode): SVGElement =>
   s(
@@ -40,14 +41,14 @@ const tableOf = (title: string, { heads, rows, folders }: Table): HTMLElement =>
     title,
     heads.map((head) => ({ head: plain(head) })),
     rows.map((row, at) => {
-      const [first = '', ...rest] = row.map(plain);
+      const [first = '', ...rest] = row.map(cellOf);
       const link = folders?.[at] && h('a', { href: below(`${folders[at]}/report.html`) }, first);
       return { cells: [link || first, ...rest] };
     }),
   );
 
 function sectionOf(section: Section): HTMLElement {
-  const { findings, charts, caption, isDetail } = section;
+  const { id, findings = [], charts = [], cards = [], caption, isDetail } = section;
   const title = plain(section.title);
   const content = [
     ...paragraphs('finding', findings),
@@ -58,20 +59,26 @@ function sectionOf(section: Section): HTMLElement {
           ...paragraphs('note', [caption ?? '']),
         ]),
     section.table === undefined ? null : tableOf(title, section.table),
+    ...cards.map(cardOf),
     ...paragraphs('note', section.notes ?? []),
   ];
+  const attributes = {
+    class: `${isDetail ? 'more' : ''} ${section.table?.isText ? 'sentences' : ''}`.trim(),
+    ...(id && { id }),
+  };
   return isDetail
-    ? h('details', { class: 'more' }, h('summary', {}, title), ...content)
-    : h(
-        'section',
-        section.table?.isText ? { class: 'sentences' } : {},
-        h('h2', {}, title),
-        ...content,
-      );
+    ? h('details', attributes, h('summary', {}, title), ...content)
+    : h('section', attributes, h('h2', {}, title), ...content);
 }
 
-function header({ valid, setup, headline, warnings, findings, notes }: Sheet): HTMLElement {
-  const tone = { true: 'compared', false: 'violation', unknown: 'unknown' }[`${valid}` as const];
+function header(sheet: Sheet): HTMLElement {
+  const { valid, setup, word, headline, warnings, findings, notes, figures = [] } = sheet;
+  const verdict = word ? [h('span', { class: 'word' }, plain(word)), ' '] : [];
+  const totals = figures.map(([value, label]) =>
+    h('div', { class: 'figure' }, h('b', {}, value), h('span', {}, label)),
+  );
+  const passed = word ? 'valid' : 'compared';
+  const tone = { true: passed, false: 'violation', unknown: 'unknown' }[`${valid}` as const];
   const lines = [
     ...paragraphs('alarm', warnings),
     ...paragraphs('finding', findings),
@@ -81,7 +88,12 @@ function header({ valid, setup, headline, warnings, findings, notes }: Sheet): H
     'header',
     {},
     h('p', { class: 'brand' }, h('b', {}, 'Dissent'), ` ${plain(setup)}`),
-    h('div', { class: `verdict ${tone}` }, h('div', {}, h('h1', {}, plain(headline)), ...lines)),
+    h(
+      'div',
+      { class: `verdict ${tone}` },
+      h('div', {}, h('h1', {}, ...verdict, plain(headline)), ...lines),
+    ),
+    totals.length === 0 ? null : h('div', { class: 'figures' }, ...totals),
   );
 }
 
@@ -103,4 +115,6 @@ showPage(async (main) => {
       ? []
       : [h('p', { class: 'note' }, 'Run it again: ', copyable(sheet.command))]),
   );
+  // The browser looked for the anchor before the script had made it.
+  document.getElementById(location.hash.slice(1))?.scrollIntoView();
 });

@@ -1,7 +1,7 @@
 /** The section of a report on what its verdict rests on. */
 
 import type { Claim } from '#packages/core/claim';
-import { claimHeads, claimTitle, evidenceText, statusText } from '../claim-text.ts';
+import { claimHeads, claimsCaption, claimTitle, evidenceText, statusText } from '../claim-text.ts';
 import { plain } from '../text.ts';
 import { h, table } from './dom.ts';
 
@@ -20,7 +20,7 @@ export function claimsSection(
     { id: 'claims' },
     h('h2', {}, 'Claims'),
     table(
-      'What each checker, invariant and fault observed. A claim that is “NOT tested” prevents a pass; one that is “not reached” does not.',
+      claimsCaption,
       claimHeads.map((head) => ({ head })),
       rows,
     ),

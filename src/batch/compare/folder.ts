@@ -95,7 +95,7 @@ export function writeResults<Result extends Outcome>(
 ): BatchResult<Result> {
   const charts = join(folder, 'charts');
   mkdirSync(charts, { recursive: true });
-  for (const chart of sheet.sections.flatMap((section) => section.charts)) {
+  for (const chart of sheet.sections.flatMap((section) => section.charts ?? [])) {
     writeWhole(charts, `${chart.name}.svg`, chartFile(chart));
   }
   writeWhole(folder, csvFile, csv);

@@ -4,7 +4,7 @@ import { renderCampaignHtml } from '#reports/campaign/html';
 import type { Campaign } from '#src/batch/formats/campaign';
 import { summaryOf } from '#src/batch/formats/campaign-summary';
 import { campaign, fault, huntOf, run } from '#test/batch/chaos/support';
-import { drawn, pagesInBrowser, pixelsOf } from '../../reports/support/browser.ts';
+import { pagesInBrowser } from '../../reports/support/browser.ts';
 
 const attack = '</script></template><img src=x onerror="window.hacked=1">';
 
@@ -38,7 +38,7 @@ describe('reports: campaign report in a browser', function () {
   it('leads with the failures and their replay commands, and shows downtime', async () => {
     const page = await open(sample(), 1200);
     assert.match(await page.locator('h1').innerText(), /^Violation 2 failures in 16 real runs and/);
-    const failures = page.locator('#failures .failure');
+    const failures = page.locator('#failures .card');
     assert.equal(await failures.count(), 2);
     assert.match(await failures.first().innerText(), /npx dissent replay store\/chaos\/1\/sim/);
     assert.match(
@@ -51,7 +51,7 @@ describe('reports: campaign report in a browser', function () {
       './real/processes-seed-0/2026/report.html',
     );
     assert.match(await page.locator('#impacts').innerText(), /not seen/);
-    assert.match(await page.locator('#hunts').innerText(), /raft\.never\s+never/);
+    assert.match(await page.locator('#points').innerText(), /raft\.never\s+never/);
     assert.doesNotMatch(await page.locator('main').innerText(), /NaN|undefined|Infinity/);
     assert.deepEqual(complaints, []);
     await page.close();
@@ -65,10 +65,12 @@ describe('reports: campaign report in a browser', function () {
     ];
     const guidance = [{ features: 1500, loaded: 0, kept: 9, curve }];
     const page = await open(campaign({ hunts: [huntOf({ guidance })] }), 1200);
-    await drawn(page);
-    const label = await page.locator('#hunts').getByRole('img').getAttribute('aria-label');
+    const label = await page.locator('#features').getByRole('img').getAttribute('aria-label');
     assert.match(label, /^Up to 1\s500 features in /);
-    assert.ok((await pixelsOf(page, 0, 'system-0')) > 100, 'the curve');
+    const heights = await page.evaluate(
+      "[...document.querySelectorAll('#features .system-0 path')].map((one) => one.getBBox().height)",
+    );
+    assert.ok(Math.max(...heights) > 100, 'the curve');
     await page.close();
   });
 

@@ -57,20 +57,15 @@ describe('reports: hunt', function () {
     await page.locator('#seeds').waitFor();
     assert.match(await page.locator('h1').innerText(), /^Failure found.*1 new failure$/s);
     assert.deepEqual(await texts('.figure b'), ['1 of 2', '1 of 3', '1 of 2']);
-    assert.deepEqual(await texts('.never li'), ['partition', 'bank', 'lock', 'disk']);
-    assert.deepEqual(await texts('#failures td:nth-child(2)'), ['new', 'known: known.txt:3']);
+    assert.deepEqual(await texts('.values .look-unsure'), ['partition', 'bank', 'lock', 'disk']);
+    assert.deepEqual(await texts('#signatures td:nth-child(2)'), ['new', 'known: known.txt:3']);
     assert.deepEqual(await texts('#seeds td:nth-child(2)'), [
       'known failure',
       `failed${signature}`,
     ]);
-    assert.equal(await page.locator('.failure a').getAttribute('href'), './../../kv%202.html');
-    assert.deepEqual(await texts('#source td'), [
-      'Log<img>::cut',
-      '<b>.rs:4',
-      '<b>.rs',
-      '1 of 3',
-      '4-6',
-    ]);
+    assert.equal(await page.locator('.card a').getAttribute('href'), './../../kv%202.html');
+    assert.deepEqual(await texts('#source td'), ['<b>.rs', '1 of 3', '4-6']);
+    assert.deepEqual(await texts('#functions td'), ['Log<img>::cut', '<b>.rs:4']);
     await page.setViewportSize({ width: 390, height: 800 });
     assert.ok(await page.evaluate('document.documentElement.scrollWidth <= 390'));
     assert.deepEqual(complaints, []);

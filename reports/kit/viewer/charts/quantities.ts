@@ -5,7 +5,7 @@
 
 import UPlot from 'uplot';
 import { h } from '../dom.ts';
-import { font, onThemeChange, readTheme } from '../theme.ts';
+import { font, readTheme } from '../theme.ts';
 import { drawnAs, rowsOf, type Series } from './series.ts';
 
 export interface Quantities {
@@ -104,22 +104,4 @@ export function plotOf(quantities: Quantities): Plot {
       plot.setScale('x', { min, max });
     },
   };
-}
-
-const margin = { left: 46, right: 24, top: 8, bottom: 24 } as const;
-
-/** A stand-alone chart that fills the available width. `label` is its text alternative. */
-export function figureOf(quantities: Quantities, height: number, label: string): HTMLElement {
-  const plot = plotOf(quantities);
-  const element = h('div', { class: 'quantities', role: 'img', 'aria-label': label }, plot.element);
-  element.style.height = `${height}px`;
-  const draw = (): void => {
-    const width = element.clientWidth;
-    const { left, top } = margin;
-    const [right, bottom] = [width - margin.right, height - margin.bottom];
-    if (width > 0) plot.draw({ width, height, left, right, top, bottom });
-  };
-  new ResizeObserver(draw).observe(element);
-  onThemeChange(draw);
-  return element;
 }

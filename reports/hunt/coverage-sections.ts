@@ -1,0 +1,151 @@
+/** The sections of a hunt's report on what was and was not tested. Campaigns share two of them. */
+
+import type { CounterRow } from '../campaign/types.ts';
+import type { Chart } from '../curves/chart.ts';
+import { type Cell, code, type Section, type Span, tableSection } from '../curves/sheet.ts';
+import { duration, grouped } from '../kit/text.ts';
+import {
+  countersOf,
+  countersTitle,
+  coveredText,
+  crashPointsTitle,
+  dimensionsOf,
+  omittedTexts,
+} from './coverage.ts';
+import { depthTexts } from './depth.ts';
+import { fileRows, sourceTotals, unreachedFunctions } from './source.ts';
+import type { HuntReportData, SeedRow } from './types.ts';
+
+const missing = (texts: readonly string[]): Cell => texts.map((text) => ({ text, look: 'unsure' }));
+
+const counted = (all: readonly (readonly [string, number])[]): Cell =>
+  all.map(([value, count]) => `${value} (${grouped(count)})`);
+
+export function counterSections(counters: readonly CounterRow[], systems: readonly string[]) {
+  const reached = counters.filter(({ counts }) => !Object.values(counts).includes(0)).length;
+  const cell = (count: number | undefined): Cell =>
+    count === undefined ? '–' : count === 0 ? missing(['never']) : grouped(count);
+  return tableSection(
+    {
+      id: 'points',
+      title: `Coverage points: ${reached} of ${counters.length} reached`,
+      isDetail: reached === counters.length,
+    },
+    ['coverage point, rarest first', ...systems],
+    counters.map(({ name, counts }) => [name, ...systems.map((one) => cell(counts[one]))]),
+  );
+}
+
+interface Curve {
+  /** An index into the legend. */
+  readonly system: number;
+  readonly points: readonly (readonly [seconds: number, features: number])[];
+}
+
+export function featureSections(curves: readonly Curve[], legend: readonly string[]): Section[] {
+  if (curves.length === 0) return [];
+  const most = (at: 0 | 1) => Math.max(...curves.map(({ points }) => points.at(-1)?.[at] ?? 0));
+  const chart: Chart = {
+    name: 'features',
+    title: 'Features reached over time',
+    description: `Up to ${grouped(most(1))} features in ${duration(1000 * most(0))}`,
+    x: { label: 'seconds', includes: [0, 1] },
+    y: { label: 'features', includes: [0, 1] },
+    legend,
+    series: curves.map(({ system, points }) => ({
+      system,
+      look: 'line',
+      points: points.map(([x, y]) => ({ x, y })),
+    })),
+  };
+  const caption =
+    'A feature is an event in a context that no earlier test reached. While a curve still rises, a longer hunt tests new behaviour.';
+  return [{ id: 'features', title: 'Guided search', charts: [chart], caption }];
+}
+
+export function coverageSections(data: HuntReportData): Section[] {
+  const { system, guidance = [], crashPoints = [] } = data;
+  const counters = countersOf(data)
+    .toSorted(([, a], [, b]) => a - b)
+    .map(([name, count]) => ({ name, counts: { [system]: count } }));
+  const notes = [
+    'Only conclusive tests count, and only faults that took effect.',
+    ...omittedTexts(data).map((text) => `Not used: ${text}.`),
+  ];
+  const depth = depthTexts(data);
+  return [
+    ...tableSection(
+      { id: 'tested', title: 'Coverage', notes },
+      ['dimension', 'covered', 'not tested', 'tested, with the number of tests'],
+      dimensionsOf(data)
+        .filter(({ title }) => title !== crashPointsTitle && title !== countersTitle)
+        .map((one) => [one.title, coveredText(one), missing(one.untested), counted(one.covered)]),
+    ),
+    ...(depth.length > 0 ? [{ id: 'protocol', title: 'Protocol', findings: depth }] : []),
+    ...tableSection(
+      { id: 'crash-points', title: 'Crash points', isDetail: true },
+      ['event, rarest first', 'seen', 'not injected', 'injected'],
+      crashPoints
+        .toSorted((a, b) => a.seen - b.seen)
+        .map(({ name, seen, faults, covered }) => [
+          code(name),
+          grouped(seen),
+          missing(faults.filter((fault) => !covered.includes(fault))),
+          covered,
+        ]),
+    ),
+    ...featureSections(
+      guidance.map(({ curve }) => ({ system: 0, points: curve })),
+      [system],
+    ),
+    ...counterSections(counters, [system]),
+  ];
+}
+
+export function sourceSections({ source }: HuntReportData): Section[] {
+  if (source === undefined) return [];
+  const rows = fileRows(source).map(({ path, share, ranges }) => [path, share, ranges || '–']);
+  return [
+    {
+      id: 'source',
+      title: 'Source coverage',
+      findings: [`${sourceTotals(source)}.`],
+      table: { heads: ['file', 'reached', 'unreached lines'], rows, isText: true },
+      notes: source.notes,
+    },
+    ...tableSection(
+      { id: 'functions', title: 'Unreached functions' },
+      ['function, largest first', 'defined at'],
+      unreachedFunctions(source).map(({ name, place }) => [code(name), code(place)]),
+    ),
+  ];
+}
+
+const verdicts: Readonly<Record<SeedRow['verdict'], Span>> = {
+  passed: { text: 'passed' },
+  idle: { text: 'inconclusive (too little activity)' },
+  undecided: { text: 'inconclusive', look: 'unsure' },
+  failed: { text: 'failed', look: 'bad' },
+  known: { text: 'known failure', look: 'unsure' },
+};
+
+export function seedSections({ seeds = [], runs }: HuntReportData): Section[] {
+  const part = seeds.length < runs ? `${grouped(seeds.length)} of ${grouped(runs)} tests` : 'Tests';
+  const note = `${part}, with their successful operations, the faults that took effect, and how many of those an event triggered.`;
+  return tableSection(
+    { id: 'seeds', title: 'Seeds', notes: [note] },
+    'seed verdict workload nodes operations faults triggered options focus elections'.split(' '),
+    seeds.map((row) => [
+      String(row.seed),
+      { ...verdicts[row.verdict], note: row.detail },
+      row.workload,
+      String(row.nodes),
+      grouped(row.operations),
+      counted(Object.entries(row.faults)),
+      grouped(row.triggered),
+      row.options,
+      row.focus ?? '–',
+      String(row.elections ?? '–'),
+    ]),
+  );
+}
