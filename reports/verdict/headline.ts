@@ -158,7 +158,6 @@ export function stallHeadline(
   harm: Harm | undefined,
   faults: readonly FaultSpan[],
 ): Headline {
-  if (harm?.kind === 'divergent-replicas') return { word: 'Divergent replicas', sentence: what };
   if (harm?.kind !== 'unavailability') return { word: 'Liveness failure', sentence: what };
   const { betweenMs, extent } = harm;
   // The faults may all have been healed by the time the outage is known to have begun.
@@ -195,7 +194,11 @@ function headlineOf(
   faults: readonly FaultSpan[],
 ): Headline {
   const [first] = result.anomalies ?? [];
-  if (harm.kind === 'divergent-replicas') return divergentReplicas(harm, faults);
+  if (harm.kind === 'divergent-replicas') {
+    // An older value alone does not show that the replica applied anything different.
+    const mayLag = first?.pattern === 'stale-read';
+    return { ...divergentReplicas(harm, faults), ...(mayLag && { word: 'Stale replica' }) };
+  }
   if (first?.name === 'stalled-delivery') {
     return {
       word: 'Stalled delivery',

@@ -64,9 +64,10 @@ function silenceOf(node: string, stall: Stall): EvidenceStep[] {
     })
     .flat()
     .sort((a, b) => a.timeMs - b.timeMs);
-  const [first] = ignored;
+  const requests = ignored.filter(({ text }) => !/^HTTP \d/.test(text));
+  const [first] = requests;
   if (first !== undefined) {
-    const text = `${node} was running, but responded to none of ${plural(ignored.length, 'message')} from ${sendersOf(ignored)} in ${duration(toMs - first.timeMs)}. The first: ${quoted(first)}`;
+    const text = `${node} was running, but responded to none of ${plural(requests.length, 'message')} from ${sendersOf(requests)} in ${duration(toMs - first.timeMs)}. The first: ${quoted(first)}`;
     return [stepAt(first, text)];
   }
   const timeMs = Math.max(upMs, received.at(-1)?.endMs ?? 0);

@@ -253,15 +253,22 @@ function diskText(event: RunEvent, events: readonly RunEvent[]): string {
   return `Disk of ${listed([...same].sort())}: ${event.text}.${more}`;
 }
 
+const isPlannedOutage = ({ kind, text, isNotable }: RunEvent): boolean =>
+  kind === 'process' && isNotable === true && text.endsWith('by a final check');
+
 function eventSteps(
   events: readonly RunEvent[],
   [fromMs, toMs]: Interval,
   harm: Harm,
 ): EvidenceStep[] {
+  // The cluster served through the earlier outages of its final checks.
+  const lastOutageMs =
+    events.findLast((one) => isPlannedOutage(one) && one.timeMs < toMs)?.timeMs ?? 0;
   const near = withoutTracebacks(events).filter(
     (one) =>
       one.timeMs >= fromMs &&
       one.timeMs <= toMs + lateMs &&
+      !(isPlannedOutage(one) && !harm.observed && one.timeMs < lastOutageMs - lateMs) &&
       isCandidate(one, harm) &&
       !isRedundant(one, harm),
   );

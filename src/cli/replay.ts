@@ -12,6 +12,7 @@ import { pickFields } from '#packages/core/fields';
 import { statusLine } from '#reports/kit/status-line';
 import type { Results } from '#reports/run/results';
 import { failureText } from '#reports/verdict/failure-title';
+import { stepText } from '#reports/verdict/steps';
 import { knownFailuresOf } from '../batch/hunt/known/file.ts';
 import type { KnownFailure } from '../batch/hunt/known/match.ts';
 import { defaultVariations } from '../batch/hunt/repro/calibration.ts';
@@ -201,6 +202,7 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
     const report = await simulatedReport(folder, shown, command, shown.warning);
     // Not beside the repro: after a fix, the page there cannot be made again.
     writeWhole(folder, reproPage, pageFrom(report).html);
+    if (summary) printIfOther(shell, report.results, results);
     shell.line(`report: ${join(folder, reproPage)}`);
   }
   shell.line(`recorded: ${failureText(repro.failure)}`);
@@ -210,6 +212,13 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
     shell.line(`(the report shows the complete run: trace hash ${results.traceHash})`);
   }
   return outcomeOf(await simulatedVerdict(shell, checked, shown.runs, flags.knownFailures));
+}
+
+/** The summary of a run with several failures is about the worst, which may not be the repro's. */
+function printIfOther(shell: Shell, { evidence }: Pick<Results, 'evidence'>, whole: Results): void {
+  if (evidence === undefined || evidence.headline === whole.evidence?.headline) return;
+  shell.line(`The failure of this repro: ${evidence.headline}`);
+  for (const step of evidence.steps) shell.line(`  ${stepText(step)}`);
 }
 
 async function tryRealRepro(shell: Shell, repro: Repro): Promise<Shown> {

@@ -293,6 +293,28 @@ describe('the impact and evidence of a failure', () => {
     assert.equal(headline, 'Divergent replicas: n3 lacks a write that n1 has (1 of 2 writes)');
   });
 
+  it('does not call a replica divergent that may only be lagging', async () => {
+    const history = historyOf(
+      call(1, 'write', 1),
+      call(1, 'write', 2),
+      phase('final'),
+      call(1, 'read', null, 2),
+      call(3, 'read', null, 1),
+    );
+    const { headline } = await explained(history, register, []);
+    assert.equal(headline, 'Stale replica: the final reads at n3 differ from those at n1');
+  });
+
+  it('names only the outage in which a final check stalled', () => {
+    const outage = { kind: 'process', text: 'paused by a final check', isNotable: true };
+    const list = [1, 2, 3].map((i) => ({ ...outage, timeMs: 1000 * i, node: `n${i}` }));
+    const steps = stepsOf({ kind: 'other' }, factsOf([], list, 9000));
+    assert.deepEqual(
+      steps.map(({ node }) => node),
+      ['n3'],
+    );
+  });
+
   it('is no divergence if the final reads agree', async () => {
     const history = historyOf(
       call(1, 'write', 1),

@@ -87,7 +87,10 @@ function whomItHit({
 }
 
 /** Whether it was installed, and did not miss what it had to act on. */
-export const hadEffect = ({ outcome, observation }: FaultFigures): boolean =>
+export const hadEffect = ({
+  outcome,
+  observation,
+}: Pick<FaultFigures, 'outcome' | 'observation'>): boolean =>
   outcome.kind === 'installed' &&
   (observation?.kind !== 'missed' || observation.isOptional === true);
 

@@ -146,7 +146,7 @@ function keepFailure({ spec, outcome }: Run<RealOutcome>, seed: number, campaign
   const repro = reproOfRun(outcome);
   if (repro === undefined || verdict.kind !== 'failed') return {};
   writeWhole(folder, reproFile, serializeRepro(repro));
-  const kinds = results.faults.flatMap((one) => (one.outcome.kind === 'installed' ? one.kind : []));
+  const kinds = results.faults.filter(hadEffect).map(({ kind }) => kind);
   const signatures = signaturesOf([seed], symptomsIn(verdict), kinds);
   if (newSymptoms(verdict).length === 0) {
     return verdict.doubt === undefined

@@ -4,6 +4,7 @@
  */
 
 import { asOptional, type Claim, isMissed, sumOfClaims } from '#packages/core/claim';
+import { hadEffect } from '#packages/core/metrics/coverage';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -98,7 +99,7 @@ export function factsOf({ spec, outcome }: Run, subject: HuntSubject): TestFacts
   const { history, elections } = outcome;
   const installed = faultWindowsOf(history).filter(({ outcome }) => outcome.kind === 'installed');
   const entries = installed.flatMap(({ index = -1 }) => spec.schedule[index] ?? []);
-  const byKind = Map.groupBy(installed, ({ kind }) => kind);
+  const byKind = Map.groupBy(installed.filter(hadEffect), ({ kind }) => kind);
   const { claims, ...cutShort } = claimsOfTest({ spec, outcome });
   let operations = 0;
   for (const { type } of history) if (type === 'ok') operations += 1;

@@ -47,7 +47,7 @@ describe('the headline of a failure @nightly', function () {
   }
 
   async function assertIn(headline: string, output: string, files: readonly string[]) {
-    assert.match(headline, /^(Lost write|Divergent replicas|Not linearizable): /);
+    assert.match(headline, /^(Lost write|Divergent replicas|Stale replica|Not linearizable): /);
     assert.ok(output.includes(headline), `${headline} is not in\n${output}`);
     for (const file of files) {
       const content = readFileSync(file, 'utf8');

@@ -35,10 +35,12 @@ function nodeView({ node, groups, notes }: NodeThreads): HTMLElement {
   );
 }
 
+const rank = ({ groups }: NodeThreads): number => Number(groups.some(isBlocked));
+
 export const threadsSection = ({ timeMs, nodes }: ThreadDump): HTMLElement =>
   h(
     'section',
     { id: 'threads' },
     h('p', { class: 'note' }, `Read once, at ${seconds(timeMs)}. Open a group for its stack.`),
-    ...nodes.map(nodeView),
+    ...nodes.toSorted((a, b) => rank(b) - rank(a)).map(nodeView),
   );

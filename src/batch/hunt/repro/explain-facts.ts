@@ -26,6 +26,9 @@ function changed(given: unknown, defaults: unknown): string[] {
   );
 }
 
+/** Hunts set these for their own cost and checks. They say nothing about the failure. */
+const harnessOption = /^(?:followsEvents|shortFinalPhase|statusMs|healsBandwidth|auditsRecovery)=/;
+
 const sizeOf = (faults: number, operations: number): string =>
   `${plural(faults, 'fault')}, ${plural(operations, 'operation')}`;
 
@@ -33,7 +36,9 @@ export function factsOf(repro: Repro): Record<string, string> {
   const { spec, origin, operations, failure, again, amplified } = repro;
   const options = [
     ...changed(spec.systemOptions, systems.get(spec.system)?.options.safeParse({}).data ?? {}),
-    ...changed(spec.sim ?? defaultSimOptions, defaultSimOptions),
+    ...changed(spec.sim ?? defaultSimOptions, defaultSimOptions).filter(
+      (one) => !harnessOption.test(one),
+    ),
   ];
   return {
     found: `${failureTitle(failure)}, with seed ${origin.seed}`,
