@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { modelledOptions } from '#src/sim/modelled';
 import { simOptionsSchema } from '#src/sim/test-options';
-import { systems } from '#src/systems/index';
+import { adapterOf, type SystemKind, systems } from '#src/systems/index';
 import { workloads } from '#workloads/index';
 import { code, table } from './markdown.ts';
 
@@ -36,8 +36,8 @@ const rowsOf = (schema: z.ZodType): Row[] =>
   rowsIn(z.toJSONSchema(schema, { unrepresentable: 'any', io: 'input' }), '');
 
 /**
- * Adapters declare options as plain defaults, without descriptions. These are the ones that no flag
- * describes.
+ * Adapters declare options as plain defaults, without descriptions. Their flags describe the
+ * others.
  */
 const commonOptions: Readonly<Record<string, string>> = {
   '`binary`': 'the path of the server; found automatically if empty',
@@ -72,32 +72,36 @@ function workloadTable(kinds: Iterable<{ name: string; options: z.ZodType }>): s
   );
 }
 
+const systemRows = ({ options, flags }: SystemKind): Row[] =>
+  rowsOf(options).map(([name, values, usual, description]) => {
+    const flag = flags.find(({ takes, sets }) => code(takes ?? Object.keys(sets).join()) === name);
+    return [name, values, usual, description || (commonOptions[name] ?? flag?.description ?? '')];
+  });
+
+/** The options that all these systems have come first, under `title`. */
+function familySections(title: string, family: readonly SystemKind[]): string[] {
+  const lists = family.map(systemRows);
+  const isShared = (row: Row): boolean =>
+    lists.every((list) => list.some((other) => other.join() === row.join()));
+  const section = (name: string, rows: readonly Row[] = []): string[] =>
+    rows.length === 0 ? [] : [`### ${name}`, table(head, rows)];
+  return [
+    ...section(title, lists[0]?.filter(isShared)),
+    ...family.flatMap(({ name }, i) =>
+      section(
+        name,
+        lists[i]?.filter((row) => !isShared(row)),
+      ),
+    ),
+  ];
+}
+
 function systemSections(): string[] {
-  const all = [...systems.values()];
-  const builtIn = all.filter(({ algorithm }) => algorithm !== undefined);
-  const lists = builtIn.map(({ options }) => rowsOf(options));
-  const shared = (lists[0] ?? []).filter((row) =>
-    lists.every((list) => list.some((other) => other.join() === row.join())),
-  );
-  const sections = [...builtIn, ...all.filter((one) => !builtIn.includes(one))].flatMap(
-    (system) => {
-      const rows = rowsOf(system.options)
-        .filter((row) => !shared.some((other) => other.join() === row.join()))
-        .map(([name, values, usual, description]) => {
-          const flag = system.flags.find(
-            ({ takes, sets }) => code(takes ?? Object.keys(sets).join()) === name,
-          );
-          return [
-            name,
-            values,
-            usual,
-            description || (flag?.description ?? commonOptions[name] ?? ''),
-          ];
-        });
-      return rows.length === 0 ? [] : [`### ${system.name}`, table(head, rows)];
-    },
-  );
-  return ['### All built-in algorithms', table(head, shared), ...sections];
+  const families = Map.groupBy(systems.values(), ({ name, algorithm }) => {
+    if (algorithm !== undefined) return 'All built-in algorithms';
+    return adapterOf(name) === undefined ? name : 'All shipped servers';
+  });
+  return [...families].flatMap(([title, family]) => familySections(title, family));
 }
 
 function simulatorsOf([name]: Row): string {
