@@ -82,14 +82,12 @@ const versionCheck =
   ' + globalThis.process.version + ": `npm install node@24` brings one into your folder.");';
 
 /**
- * esbuild drops comments only together with the whitespace, so the code is printed twice. Users
- * read the comments in the declarations.
+ * Drops comments and whitespace; users read the declarations. Names and short lines keep stack
+ * traces readable.
  */
-function withoutComments(code: string): string {
-  const options = { charset: 'utf8', target: 'node24' } as const;
-  return transformSync(transformSync(code, { ...options, minifyWhitespace: true }).code, options)
+const compacted = (code: string): string =>
+  transformSync(code, { charset: 'utf8', target: 'node24', minifyWhitespace: true, lineLimit: 120 })
     .code;
-}
 
 /**
  * Bundles the modules that are always loaded together, because Node needs a third of a millisecond
@@ -111,14 +109,13 @@ function bundle(entries: readonly string[], { dependencies, peerDependencies }: 
     target: 'node24',
     external: Object.keys({ ...dependencies, ...peerDependencies }),
     charset: 'utf8',
-    // Keeps names and line breaks, so stack traces stay readable.
     minifySyntax: true,
     banner: { js: versionCheck },
   });
   for (const { path, text } of withoutRepeatedImports(outputFiles)) {
     const [place] = /\bimport\.meta\.(url|dirname|filename|main)\b.*/.exec(text) ?? [];
     if (place !== undefined) throw new Error(`use import.meta.resolve('#...') instead of ${place}`);
-    write(path, withoutComments(text));
+    write(path, compacted(text));
   }
 }
 
