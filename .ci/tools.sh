@@ -98,6 +98,8 @@ install_emulator() {
 
 install_tools() {
   has chromium || install_debian chromium
+  # Optional: it makes the browser tests cheaper, but Ubuntu does not have it.
+  install_debian chromium-headless-shell || true
   has javac || install_debian default-jdk-headless
   has rustc || install_debian rustc
   has cargo || install_debian cargo

@@ -13,6 +13,12 @@ export function chromiumPath(): string | undefined {
   return existsSync(path) ? path : undefined;
 }
 
+/** It has no windows, and so opens a page in a third of the CPU time. */
+function headlessShellPath(): string | undefined {
+  const path = '/usr/bin/chromium-headless-shell';
+  return process.env['CHROMIUM'] === undefined && existsSync(path) ? path : undefined;
+}
+
 export const launch = (executablePath: string): Promise<Browser> =>
   chromium.launch({
     executablePath,
@@ -79,7 +85,7 @@ export function pagesInBrowser(suite: Mocha.Suite): Pages {
   let folder: string | undefined;
 
   before(async function () {
-    const path = chromiumPath();
+    const path = headlessShellPath() ?? chromiumPath();
     if (path === undefined) {
       return skip(this, 'needs Chromium at /usr/bin/chromium, or its path in CHROMIUM');
     }
