@@ -35,8 +35,8 @@ async function unshrunkOf({ spec, outcome }: Run, seed: number): Promise<Repro> 
 }
 
 /**
- * A branch counts only if its repro would replay it, so each failure and a sample of the others run
- * again from the start, in a fresh process.
+ * A sample of branches and of native runs is repeated from the start, in a fresh process. So is a
+ * failure, when its repro is saved.
  */
 async function runVerified(
   spec: TestSpec,
@@ -45,10 +45,9 @@ async function runVerified(
   seed: number,
 ): Promise<SimulatedOutcome> {
   const outcome = await runSimulated(spec, { ...options, usesCheckpoints }).catch(inconclusive);
-  const { traceHash, verdict } = outcome;
+  const { traceHash } = outcome;
   const isBranch = outcome.branchedAtNs !== undefined;
-  const isSampled = seed % verifiedEvery === 0;
-  const isDue = isBranch ? isSampled || newSymptoms(verdict).length > 0 : isSampled && isNative;
+  const isDue = (isBranch || isNative) && seed % verifiedEvery === 0;
   if (!isDue || traceHash === undefined) return outcome;
   noteExecution(spec, traceHash);
   // If a program is not deterministic, this rejects, and no later result counts either.
