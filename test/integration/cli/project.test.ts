@@ -153,6 +153,8 @@ describe('a project', () => {
   });
 
   it('is not what a campaign with --machine tests', async () => {
+    // A command that chooses this file reminds of its TODO.
+    writeFileSync(at('dissent.yaml'), `${adapter}# TODO: your requests\n`);
     const { stderr } = await dissent('chaos --machine missing.ts');
     assert.doesNotMatch(stderr, /dissent\.yaml/);
     assert.match(stderr, /missing\.ts/);
