@@ -175,5 +175,9 @@ export function narrowedTo(signature: string | undefined, results: Results): Res
     return [[name, { ...result, ...(anomalies && { anomalies }) }] as const];
   });
   const exitCode = failure.by === 'liveness' ? exitCodes.notRecovered : results.exitCode;
-  return { ...results, exitCode, failure, checkers: Object.fromEntries(checkers) };
+  const omitted = Object.entries(results.checkers)
+    .filter(([name]) => checkers.every(([kept]) => kept !== name))
+    .map(([, { reason }]) => reason);
+  const reasons = results.reasons.filter((reason) => !omitted.includes(reason));
+  return { ...results, exitCode, failure, reasons, checkers: Object.fromEntries(checkers) };
 }
