@@ -224,7 +224,7 @@ describe('the signatures of a run', () => {
     const history = [exit(1, 'n2', logs.n2), exit(2, 'n1', logs.n1)];
     const { run, checkers, verdict, signatures } = await checked(logs, { history });
     assert.match(verdict.explanation, /^nodes\/n2.*node\.rs:8/);
-    const results = { checkers, failure: verdict, failures: verdict.symptoms };
+    const results = { checkers, reasons: [], failure: verdict, failures: verdict.symptoms };
     for (const signature of signatures) {
       const { message } = await crashIn(run, narrowedTo(signature, results));
       assert.equal(`crash: ${message}`, signature);
