@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { drawn, pagesInBrowser, pixelsOf } from '../../reports/support/browser.ts';
+import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
 import { dissent, temporaryStore } from '../../safety/support.ts';
 
 describe('dissent hunt --guided @nightly', function () {
@@ -39,7 +39,10 @@ describe('dissent hunt --guided @nightly', function () {
     const page = await open(first.page);
     await drawn(page);
     assert.match(await page.locator('main').innerText(), /12 seeds .*no failure/);
-    assert.ok((await pixelsOf(page, 0, 'system-0')) > 100, 'the curve');
+    const heights = await page.evaluate(
+      "[...document.querySelectorAll('#features .system-0 path')].map((one) => one.getBBox().height)",
+    );
+    assert.ok(Math.max(...heights) > 100, 'the curve');
     assert.deepEqual(complaints, []);
   });
 
@@ -50,7 +53,7 @@ describe('dissent hunt --guided @nightly', function () {
     assert.equal(exitCode, 1);
     const replay = await dissent(['replay', result.failures[0].repro, '--out', store.path]);
     assert.equal(replay.exitCode, 1, String(replay.stderr));
-    assert.match(await (await open(page)).locator('.failure').innerText(), /npx dissent replay/);
+    assert.match(await (await open(page)).locator('.card').innerText(), /npx dissent replay/);
   });
 
   it('is refused on real clusters', async () => {
