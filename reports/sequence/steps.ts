@@ -42,7 +42,7 @@ const linkOf = ({ node, to }: RunEvent): string => `${node} ${to}`;
 const pairOf = ({ node, to = '' }: RunEvent): string => [node, to].sort().join(' ');
 
 /** The first quartile stands for the usual latency, since a fault may delay most messages. */
-function fates(events: readonly RunEvent[]): (message: RunEvent) => Fate {
+export function fates(events: readonly RunEvent[]): (message: RunEvent) => Fate {
   const latencies = new Map<string, number[]>();
   for (const message of events.filter(isPeerMessage)) {
     const own = latencies.get(pairOf(message)) ?? [];

@@ -139,6 +139,21 @@ describe('the report of a failure', function () {
     assert.ok(await page.locator('.event[aria-current]').isVisible());
   });
 
+  it('shows the faults and messages that the end of a run cuts off', async () => {
+    const data = await readReport(folder);
+    const { endMs } = data.results.faults[0];
+    const list = [
+      { timeMs: endMs - 1, node: 'n1', kind: 'message', to: 'n2', text: 'last vote' },
+      { timeMs: endMs, node: 'n1', kind: 'log', text: 'violation' },
+    ] as const;
+    const events = { ...data.events, list };
+    const last = await open(renderHtml({ ...data, events }), { viewport });
+    await last.evaluate(`location.hash = "at=${endMs}"`);
+    await drawn(last);
+    assert.match(await last.innerText('#in-flight'), /last vote/);
+    assert.match(await last.innerText('#status'), /isolated|cut off|partition/);
+  });
+
   it('keeps markup in every part of the state as text, and fits a phone', async () => {
     const data = await readReport(folder);
     const at = { timeMs: 0, node: 'n1' };

@@ -4,7 +4,7 @@ import { pushTo } from '#packages/core/maps';
 import { partitionPoint } from '#packages/core/search';
 import { byteSize, duration, grouped, plural } from '../../../kit/text.ts';
 import { h } from '../../../kit/viewer/dom.ts';
-import { isPeerMessage } from '../../../sequence/steps.ts';
+import { fates, isPeerMessage } from '../../../sequence/steps.ts';
 import { isFileWrite, unsyncedAt } from '../../../state/unsynced.ts';
 import { logText } from '../../../verdict/log-text.ts';
 import type { RunEvent } from '../../types.ts';
@@ -78,17 +78,23 @@ export function activityView({ data, events, cursor }: Failure): () => (HTMLElem
   }
   const hasFiles = [...disks.values()].some((own) => own.some(isFileWrite));
   const hasOutput = [...logs.values()].some((own) => own.length > 0);
+  const fateOf = fates(data.events?.list ?? []);
+  const unfinished = new Set(messages.filter((one) => fateOf(one) === 'in flight'));
+  // It is unknown when a message was lost, so it shows only as it is sent.
+  const endOf = (one: RunEvent): number =>
+    one.endMs ?? (unfinished.has(one) ? Infinity : one.timeMs);
   return () => {
     const atMs = cursor.timeMs;
-    // It is unknown when a message was lost, so it shows only as it is sent.
     const inFlight = messages
-      .filter(({ timeMs, endMs = timeMs }) => timeMs === atMs || (timeMs < atMs && atMs < endMs))
+      .filter((one) => one.timeMs === atMs || (one.timeMs < atMs && atMs < endOf(one)))
       .sort((a, b) => (a.endMs ?? atMs) - (b.endMs ?? atMs));
     const pending = operations.filter(
       (one) => one.timeMs <= atMs && atMs < (one.endMs ?? Infinity),
     );
-    const message = ({ node, to, text, endMs }: RunEvent): HTMLElement => {
-      const fate = endMs === undefined ? 'never arrives' : `arrives in ${duration(endMs - atMs)}`;
+    const message = (one: RunEvent): HTMLElement => {
+      const { node, to, text, endMs } = one;
+      const missing = unfinished.has(one) ? 'until the end' : 'never arrives';
+      const fate = endMs === undefined ? missing : `arrives in ${duration(endMs - atMs)}`;
       return line(`${node} → ${to}`, text, fate);
     };
     const request = ({ node, text, timeMs }: RunEvent): HTMLElement =>

@@ -11,8 +11,9 @@ import { grid, gridRow } from './grid.ts';
 function conditionOf({ outages, faults, cursor: { timeMs } }: Failure, node: string): string {
   const outage = outageAt(outages, node, timeMs);
   if (outage) return `${outage.state} for ${duration(timeMs - outage.fromMs)}`;
+  // A violation ends its run, which heals all faults at that very time.
   const states = troublesOf(faults, node).flatMap(({ startMs, endMs, state }) =>
-    startMs <= timeMs && timeMs < endMs ? state : [],
+    startMs <= timeMs && timeMs <= endMs ? state : [],
   );
   return [...new Set(states)].join(', ');
 }
