@@ -65,6 +65,8 @@ const options = {
   SO_DOMAIN: computed(39, ({ family }) => family),
   SO_PEERCRED: { level: SOL.SOCKET, number: 17, compute: peerCredentials },
   TCP_INFO: { level: SOL.TCP, number: 11, compute: tcpInfo },
+  // The JDK probes it. It fails without a note, as on a kernel without busy polling.
+  SO_INCOMING_NAPI_ID: { level: SOL.SOCKET, number: 56 },
 
   SO_REUSEADDR: flag(SOL.SOCKET, 2),
   SO_REUSEPORT: flag(SOL.SOCKET, 15),
