@@ -27,14 +27,17 @@ interface Task {
   readonly isInterrupted: boolean;
 }
 
-/** Forking for a checkpoint, or for a branch, costs about a third of this CPU time. */
-const leastSavedMs = 300;
+/**
+ * The CPU time that a checkpoint must save, by its kind of point. Forking for it, or for a branch,
+ * costs about 100 ms. A debugger leaves most of its checkpoints unused.
+ */
+const leastSavedMs = { start: 600, workload: 300, event: 1000 };
 
 /**
- * What V8 optimizes in a branch is lost with it, so branches are slower than a warm worker. They
- * must skip a start of this much CPU time, or else this share of the workload.
+ * Of a workload. What V8 optimizes in a branch is lost with it, so the rest runs slower than in a
+ * warm worker.
  */
-const leastSkipped = { startMs: 600, share: 1 / 3 };
+const leastSkippedShare = 1 / 3;
 
 /** In a long run, a checkpoint also saves at least this share of the CPU time so far. */
 const leastSavedShare = 0.1;
@@ -45,7 +48,7 @@ const forcedIntervalNs = 1e6 * Number(process.env['DISSENT_TEST_CHECKPOINT_MS'])
 const skipsEnough = ({ spec }: ProgramJob, point: BranchPoint): boolean =>
   forcedIntervalNs > 0 ||
   point.kind !== 'workload' ||
-  point.ms >= leastSkipped.share * 1000 * spec.time;
+  point.ms >= leastSkippedShare * 1000 * spec.time;
 
 const jobsRemembered = 100;
 
@@ -191,15 +194,14 @@ export class Branches {
   /** Undefined if a checkpoint here would not repay its cost. */
   #savedMs({ kind, timeNs }: BranchPoint): number | undefined {
     if (forcedIntervalNs > 0)
-      return timeNs < this.#savedNs + forcedIntervalNs ? undefined : leastSavedMs;
+      return timeNs < this.#savedNs + forcedIntervalNs ? undefined : leastSavedMs[kind];
     const nowMs = performance.now();
     if (nowMs < this.#notBeforeMs) return undefined;
     const cpuMs = simulationCpuMs();
     const { begun } = this.#cpuMs;
     this.#cpuMs.saved = Math.min(this.#cpuMs.saved, cpuMs);
     const savedMs = cpuMs - this.#cpuMs.saved;
-    const leastMs = kind === 'start' ? leastSkipped.startMs : leastSavedMs;
-    const lackingMs = Math.max(leastMs, leastSavedShare * (cpuMs - begun)) - savedMs;
+    const lackingMs = Math.max(leastSavedMs[kind], leastSavedShare * (cpuMs - begun)) - savedMs;
     this.#notBeforeMs = nowMs + lackingMs;
     return lackingMs > 0 ? undefined : savedMs;
   }
