@@ -10,7 +10,7 @@ import { outside } from '../../sim/runtime/kernel/running.ts';
 import { startCoverage } from '../../sim/runtime/loader/coverage.ts';
 import { sourcesChanged } from '../../sim/runtime/loader/sources.ts';
 import { toSentError } from '../execute/sent-error.ts';
-import type { Branches } from './branches.ts';
+import type { Branches } from './branching/branches.ts';
 import { busyMarker, type ProgramJob, type Request, type Response, type Signal } from './jobs.ts';
 import type { JobHost } from './program-test.ts';
 
@@ -61,7 +61,8 @@ function onSignal(signal: Signal): void {
 
 async function branchesFor(job: ProgramJob): Promise<Branches | undefined> {
   if (!job.usesCheckpoints) return undefined;
-  if (canOpenBranches) branches = (await import('./branches.ts')).Branches.open(send, onSignal);
+  if (canOpenBranches)
+    branches = (await import('./branching/branches.ts')).Branches.open(send, onSignal);
   canOpenBranches = false;
   return isAborted ? undefined : branches;
 }

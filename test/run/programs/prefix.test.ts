@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { variationOf } from '#src/batch/hunt/shrink/variations';
 import { drawTest } from '#src/batch/hunt/strategies';
-import { commonPrefix } from '#src/run/programs/prefix';
+import { commonPrefix } from '#src/run/programs/branching/prefix';
 import { buildSpec } from '#src/run/spec/build-spec';
 
 const prefixOf = (a, b) => commonPrefix({ spec: a }, { spec: b });

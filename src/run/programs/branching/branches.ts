@@ -4,13 +4,13 @@
  */
 
 import { messageOf } from '#packages/core/errors';
-import { type Checkpoint, Checkpoints } from '../../sim/runtime/checkpoint/checkpoints.ts';
-import { call, exit } from '../../sim/runtime/checkpoint/linux.ts';
-import { budgetBytes, simulationCpuMs } from '../../sim/runtime/checkpoint/usage.ts';
-import { busySeconds } from '../../sim/runtime/kernel/turns.ts';
-import { words } from '../../sim/runtime/native/words.ts';
-import { latestStartNs } from '../debug/tasks.ts';
-import { isFinal, type ProgramJob, type Response, type Signal } from './jobs.ts';
+import { type Checkpoint, Checkpoints } from '../../../sim/runtime/checkpoint/checkpoints.ts';
+import { call, exit } from '../../../sim/runtime/checkpoint/linux.ts';
+import { budgetBytes, simulationCpuMs } from '../../../sim/runtime/checkpoint/usage.ts';
+import { busySeconds } from '../../../sim/runtime/kernel/turns.ts';
+import { words } from '../../../sim/runtime/native/words.ts';
+import { latestStartNs } from '../../debug/tasks.ts';
+import { isFinal, type ProgramJob, type Response, type Signal } from '../jobs.ts';
 import { type BranchPoint, commonPrefix } from './prefix.ts';
 
 type Send = (response: Response) => void;

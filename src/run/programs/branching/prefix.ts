@@ -7,14 +7,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { sparesSetUp } from '#nemesis/power-loss';
 import { amendableEntriesMax } from '#nemesis/schedule/player';
 import { triggersOf } from '#nemesis/schedule/trigger';
-import { defaultGoroutines } from '../../sim/options.ts';
-import { defaultSimOptions, type SimOptions } from '../../sim/test-options.ts';
-import { planFields } from '../../system-kind/stage.ts';
-import { usesOneKey } from '../recovery/sentinel.ts';
-import { spareNames } from '../spec/spares.ts';
-import type { TestSpec } from '../spec/spec.ts';
-import type { ProgramJob } from './jobs.ts';
-import { erasesStorage } from './protocol-events.ts';
+import { defaultGoroutines } from '../../../sim/options.ts';
+import { defaultSimOptions, type SimOptions } from '../../../sim/test-options.ts';
+import { planFields } from '../../../system-kind/stage.ts';
+import { usesOneKey } from '../../recovery/sentinel.ts';
+import { spareNames } from '../../spec/spares.ts';
+import type { TestSpec } from '../../spec/spec.ts';
+import type { ProgramJob } from '../jobs.ts';
+import { erasesStorage } from '../protocol-events.ts';
 
 /** A place in a run at which it can continue as another job. */
 export type BranchPoint = { readonly timeNs: number } & (

@@ -1,8 +1,8 @@
 /** Lets a branch continue a running workload with another plan. */
 
-import type { SimTimeline } from '../../sim/timeline.ts';
-import type { Amendments } from '../../system-kind/stage.ts';
-import type { TestSpec } from '../spec/spec.ts';
+import type { SimTimeline } from '../../../sim/timeline.ts';
+import type { Amendments } from '../../../system-kind/stage.ts';
+import type { TestSpec } from '../../spec/spec.ts';
 
 interface Sleep {
   readonly dueNs: () => number;
