@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { nodeOperations } from './schema.ts';
 
-const probe = ['Probes', 'Conditions', 'Requests'];
+const probe = ['Status requests', 'Conditions', 'Requests'];
 const request = ['Requests', 'Responses'];
 
 /** By parent field: the sections whose tables describe its fields. Any other parent is a rule. */
