@@ -64,7 +64,8 @@ const resultOf = ({ traceHash, spec, history, faults, probes, sightings, logs })
   ({ traceHash, spec, history, faults, probes, sightings, logs }) as const;
 
 describe('checkpoints', function () {
-  this.timeout(300_000);
+  // Beside the release checks, the gate runs this file up to twenty times slower.
+  this.timeout(1_800_000);
   let cwd = '';
   let base: ReturnType<typeof buildSpec>;
   let worker: ReturnType<typeof startWorker>;

@@ -38,7 +38,7 @@ function killAt({ atMs, ...trigger }, program) {
   };
   if (atMs !== undefined) return setTimeout(kill, atMs);
   const calls = new DiskCalls();
-  calls.attach(program.machine, Infinity);
+  calls.attach(program.machine, () => Infinity);
   calls.watch(trigger, kill);
 }
 
