@@ -1,4 +1,7 @@
-/** Crashes nodes with SIGKILL. They restart from disk on heal, or repeatedly before it. */
+/**
+ * Crashes nodes with SIGKILL, or shuts them down with SIGTERM. They restart from disk on heal, or
+ * repeatedly before it.
+ */
 
 import { z } from 'zod';
 import { onEach, sleepFor } from './act.ts';
@@ -6,6 +9,7 @@ import { eligibleTargets, onlyHit, passedOver } from './eligible-targets.ts';
 import type { During, Firing, Plan, ShippedFault } from './fault.ts';
 import { signalled } from './observe/processes.ts';
 import { isOrAre } from './words.ts';
+import { Unavailable } from './world/world.ts';
 
 const patterns = ['once', 'rolling', 'loop'] as const;
 type Pattern = (typeof patterns)[number];
@@ -27,6 +31,11 @@ const schema = z.strictObject({
    * Default: 400.
    */
   upMs: z.number().min(0).max(60_000).optional(),
+  /**
+   * Sends SIGTERM first, and SIGKILL only if the node still runs after this many ms. `for` and
+   * `downMs` count from its exit.
+   */
+  graceMs: z.number().positive().max(60_000).optional(),
 });
 type Kill = z.infer<typeof schema>;
 
@@ -48,13 +57,20 @@ function plans(nodes: readonly string[]): readonly Plan<Kill>[] {
   ];
 }
 
+function stop({ graceMs }: Kill, { owner, world }: Firing, nodes: readonly string[]) {
+  if (graceMs === undefined) return onEach(nodes, (node) => world.processes.kill(owner, node));
+  const { terminate } = world.processes;
+  if (terminate === undefined) throw new Unavailable('these nodes cannot be restarted');
+  return onEach(nodes, (node) => terminate(owner, node, graceMs));
+}
+
 /**
  * Restarts the killed nodes and kills the next group, until the signal is aborted. Returns the
  * number of rounds.
  */
 async function keepKilling(
   parameters: Kill,
-  { owner, world }: Firing,
+  firing: Firing,
   nodes: readonly string[],
   ...[clock, signal]: Parameters<During>
 ): Promise<number> {
@@ -62,10 +78,10 @@ async function keepKilling(
   const groups = pattern === 'rolling' ? nodes.map((node) => [node]) : [nodes];
   let kills = 1;
   while (await sleepFor(clock, downMs, signal)) {
-    await world.processes.release(owner);
+    await firing.world.processes.release(firing.owner);
     if (!(await sleepFor(clock, upMs, signal))) break;
     const group = groups[kills % groups.length] ?? [];
-    await onEach(group, (node) => world.processes.kill(owner, node));
+    await stop(parameters, firing, group);
     kills += 1;
   }
   return kills;
@@ -73,7 +89,8 @@ async function keepKilling(
 
 export const kill: ShippedFault<Kill> = {
   kind: 'kill',
-  summary: 'kills nodes (SIGKILL): once, rolling or in a loop; they restart from their disk',
+  summary:
+    'kills nodes (SIGKILL, or SIGTERM first): once, rolling or in a loop; they restart from their disk',
   schema,
   group: 'processes',
   storageEffect: () => 'delays',
@@ -82,20 +99,21 @@ export const kill: ShippedFault<Kill> = {
   state: 'killed',
   stopsNodes: true,
   texture: 'cross',
-  sentence(subject, { pattern }) {
-    const killed = `${subject.who} ${isOrAre(subject)} killed`;
+  sentence(subject, { pattern, graceMs }) {
+    const killed = `${subject.who} ${isOrAre(subject)} ${graceMs === undefined ? 'killed' : 'sent SIGTERM'}`;
     if (pattern === 'rolling') return `${killed}${subject.isOne ? '' : ', one at a time'}`;
     return pattern === 'loop' ? `${killed} repeatedly` : killed;
   },
   plans,
   harms: (_, { targets }) => targets.map((node) => ({ kind: 'down', node })),
   async inject(parameters, firing) {
-    const { owner, targets, world, others } = firing;
+    const { targets, world, others } = firing;
     const { eligible, ...rest } = eligibleTargets(targets, others, ['down']);
     if (eligible.length === 0) return { kind: 'skipped', reason: rest.reasons.join('; ') };
     const { pattern = defaults.pattern } = parameters;
     const first = pattern === 'rolling' ? eligible.slice(0, 1) : eligible;
-    const killed = await onEach(first, (node) => world.processes.kill(owner, node));
+    const killed = await stop(parameters, firing, first);
+    const counted = parameters.graceMs === undefined ? 'nodes killed' : 'nodes sent SIGTERM';
     let kills = 1;
     const during: During = async (clock, signal) => {
       kills = await keepKilling(parameters, firing, eligible, clock, signal);
@@ -103,7 +121,7 @@ export const kill: ShippedFault<Kill> = {
     };
     return {
       kind: 'installed',
-      observe: signalled(world, eligible, () => ({ 'nodes killed': kills * first.length })),
+      observe: signalled(world, eligible, () => ({ [counted]: kills * first.length })),
       detail: { killed, ...passedOver(rest) },
       ...onlyHit({ eligible, ...rest }),
       ...(pattern === 'once' ? {} : { during }),

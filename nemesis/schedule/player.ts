@@ -237,17 +237,24 @@ function resolveAndReserve(
   if (reason !== undefined) return { ...leader, kind: 'skipped', reason };
   active.set(index, { index, kind: fault.kind, harms });
   const isAtOnce = !entry.on?.delay && (entry.on?.before ?? entry.on?.log) !== undefined;
-  const running = isAtOnce && harms.some(({ kind }) => kind === 'down') ? triggeredAt : undefined;
+  if (!harms.some(({ kind }) => kind === 'down'))
+    return { ...leader, kind: 'aimed', targets, others };
+  const running = [
+    ...(isAtOnce && triggeredAt !== undefined ? [triggeredAt] : []),
+    ...(fault.stopsNodes
+      ? others.flatMap((one) => options.strikes.stopping(ownerOf(one.index)))
+      : []),
+  ];
   return { ...leader, kind: 'aimed', targets, others: others.map((one) => sparing(one, running)) };
 }
 
 /**
  * A fault counts its node as down until it is ready again, but an event of that node shows that it
- * can be crashed during its recovery.
+ * can be crashed during its recovery. So can a node that is still shutting down.
  */
-const sparing = (fault: ActiveFault, running: Node | undefined): ActiveFault => ({
+const sparing = (fault: ActiveFault, running: readonly Node[]): ActiveFault => ({
   ...fault,
-  harms: fault.harms.filter((harm) => harm.kind !== 'down' || harm.node !== running),
+  harms: fault.harms.filter((harm) => harm.kind !== 'down' || !running.includes(harm.node)),
 });
 
 const statusWaitMs = 10;

@@ -11,18 +11,21 @@ import type { Clock } from './clock.ts';
 export interface Strike {
   /**
    * `cut`: the node cannot exchange messages with a majority. `no-clients`: its clients cannot
-   * reach it.
+   * reach it. `stopping`: from SIGTERM to its exit, after which it is `killed`.
    */
-  readonly kind: 'killed' | 'paused' | 'cut' | 'no-clients' | 'clock';
+  readonly kind: 'killed' | 'stopping' | 'paused' | 'cut' | 'no-clients' | 'clock';
   readonly node: Node;
   /** When the effect was verified, in ns since the start of the run. */
   readonly startNs: number;
   /** When its heal was verified. */
   readonly endNs: number;
+  /** For `stopping`: how it ended, such as `exited with code 0 after 12 ms`. */
+  readonly outcome?: string;
 }
 
 interface Open extends Strike {
   endNs: number;
+  outcome?: string;
 }
 
 /**
@@ -76,6 +79,25 @@ export class StrikeLog {
     }));
   }
 
+  /** The nodes that the owner has sent SIGTERM, and that still run. */
+  stopping(owner: string): readonly Node[] {
+    return (this.#strikes.get(owner) ?? [])
+      .filter(({ kind, endNs }) => kind === 'stopping' && endNs === Infinity)
+      .map(({ node }) => node);
+  }
+
+  async #shutDown(owner: string, node: Node, terminate: () => Promise<string>): Promise<string> {
+    const strike: Open = { kind: 'stopping', node, startNs: this.#clock.nowNs(), endNs: Infinity };
+    this.#strikes.set(owner, [...(this.#strikes.get(owner) ?? []), strike]);
+    try {
+      strike.outcome = await terminate();
+    } finally {
+      strike.endNs = this.#clock.nowNs();
+    }
+    this.#begin(owner, 'killed', [node]);
+    return strike.outcome;
+  }
+
   #begin(owner: string, kind: Strike['kind'], nodes: readonly Node[]): void {
     const own = this.#strikes.get(owner) ?? [];
     this.#strikes.set(owner, own);
@@ -98,6 +120,7 @@ export class StrikeLog {
   #recorded(): World {
     const world = this.#world;
     const { links, clients, processes, clocks } = world;
+    const { terminate } = processes;
     const after = <T>(done: Promise<T>, record: () => void): Promise<T> =>
       done.then((seen) => {
         record();
@@ -137,6 +160,10 @@ export class StrikeLog {
       processes: {
         kill: (owner, node, unsynced) =>
           after(processes.kill(owner, node, unsynced), () => this.#begin(owner, 'killed', [node])),
+        terminate:
+          terminate &&
+          ((owner, node, graceMs) =>
+            this.#shutDown(owner, node, () => terminate(owner, node, graceMs))),
         pause: (owner, node) =>
           after(processes.pause(owner, node), () => this.#begin(owner, 'paused', [node])),
         release: (owner) =>

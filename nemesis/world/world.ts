@@ -185,6 +185,13 @@ export interface World {
      * it. `unsynced` defaults to `kept`.
      */
     kill(owner: string, node: Node, unsynced?: Unsynced): Promise<unknown>;
+    /**
+     * Like `kill`, but sends SIGTERM first, and SIGKILL only if the node still runs after
+     * `graceMs`. Resolves with how it ended. Omitted if nodes cannot be restarted.
+     */
+    readonly terminate?:
+      | ((owner: string, node: Node, graceMs: number) => Promise<string>)
+      | undefined;
     /** Sends SIGSTOP and resolves once the process is observed to be stopped. */
     pause(owner: string, node: Node): Promise<unknown>;
     /**

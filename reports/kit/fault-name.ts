@@ -11,7 +11,11 @@ export function nameOf({ kind, parameters }: Pick<FaultFigures, 'kind' | 'parame
       : undefined;
   const shape = of('shape') ?? of('pattern');
   const isUsual = typeof shape !== 'string' || shape === 'isolate' || shape === 'once';
-  return isUsual ? kind : `${kind} (${shape})`;
+  const details = [
+    ...(isUsual ? [] : [shape]),
+    ...(kind === 'kill' && of('graceMs') ? ['SIGTERM'] : []),
+  ];
+  return details.length === 0 ? kind : `${kind} (${details.join(', ')})`;
 }
 
 /**

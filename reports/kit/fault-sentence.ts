@@ -75,7 +75,17 @@ export function subjectOf({ target, resolved, leader }: Aimed, hit = resolved): 
 export function firingInWords(fault: FaultFigures): string {
   const { kind, strikes = [], parameters } = fault;
   const isCutOff = strikes.some((strike) => strike.kind === 'cut');
-  return faultInWords(kind, { ...subjectOf(fault, hitOf(fault)), isCutOff }, parameters);
+  const subject = { ...subjectOf(fault, hitOf(fault)), isCutOff };
+  return faultInWords(kind, subject, parameters) + shutdownsInWords(fault);
+}
+
+const shutdownsShown = 3;
+
+/** ` (n1 exited with code 0 after 12 ms)`, or nothing if the fault sent no SIGTERM. */
+export function shutdownsInWords({ strikes = [] }: FaultFigures): string {
+  const all = strikes.flatMap(({ node, outcome }) => (outcome ? `${node} ${outcome}` : []));
+  const more = all.length > shutdownsShown ? `, and ${all.length - shutdownsShown} more` : '';
+  return all.length === 0 ? '' : ` (${all.slice(0, shutdownsShown).join(', ')}${more})`;
 }
 
 /** The role suffixes for nodes isolated from the majority, and for nodes affected one at a time. */

@@ -54,14 +54,22 @@ function eventsOf({ type, f, time, node, error, value }: Operation): RunEvent[] 
 /** `faults`: those whose kills and pauses are not recorded otherwise. */
 export function eventsInHistory(history: History, faults: readonly FaultFigures[]): RunEvent[] {
   const endMs = (history.at(-1)?.time ?? 0) / 1e6;
+  const kills = faults
+    .flatMap(({ strikes = [] }) => strikes)
+    .filter(({ kind }) => kind === 'killed');
   const struck = faults.flatMap(({ strikes = [], givenUp = [] }) =>
-    strikes.flatMap(({ kind, node, startMs, endMs: untilMs }): RunEvent[] => {
+    strikes.flatMap(({ kind, node, startMs, endMs: untilMs }, i): RunEvent[] => {
+      const event = { node: plain(node), kind: 'process' } as const;
+      if (kind === 'stopping') return [{ ...event, timeMs: startMs, text: 'got SIGTERM' }];
       const [start, end] = changes.get(kind) ?? [];
       if (start === undefined || end === undefined) return [];
-      const event = { node: plain(node), kind: 'process' } as const;
-      const isBack = untilMs < endMs && !givenUp.includes(node);
+      const shutdown = strikes.findLast((one, at) => at < i && one.node === node)?.outcome;
+      const isKeptDown = kills.some(
+        (one) => one.node === node && one.startMs < untilMs && one.endMs > untilMs,
+      );
+      const isBack = untilMs < endMs && !givenUp.includes(node) && !isKeptDown;
       return [
-        { ...event, timeMs: startMs, text: start },
+        { ...event, timeMs: startMs, text: plain(shutdown ?? start) },
         ...(isBack ? [{ ...event, timeMs: untilMs, text: end }] : []),
       ];
     }),

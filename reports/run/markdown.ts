@@ -11,6 +11,7 @@ import {
 } from '../kit/availability-text.ts';
 import { claimHeads, claimTitle, evidenceText, statusText } from '../kit/claim-text.ts';
 import { hitOf, recoveryOf } from '../kit/fault-name.ts';
+import { shutdownsInWords } from '../kit/fault-sentence.ts';
 import { type LatencyTable, latencyTable } from '../kit/latency-table.ts';
 import { hasLeaders } from '../kit/leaders.ts';
 import { outcomesInWords } from '../kit/outcomes.ts';
@@ -167,7 +168,7 @@ function faults({ results }: ReportData): string[] {
           ? `: ${mdLines(outcome.error)}`
           : '';
     return [
-      md(fault.kind),
+      md(fault.kind + shutdownsInWords(fault)),
       `${md(fault.target)} → ${md(hitOf(fault).join(', '))}`,
       duration(fault.startMs),
       measured ? duration(fault.endMs - fault.startMs) : '–',

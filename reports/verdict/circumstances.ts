@@ -8,6 +8,7 @@ import { duration, listed, plain } from '../kit/text.ts';
 /** The state of a node under each kind of fault. */
 export const faultStateText: Readonly<Record<string, string>> = {
   killed: 'was down',
+  stopping: 'was shutting down',
   paused: 'was paused',
   cut: 'was isolated',
   'no-clients': 'was isolated from its clients',

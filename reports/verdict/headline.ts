@@ -15,7 +15,10 @@ import { type Checkers, harmOf, worstChecker } from './harm.ts';
 
 export type Headline = Pick<Verdict, 'word' | 'sentence'>;
 
-type FaultSpan = Pick<FaultFigures, 'kind' | 'outcome' | 'begunMs' | 'startMs' | 'endMs'>;
+type FaultSpan = Pick<
+  FaultFigures,
+  'kind' | 'outcome' | 'begunMs' | 'startMs' | 'endMs' | 'strikes'
+>;
 
 /** `Not linearizable: stale read of k4 at n1 during a partition`. */
 export const headlineText = ({ word, sentence }: Headline): string => `${word}: ${sentence}`;
@@ -66,6 +69,11 @@ const faultNouns: ReadonlyMap<string, string> = new Map([
   ['upgrade', 'an upgrade'],
 ]);
 
+const nounOf = ({ kind, strikes }: FaultSpan): string =>
+  strikes?.[0]?.kind === 'stopping'
+    ? 'a shutdown'
+    : (faultNouns.get(kind) ?? `a ${shorten(plain(kind), 40)} fault`);
+
 /** Kinds of faults in a headline; the details below it list the rest. */
 const kindsMax = 3;
 
@@ -74,7 +82,7 @@ function kindsBetween(faults: readonly FaultSpan[], fromMs: number, toMs: number
   const kinds = faults
     .filter((one) => one.outcome.kind === 'installed')
     .filter((one) => onsetMs(one) <= toMs && one.endMs >= fromMs)
-    .map(({ kind }) => faultNouns.get(kind) ?? `a ${shorten(plain(kind), 40)} fault`);
+    .map(nounOf);
   return [...new Set(kinds)];
 }
 

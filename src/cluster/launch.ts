@@ -133,6 +133,14 @@ function metered(
   };
 }
 
+export const beforeSigterm = (running: RunningProcess, listener: () => void): RunningProcess => ({
+  ...running,
+  signal(signal) {
+    if (signal === 'SIGTERM') listener();
+    running.signal(signal);
+  },
+});
+
 /** See `Machine.launch`. */
 export async function launch(
   node: string,
@@ -176,5 +184,7 @@ export async function launch(
     running.signal('SIGKILL');
     throw error;
   }
-  return command.container === undefined ? running : inContainer(running, command.container);
+  const program =
+    command.container === undefined ? running : inContainer(running, command.container);
+  return beforeSigterm(program, () => capture?.stopping());
 }

@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ExitLines } from '#checkers/logs/excuses';
+import { describeShutdown, isCrash } from '#nemesis/world/shutdown';
 import { crashExcerpt } from './last-words.ts';
 import { limits } from './limits.ts';
 import type { ExitStatus, Machine, NodeCommand, OnNodeReady, RunningProcess } from './machine.ts';
@@ -111,6 +112,13 @@ type State =
 const signalTimeoutMs = ({ signalSeenMs = limits.signalSeen }: RunningProcess): number =>
   signalSeenMs;
 
+/** Undefined if a process is left after this time. A wrapper may exit before its children. */
+async function exitWithin(child: RunningProcess, ms: number): Promise<ExitStatus | undefined> {
+  const deadlineMs = performance.now() + ms;
+  const ended = await Promise.race([child.ended, delay(ms, undefined, { ref: false })]);
+  return ended && (await child.isEmpty(deadlineMs - performance.now())) ? ended : undefined;
+}
+
 export class NodeProcess implements ProcessControl {
   stopWaiting: () => void = () => undefined;
   readonly #options: NodeProcessOptions;
@@ -122,6 +130,8 @@ export class NodeProcess implements ProcessControl {
   #lastLaunched: RunningProcess | undefined;
   /** Settles when the time between SIGTERM and SIGKILL is over. */
   #grace: Promise<unknown> | undefined;
+  /** The last program that a fault has sent SIGTERM. */
+  #terminated: RunningProcess | undefined;
   /** Of the programs before `#lastLaunched`. */
   #earlierUsage: ProcessUsage | undefined;
 
@@ -177,6 +187,22 @@ export class NodeProcess implements ProcessControl {
   async kill(): Promise<void> {
     this.#state = { kind: 'down', byHarness: true };
     await this.#killSurvivors();
+  }
+
+  async terminate(graceMs: number): Promise<string> {
+    if (this.#state.kind !== 'running') return 'was not running';
+    const { child } = this.#state;
+    this.#terminated = child;
+    child.signal('SIGTERM');
+    const startMs = performance.now();
+    const ended = await exitWithin(child, graceMs);
+    if (ended === undefined) return describeShutdown('timed-out', graceMs);
+    const elapsedMs = performance.now() - startMs;
+    const isKilled = this.pid === undefined && !this.hasCrashed;
+    this.#onExit(child, ended);
+    // It is read from the log, before the next start adds to that.
+    await this.expectedExit();
+    return describeShutdown(isKilled ? 'interrupted' : ended, elapsedMs);
   }
 
   async pause(): Promise<void> {
@@ -260,7 +286,9 @@ export class NodeProcess implements ProcessControl {
     // Starts the meter, in case the node is killed before the next sample.
     child.usage?.();
     this.#state = { kind: 'running', child, stopped: false, ready: false };
-    void child.ended.then((ended) => this.#onExit(child, ended));
+    void child.ended.then((ended) => {
+      if (this.#terminated !== child || isCrash(ended)) this.#onExit(child, ended);
+    });
     if (this.#closing) await this.stop();
     throwIfClosing();
   }
@@ -273,15 +301,20 @@ export class NodeProcess implements ProcessControl {
     child.signal('SIGKILL');
     const expected = this.#expected(ended);
     this.#state = { kind: 'down', byHarness: false, ended, expected };
+    const isRequested = this.#terminated === child && !isCrash(ended);
     void Promise.all([machine.lastLines(logFile, limits.logErrorSearchLines), expected]).then(
-      ([lines, why]) =>
+      ([lines, why]) => {
+        // After a disk error a failure is still recorded, because that excuses its log lines.
+        const hasDiskFailed = why?.kind === 'stopped' && !why.isJoin && ended.code !== 0;
+        if (isRequested && !hasDiskFailed) return;
         onUnexpectedExit({
           node,
           atNs,
           ...ended,
           lastLines: crashExcerpt(lines),
           ...(why === undefined ? {} : { expected: why }),
-        }),
+        });
+      },
     );
   }
 

@@ -13,6 +13,11 @@ export interface ProcessControl {
   readonly pid: number | undefined;
   /** SIGKILL. A process that has already crashed counts as killed from now on. */
   kill(): Promise<void>;
+  /**
+   * SIGTERM. Resolves with how the shutdown ended, at the latest after `graceMs`. `kill` must
+   * follow.
+   */
+  terminate(graceMs: number): Promise<string>;
   /** SIGSTOP. Rejects when there is no process to stop. */
   pause(): Promise<void>;
   /** SIGCONT. */
@@ -37,6 +42,21 @@ export type PowerOff = (
   unsynced: Exclude<Unsynced, 'kept'>,
 ) => Promise<() => Promise<string>>;
 
+type Claim = 'kill' | 'terminate' | 'pause';
+
+async function enforce(control: ProcessControl, faults: readonly Claim[]): Promise<void> {
+  if (faults.includes('kill')) return control.kill();
+  // A paused node handles its SIGTERM when it resumes.
+  if (faults.includes('terminate')) return faults.includes('pause') ? undefined : control.resume();
+  if (faults.includes('pause')) {
+    await control.ensureUp();
+    // Another fault may have crashed it, which leaves nothing to pause.
+    return control.pid === undefined ? undefined : control.pause();
+  }
+  await control.resume();
+  await control.ensureUp();
+}
+
 /**
  * If a kill is released while a pause is active, the node is restarted and then paused. `powerOff`
  * is a string with the reason if power loss is unsupported.
@@ -46,30 +66,22 @@ export function ownedProcesses(
   powerOff: PowerOff | string = 'a loss of power cannot be had for these processes',
   onReleased: (node: Node) => Promise<void> = async () => undefined,
 ): World['processes'] {
-  const claims = new Claims<'kill' | 'pause'>();
+  const claims = new Claims<Claim>();
   const serialize = serial();
+  const controlOf = (node: Node): ProcessControl => {
+    const control = controls.get(node);
+    if (control === undefined) throw new RangeError(`no such node: ${node}`);
+    return control;
+  };
   const reconcile = (node: Node) =>
-    serialize(node, async () => {
-      const control = controls.get(node);
-      if (control === undefined) throw new RangeError(`no such node: ${node}`);
-      const faults = claims.on(node);
-      if (faults.includes('kill')) return control.kill();
-      if (faults.includes('pause')) {
-        await control.ensureUp();
-        // Another fault may have crashed it, which leaves nothing to pause.
-        return control.pid === undefined ? undefined : control.pause();
-      }
-      await control.resume();
-      await control.ensureUp();
-    });
-  const claim = (owner: string, node: Node, fault: 'kill' | 'pause') => {
+    serialize(node, () => enforce(controlOf(node), claims.on(node)));
+  const claim = (owner: string, node: Node, fault: Claim) => {
     claims.add(owner, node, fault);
     return reconcile(node);
   };
   const pidOf = (node: Node) => controls.get(node)?.pid;
   const losePower = async (owner: string, node: Node, unsynced: Exclude<Unsynced, 'kept'>) => {
-    const control = controls.get(node);
-    if (control === undefined) throw new RangeError(`no such node: ${node}`);
+    const control = controlOf(node);
     if (typeof powerOff === 'string') throw new Unavailable(powerOff);
     claims.add(owner, node, 'kill');
     return serialize(node, () => cutPower(control, () => powerOff(node, unsynced)));
@@ -81,6 +93,14 @@ export function ownedProcesses(
       const pid = pidOf(node);
       await claim(owner, node, 'kill');
       return pid === undefined ? 'was not running' : `pid ${pid} is gone`;
+    },
+    async terminate(owner, node, graceMs) {
+      controls.get(node)?.stopWaiting?.();
+      await claim(owner, node, 'terminate');
+      // Not serialized, so that another fault can kill it meanwhile.
+      const outcome = await controlOf(node).terminate(graceMs);
+      await claim(owner, node, 'kill');
+      return outcome;
     },
     async pause(owner, node) {
       await claim(owner, node, 'pause');

@@ -51,6 +51,7 @@ const done = async (): Promise<void> => {};
 const withoutRestarts = ({ processes }: Runtime['faults']): Runtime['faults'] => ({
   processes: {
     ...processes,
+    terminate: undefined,
     kill: () =>
       Promise.reject(new Unavailable('Maelstrom nodes are not restarted without --durable')),
   },

@@ -8,11 +8,12 @@ import { dirname, resolve } from 'node:path';
 import { DamagedNodes } from '#nemesis/world/damaged-nodes';
 import { MembersInForce } from '#nemesis/world/members-in-force';
 import { splitLines } from '#packages/core/lines';
+import { whileStopping } from '#packages/core/log-marks';
 import { processClockSupport } from '../cluster/clock-support.ts';
 import { createNodes } from '../cluster/cluster-nodes.ts';
 import { startFolders } from '../cluster/folders.ts';
 import { type Guardian, startGuardian } from '../cluster/guardian.ts';
-import { launch } from '../cluster/launch.ts';
+import { beforeSigterm, launch } from '../cluster/launch.ts';
 import { type Machine, thisMachine } from '../cluster/machine.ts';
 import { withNodeEnv } from '../cluster/node-environment.ts';
 import { exitLines, NodeNotReady, type NodeProcess } from '../cluster/node-process.ts';
@@ -45,19 +46,20 @@ class Pipes {
       const onLogLine = splitLines((line) => onStderr?.(node, line));
       const { write, unfinishedLine } = stdoutReader((line) => this.events?.onLine(line));
       this.unfinishedLine = unfinishedLine;
+      let isStopping = false;
       const running = await launch(node, command, logFile, guardian, {
         stderr: onStderr !== undefined,
         connect: (streams) => {
           this.streams = streams;
           streams.stdout?.setEncoding('utf8').on('data', write);
           streams.stderr?.setEncoding('utf8').on('data', (chunk: string) => {
-            appendFileSync(logFile, chunk);
+            appendFileSync(logFile, isStopping ? chunk.replace(/.+/g, whileStopping) : chunk);
             onLogLine(chunk);
           });
         },
       });
       void running.ended.then(() => this.events?.onStop());
-      return running;
+      return beforeSigterm(running, () => (isStopping = true));
     };
   }
 
@@ -109,7 +111,9 @@ async function createProcesses(
     async command({ node, dataDir }) {
       program.onStart(node);
       const env = durable ? { [dataDirVariable]: dataDir, ...temporary.get(node) } : {};
-      return withNodeEnv({ file: bin, args, env }, context.env);
+      // The lines of a shutdown are marked, so they must pass through the harness.
+      const capture = durable && program.onStderr === undefined && { logs: { files: [] } };
+      return withNodeEnv({ file: bin, args, env, ...capture }, context.env);
     },
     probe: async ({ node }) => pipes.get(node)?.events?.ready(),
     nowNs: () => performance.now() * 1e6,

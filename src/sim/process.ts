@@ -52,6 +52,11 @@ export interface SimProcess {
   start(): Promise<void>;
   /** May return a description of what a power loss discarded, for the history. */
   kill(unsynced: Unsynced): unknown;
+  /**
+   * SIGTERM. Resolves with how the shutdown ended, at the latest after `graceMs`. `kill` must
+   * follow. If omitted, the node has no handler.
+   */
+  terminate?(graceMs: number): Promise<string>;
   pause(): void;
   resume(): void;
   /** Applies a change to the clock and reschedules whatever depends on it. */

@@ -6,6 +6,7 @@
 import { Claims } from '#nemesis/world/claims';
 import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
 import { all } from '#nemesis/world/serial';
+import { describeShutdown } from '#nemesis/world/shutdown';
 import {
   type CutStyle,
   type DiskTrouble,
@@ -166,7 +167,7 @@ function clients({ cutClients }: WorldParts): World['clients'] {
 }
 
 function processes(nodeOf: (name: Node) => SimProcess): World['processes'] {
-  const owned = new Claims<'kill' | 'pause'>(() => undefined);
+  const owned = new Claims<'kill' | 'terminate' | 'pause'>(() => undefined);
   /**
    * Brings the node into the state that the remaining claims require, and resolves when it is
    * there.
@@ -174,6 +175,11 @@ function processes(nodeOf: (name: Node) => SimProcess): World['processes'] {
   const settle = async (name: Node): Promise<void> => {
     const node = nodeOf(name);
     if (owned.on(name).includes('kill')) return;
+    if (owned.on(name).includes('terminate')) {
+      // A paused node handles its SIGTERM when it resumes.
+      if (!owned.on(name).includes('pause')) node.resume();
+      return;
+    }
     if (owned.on(name).includes('pause')) {
       if (node.end !== undefined) return;
       await startUnlessBroken(node);
@@ -189,6 +195,14 @@ function processes(nodeOf: (name: Node) => SimProcess): World['processes'] {
       const node = nodeOf(name);
       owned.add(owner, name, 'kill');
       return node.kill(unsynced);
+    },
+    async terminate(owner, name, graceMs) {
+      const node = nodeOf(name);
+      owned.add(owner, name, 'terminate');
+      const outcome = node.isDown ? 'was not running' : await node.terminate?.(graceMs);
+      owned.add(owner, name, 'kill');
+      node.kill('kept');
+      return outcome ?? describeShutdown({ code: null, signal: 'SIGTERM' }, 0);
     },
     async pause(owner, name) {
       const node = nodeOf(name);

@@ -17,6 +17,7 @@ import {
 
 /** The page of each field that is new since `surface.txt`. */
 const documented: Readonly<Record<string, string>> = {
+  terminate: 'fault-support.md',
   envelope: 'adapter-reference.md',
   minSuccesses: 'formats.md',
   sentinel: 'formats.md',

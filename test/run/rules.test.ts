@@ -30,6 +30,21 @@ const redirected = round(1, 'write', () => ({ node: 'n1' }));
 const outage = (seconds) =>
   Array.from({ length: 20 }, (_, s) => round(s, 'write', s < seconds ? failing : undefined)).flat();
 
+/** n1 gets SIGTERM at the start, and takes this many seconds to exit. */
+function shutdown(seconds) {
+  const value = { index: 0, resolved: ['n1'], outcome: { kind: 'installed' } };
+  const strikes = [{ kind: 'stopping', node: 'n1', startNs: 0, endNs: seconds * 1e9 }];
+  const fault = [
+    remark(0, 'kill', { type: 'invoke', value }),
+    remark(seconds, 'kill', { value }),
+    remark(19, 'heal-kill', { value: { index: 0, strikes } }),
+  ];
+  return {
+    main: [...fault, ...outage(14)].toSorted((a, b) => a.time - b.time),
+    declared: { tolerance: { value: 'minority', isDeclared: true } },
+  };
+}
+
 function runOf({ main = round(1, 'write'), final = round(22, 'read'), probes = [], declared }) {
   const lines = [
     phase(0, 'main'),
@@ -240,6 +255,7 @@ const table = [
     {},
     probed({ kind: 'failed-join', node: 'n4', line: 'bad checksum' }),
   ],
+  ['calm-majority-serves', 'once a stopping node has exited', shutdown(13), shutdown(1)],
   ['calm-majority-serves', 'after 30 election timeouts', { main: outage(7) }, { main: outage(12) }],
   [
     'traffic-is-bounded',

@@ -50,12 +50,14 @@ const strikesIn = (healing: Operation | undefined): readonly StrikeWindow[] => {
   return strikes.flatMap((strike: unknown) => {
     const [startNs, endNs] = [fieldOf(strike, 'startNs'), fieldOf(strike, 'endNs')];
     if (typeof startNs !== 'number' || typeof endNs !== 'number') return [];
+    const outcome = fieldOf(strike, 'outcome');
     return [
       {
         kind: text(fieldOf(strike, 'kind'), '?'),
         node: text(fieldOf(strike, 'node'), '?'),
         startNs,
         endNs,
+        ...(typeof outcome === 'string' && { outcome }),
       },
     ];
   });

@@ -26,6 +26,7 @@ export interface StrikeWindow {
   readonly node: string;
   readonly startNs: number;
   readonly endNs: number;
+  readonly outcome?: string;
 }
 
 /** One fault injection, as the nemesis recorded it. Times are in ns since the start of the run. */

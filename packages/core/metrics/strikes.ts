@@ -41,15 +41,19 @@ export const strikesOf = (
   { strikes = [], leader, startNs: firedNs }: FaultWindow,
   leaderships: readonly Leadership[],
 ): readonly FaultStrike[] =>
-  strikes.map(({ kind, node, startNs, endNs }) => {
+  strikes.map(({ kind, node, startNs, endNs, outcome }, i) => {
     const startMs = startNs / 1e6;
-    const isFirst = startNs <= firedNs;
+    // A leader may transfer its leadership while it shuts down.
+    const previous =
+      kind === 'killed' ? strikes.findLast((one, at) => at < i && one.node === node) : undefined;
+    const hitNs = previous?.kind === 'stopping' ? previous.startNs : startNs;
+    const isFirst = hitNs <= (strikes[0]?.kind === 'stopping' ? strikes[0].endNs : firedNs);
     // A partition takes effect link by link, so on a slow machine it can depose the leader before
     // it is confirmed.
     const wasDeposed = kind === 'cut' && isFirst && leader === node;
     const wasLeader =
       leaderships.length > 0
-        ? wasDeposed || led(leaderships, node, startMs)
+        ? wasDeposed || led(leaderships, node, hitNs / 1e6)
         : isFirst && leader !== undefined
           ? leader === node
           : undefined;
@@ -58,6 +62,7 @@ export const strikesOf = (
       node,
       startMs,
       endMs: endNs / 1e6,
+      ...(outcome === undefined ? {} : { outcome }),
       ...(wasLeader === undefined ? {} : { wasLeader }),
     };
   });

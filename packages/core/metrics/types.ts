@@ -106,6 +106,8 @@ export interface FaultStrike {
   readonly endMs: number;
   /** Whether the node was leader at the time. Omitted if unknown. */
   readonly wasLeader?: boolean;
+  /** For the kind `stopping`: how the shutdown ended, such as `exited with code 0 after 12 ms`. */
+  readonly outcome?: string;
 }
 
 export interface FaultFigures extends FaultImpact {

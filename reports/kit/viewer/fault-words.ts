@@ -53,7 +53,7 @@ export function spansOn({ fault, state }: NumberedFault, node: string): readonly
     .map(({ kind, startMs, endMs }) => ({
       startMs,
       endMs,
-      state: kind === 'cut' ? 'isolated' : state,
+      state: kind === 'cut' ? 'isolated' : kind === 'stopping' ? kind : state,
     }));
 }
 

@@ -3,7 +3,7 @@
 import { faults } from '#nemesis/index';
 import { attemptTimeoutMs } from '#packages/core/client/retries';
 import { quotedError } from '#packages/core/metrics/client-errors';
-import { playedFaultsOf } from '#packages/core/metrics/fault-windows';
+import { faultWindowsOf, playedFaultsOf } from '#packages/core/metrics/fault-windows';
 import { type PlayedFault, type Standstill, standstills } from '#packages/core/metrics/standstills';
 import { stallMsOf } from '../../system-kind/stall.ts';
 import { algorithmOf, systems } from '../../systems/index.ts';
@@ -20,6 +20,23 @@ import { healedClusterServes } from './service.ts';
 /** A fault that stops its nodes counts as a kill, whatever its kind. */
 const asKillIfStopping = ({ kind, ...fault }: PlayedFault): PlayedFault =>
   kind === undefined || faults.get(kind)?.stopsNodes === true ? fault : { kind, ...fault };
+
+/**
+ * A leader that is shutting down may refuse requests and still send heartbeats, so no quorum is
+ * healthy until it has exited.
+ */
+const shutdownsIn = (history: Evidence['history'], nodes: readonly string[]): PlayedFault[] =>
+  faultWindowsOf(history).flatMap(({ strikes = [], outcome }) =>
+    strikes
+      .filter(({ kind }) => kind === 'stopping')
+      .map(({ kind, startNs, endNs }) => ({
+        kind,
+        startNs,
+        endNs,
+        outcome,
+        resolved: membersAt(history, nodes, startNs),
+      })),
+  );
 
 /**
  * Peers that reconnect with exponential backoff may wait about as long as a fault lasted, so a
@@ -58,10 +75,11 @@ function stallsUnderFaults(evidence: Evidence): Violation[] {
   const endNs = phaseStartNs(history, 'heal') ?? history.at(-1)?.time ?? 0;
   const nodes = nodesOf(spec);
   const played = playedFaultsOf(history);
+  const disturbances = [...played.map(asKillIfStopping), ...shutdownsIn(history, nodes)];
   const isProgram = algorithmOf(spec.system) === undefined;
   const setting = limitMs < spec.recoveryTimeoutMs ? '`electionTimeoutMs`' : '--recovery-timeout';
   const stallsOver = (ms: number): readonly Standstill[] =>
-    standstills(history, played.map(asKillIfStopping), {
+    standstills(history, disturbances, {
       nodes,
       membersAt: (ns) => membersAt(history, nodes, ns),
       rolesOf: (members) => rolesOf(spec, members),

@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { inspect, stripVTControlCharacters } from 'node:util';
+import { describeShutdown, isCrash, type ShutdownEnd } from '#nemesis/world/shutdown';
 import type { Unsynced } from '#nemesis/world/world';
 import { whileStopping } from '#packages/core/log-marks';
 import { exceptionsIn } from '#packages/core/panic';
@@ -73,6 +74,10 @@ export class ProgramNode implements SimProcess {
   #printedNs = 0;
   #pausedNs = 0;
   #isPaused = false;
+  /** Of the faults that wait for its process to exit after SIGTERM. */
+  readonly #shutdowns = new Set<(end: ShutdownEnd) => string>();
+  /** The timeline's text for the kill that ends a grace period. */
+  #timeout: string | undefined;
 
   constructor(simulation: Simulation, id: string, program: NodeProgram) {
     this.#simulation = simulation;
@@ -129,7 +134,10 @@ export class ProgramNode implements SimProcess {
   }
 
   kill(unsynced: Unsynced): string | undefined {
-    if (!this.isDown) this.#note(unsynced === 'kept' ? 'killed' : `lost power (${unsynced})`);
+    if (!this.isDown)
+      this.#note(unsynced === 'kept' ? (this.#timeout ?? 'killed') : `lost power (${unsynced})`);
+    this.#timeout = undefined;
+    this.#endShutdowns('interrupted');
     if (unsynced !== 'kept') this.#simulation.network.powerOff(this.machine);
     this.#process?.kill();
     // After the kill, which delivers the output that was due.
@@ -139,6 +147,30 @@ export class ProgramNode implements SimProcess {
     // From now on it is down because of the kill, so the end of a disk fault must not restart it.
     if (this.end?.cause === 'injected' && !this.end.isForGood) this.end = undefined;
     return this.disk.crash(unsynced);
+  }
+
+  terminate(graceMs: number): Promise<string> {
+    const { timeline } = this.#simulation;
+    const startNs = timeline.nowNs();
+    const { promise, resolve } = Promise.withResolvers<string>();
+    const finish = (end: ShutdownEnd): string => {
+      const outcome = describeShutdown(end, (timeline.nowNs() - startNs) / 1e6);
+      deadline.cancel();
+      this.#shutdowns.delete(finish);
+      resolve(outcome);
+      return outcome;
+    };
+    const deadline = timeline.at(startNs + Math.ceil(graceMs * 1e6), () =>
+      this.#simulation.harness.enter(() => (this.#timeout = finish('timed-out'))),
+    );
+    this.#shutdowns.add(finish);
+    this.#note('got SIGTERM');
+    this.#process?.terminate();
+    return promise;
+  }
+
+  #endShutdowns(end: ShutdownEnd): string | undefined {
+    return [...this.#shutdowns].map((finish) => finish(end))[0];
   }
 
   pause(): void {
@@ -230,7 +262,8 @@ export class ProgramNode implements SimProcess {
 
   #append(source: string, text: string): void {
     const { record, timeline } = this.#simulation;
-    const marked = this.#program.isLeaving?.() ? text.replace(/.+/g, whileStopping) : text;
+    const isStopping = this.#process?.isStopping || this.#program.isLeaving?.();
+    const marked = isStopping ? text.replace(/.+/g, whileStopping) : text;
     this.log.append(marked.endsWith('\n') ? marked : `${marked}\n`, timeline.nowNs());
     record?.(this.id, source === 'stdout' ? source : 'stderr', text);
   }
@@ -265,6 +298,10 @@ export class ProgramNode implements SimProcess {
     this.#process = undefined;
     this.#isPaused = false;
     const { isDamaged } = this.disk;
+    this.#note(this.#endShutdowns(exit) ?? `exited with code ${exit.code}`);
+    // After a disk error a failure is still recorded, because that excuses its log lines.
+    const isFailure = isCrash(exit) || (hasDiskFailed && !isDamaged && exit.code !== 0);
+    if (process.isStopping && !isFailure) return;
     const reason = this.#nativePanic(exit) ?? outside(() => describeExit(exit, this.tail));
     const logLines = (isDamaged || hasDiskFailed) && this.log.linesOfProcess();
     const expected = logLines
@@ -280,11 +317,13 @@ export class ProgramNode implements SimProcess {
       isForGood: isDamaged,
       ...(logLines && { logLines }),
     };
-    this.#note(`exited with code ${exit.code}`);
     this.#program.onEnd(this.end, exit.code);
+    // The fault that stopped it also restarts it.
+    if (process.isStopping) this.end = undefined;
     // A server may take seconds to abort, and so miss the restart at the heal. If it does not come
     // back, the final phase reports that.
-    if (hasDiskFailed && !isDamaged && !this.disk.isTroubled) this.start().catch(() => undefined);
+    else if (hasDiskFailed && !isDamaged && !this.disk.isTroubled)
+      this.start().catch(() => undefined);
   }
 
   get #isNative(): boolean {

@@ -69,6 +69,17 @@ describe('shrinking a test', () => {
     );
   });
 
+  it('keeps only the SIGTERM that the failure needs', async () => {
+    const graceful = { kind: 'kill', graceMs: 500 };
+    const schedule = [100, 200].map((at) => ({ ...fault(at), fault: graceful }));
+    const fails = async (test: ScriptedTest) => test.schedule[1]?.fault['graceMs'] === 500;
+    const { test } = await shrink({ ...base, schedule }, { ...forever, fails });
+    assert.deepEqual(
+      test.schedule.map((entry) => entry.fault),
+      [{ kind: 'kill' }, graceful],
+    );
+  });
+
   it('removes nodes that no fault names, and shortens faults and the run', async () => {
     const small = await shrink(
       { ...base, schedule: [fault(100)], operations: [operation(300)] },

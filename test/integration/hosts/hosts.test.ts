@@ -14,6 +14,7 @@ const bypassing = 'test/safety/fixtures/around.ts';
 const schedule = [
   { at: 500, for: 1000, fault: { kind: 'partition', shape: 'isolate' }, target: 'leader' },
   { at: 2500, for: 1000, fault: { kind: 'slow-link', latencyMs: 100 }, target: 'all' },
+  { at: 3600, for: 50, fault: { kind: 'kill', graceMs: 10_000 }, target: 'n1' },
 ];
 
 describe('hosts over ssh', function () {
@@ -33,7 +34,7 @@ describe('hosts over ssh', function () {
     store.remove();
   });
 
-  it('run one node each through a partition and a delay, and are cleaned up', async () => {
+  it('run one node each through a partition, a delay and a shutdown, and are cleaned up', async () => {
     const file = join(store.path, 'schedule.json');
     writeFileSync(file, JSON.stringify(schedule));
     const lightLoad = ['--time', '4', '--clients', '3', '--rate', '50', '--seed', '1'];
@@ -44,8 +45,9 @@ describe('hosts over ssh', function () {
     const results = JSON.parse(run.stdout) as Results;
     assert.deepEqual(
       results.faults.map(({ outcome }) => outcome.kind),
-      ['installed', 'installed'],
+      ['installed', 'installed', 'installed'],
     );
+    assert.match(results.faults[2]?.strikes?.[0]?.outcome ?? '', /^exited with code 0/);
     for (const [i, name] of hosts.names.entries()) {
       assert.deepEqual(hosts.processes(name), []);
       assert.deepEqual(hosts.files(name), []);

@@ -42,6 +42,27 @@ describe('commands on a Go server', function () {
     assert.match(broken.stdout, /not linearizable/i);
   });
 
+  it('delivers SIGTERM to os/signal', async () => {
+    const file = join(store, 'sigterm.json');
+    const fault = { kind: 'kill', graceMs: 300 };
+    writeFileSync(file, JSON.stringify([{ at: 500, for: 50, fault, target: 'all' }]));
+    const flags = `--world sim --nodes 3 --time 2 --rate 10 --seed 1 --schedule ${file} --out ${store}`;
+    const { exitCode, stdout, stderr } = await dissent([
+      'test',
+      join(programs, 'signals.yaml'),
+      ...flags.split(' '),
+    ]);
+    assert.equal(exitCode, 0, stdout + stderr);
+    const summary = readFileSync(
+      `${/report (\S+)report\.html/.exec(stdout)?.[1]}summary.md`,
+      'utf8',
+    );
+    assert.match(
+      summary,
+      /n1 exited with code 3 after 1\d\d ms.*n2 killed after.*n3 exited with code 143/s,
+    );
+  });
+
   it('recovers from a disk that was slower than its timers', async () => {
     const file = join(store, 'slow.json');
     const fault = { kind: 'disk', mode: 'slow', fsyncMs: 500 };

@@ -7,6 +7,7 @@
  *     remove chunks of faults and operations, so that later candidates run faster
  *     bisect the sites at which a Go server's goroutines stall
  *     remove single faults, operations, nodes and clients, until nothing more can be removed
+ *     replace each graceful shutdown with a plain kill
  *     start earlier, and shorten the faults
  */
 
@@ -147,6 +148,7 @@ class Shrinker {
       await this.#removeClients();
       if (this.#isOver()) return;
     }
+    await this.#killAtOnce();
     await this.#beginSooner();
     await this.#shorten();
     await this.#lowerRates([0, 0.5, 0.5, 0.5]);
@@ -288,6 +290,18 @@ class Shrinker {
   async #removeFaults(): Promise<void> {
     const { schedule } = this.best;
     await this.#try(fc.subarray(schedule), schedule, (kept) => ({ ...this.best, schedule: kept }));
+  }
+
+  /** A SIGTERM that remains in a repro then points to the shutdown path. */
+  async #killAtOnce(): Promise<void> {
+    for (const [i, entry] of this.best.schedule.entries()) {
+      const { graceMs, ...fault } = entry.fault;
+      if (fault.kind !== 'kill' || graceMs === undefined) continue;
+      await this.#keeps({
+        ...this.best,
+        schedule: this.best.schedule.with(i, { ...entry, fault }),
+      });
+    }
   }
 
   async #removeOperations(): Promise<void> {

@@ -81,6 +81,11 @@ class GoProcess {
       instance.release();
     };
     process.resources.add({ close });
+    process.onSigterm = () => {
+      const survives = this.#scheduler.raiseSigterm();
+      if (survives) this.run();
+      return survives;
+    };
   }
 
   get bytes(): Buffer {

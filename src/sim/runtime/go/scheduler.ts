@@ -9,6 +9,7 @@ import type { VirtualProcess } from '../kernel/process.ts';
 import { epochMs } from '../kernel/start-date.ts';
 import { ClockPolling, pollingSleepNs } from './clock-polling.ts';
 import type { Memory } from './memory.ts';
+import { sigtermActions } from './overlay/signals.ts';
 
 /** The offsets in `simState` of `overlay/runtime.ts`. */
 const field = {
@@ -19,6 +20,8 @@ const field = {
   interrupted: 36,
   firstSite: 40,
   siteCount: 44,
+  sigtermAction: 48,
+  sigtermPending: 52,
 } as const;
 
 /** A process logs where its goroutines stall if the test's range of sites is at most this wide. */
@@ -147,6 +150,14 @@ export class GoScheduler {
 
   #machineNs(): number {
     return this.#process.machine.sinceBootNs(this.#process.nowNs());
+  }
+
+  /** False if the program neither handles nor ignores it. */
+  raiseSigterm(): boolean {
+    if (this.#state === undefined) return false;
+    const action = this.#memory.get32(this.#state + field.sigtermAction);
+    if (action === sigtermActions.enable) this.#memory.set32(this.#state + field.sigtermPending, 1);
+    return action !== sigtermActions.disable;
   }
 
   /** Makes the running goroutine print its stack and exit at its next function call. */

@@ -39,6 +39,8 @@ const clockReadNs = 10_000;
  */
 const unblockNs = 3000;
 
+const sigterm = 15;
+
 export class VirtualProcess {
   readonly simulation: Simulation;
   readonly machine: Machine;
@@ -58,6 +60,10 @@ export class VirtualProcess {
   isDead = false;
   /** Whether it has exited by itself, with a code other than 0. */
   hasFailed = false;
+  /** Whether it has been sent SIGTERM. */
+  isStopping = false;
+  /** Delivers SIGTERM, in an event of the process. False if the default action applies. */
+  onSigterm: () => boolean = () => this.emitter.emit('SIGTERM', 'SIGTERM', sigterm);
   cwd = '/';
   /** Otherwise stdout is a channel to the harness, and only stderr is the log. */
   logsToStdout = false;
@@ -262,6 +268,17 @@ export class VirtualProcess {
     this.hasFailed = exit.code !== 0;
     this.#end();
     this.effect({ commit: () => this.onExit(exit) });
+  }
+
+  /** SIGTERM. A paused or blocked process gets it when it continues. */
+  terminate(): void {
+    this.isStopping = true;
+    this.at(this.simulation.timeline.nowNs(), () => {
+      if (this.onSigterm()) return;
+      // Node emits no `exit` event when a signal ends it.
+      this.#isExiting = true;
+      this.exit({ code: 128 + sigterm });
+    });
   }
 
   /**

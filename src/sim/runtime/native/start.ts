@@ -13,6 +13,7 @@ import { findExecutable, type Invocation } from './elf/executable.ts';
 import { errno, errnoOf, NotSimulated } from './errors.ts';
 import { Guest } from './guest.ts';
 import { startProgram } from './processes/lifecycle.ts';
+import { SI, sendSignal, signalInfo, signals } from './processes/signals.ts';
 import { Task } from './task.ts';
 import { ProcessTree } from './tree.ts';
 
@@ -47,6 +48,13 @@ function invocationOf({ file, args, env }: NativeCommand): Invocation {
 function startRoot(tree: ProcessTree, io: TaskIo, command: NativeCommand): void {
   const { process } = tree;
   tree.root = new Task(new Guest(tree), io);
+  process.onSigterm = () => {
+    tree.run(() => {
+      for (const task of tree.guests.flatMap(({ tasks }) => tasks))
+        sendSignal(task, signalInfo(signals.SIGTERM, SI.USER, 1));
+    });
+    return true;
+  };
   try {
     startProgram(tree.root, findExecutable(io, invocationOf(command)));
   } catch (error) {

@@ -14,6 +14,8 @@ var simState struct {
 	yieldBelow, stallBelow uint32
 	interrupted            uint32
 	firstSite, siteCount   uint32 // The sites at which goroutines stall.
+	sigtermAction          uint32
+	sigtermPending         uint32
 }
 
 //go:wasmimport dissent attach
@@ -134,12 +136,8 @@ func simCheckInterrupt() {
 	}
 }
 
-// No signal ever arrives. The timer keeps a program that waits for one from counting as deadlocked.
-func simAwaitSignal() {
-	for {
-		timeSleep(3600e9)
-	}
-}
+// The goroutine of os/signal, while it waits.
+var simReceiver guintptr
 
 //go:linkname simSleep syscall.simSleep
 func simSleep(ns int64) { timeSleep(ns) }

@@ -7,6 +7,7 @@
 import { Undecided } from '#packages/core/errors';
 import { netSource } from './net.ts';
 import { parkSource, resumeSource, runtimeSource, syncSource } from './runtime.ts';
+import { awaitSigterm, setAction, sigtermActions, wakeReceiver } from './signals.ts';
 import { netOptionsSource, syscallOptionsSource } from './socket-options.ts';
 import { syscallSource } from './syscall.ts';
 
@@ -47,7 +48,13 @@ const added: Readonly<Record<string, string>> = {
 const edits: Readonly<Record<string, readonly Edit[]>> = {
   'runtime/rt0_wasip1_wasm.s': [[/^TEXT _rt0_wasm_wasip1\(.*$/m, (line) => line + resumeSource]],
   'runtime/os_wasip1.go': [rename('poll_oneoff', 'simPoll')],
-  'runtime/sigqueue.go': [[/notetsleepg\(&sig\.note, -1\)/, 'simAwaitSignal()']],
+  'runtime/sigqueue.go': [
+    [/notetsleepg\(&sig\.note, -1\)/, awaitSigterm],
+    ...Object.entries(sigtermActions).map(([name, action]) =>
+      atStartOf(`signal_${name}`, setAction(action)),
+    ),
+  ],
+  'runtime/time.go': [atStartOf('(ts *timers) check', wakeReceiver)],
   'runtime/proc.go': [
     atStartOf('runqget', 'simShuffle(pp)'),
     atStartOf('Gosched', 'simBeforeGosched()'),

@@ -84,7 +84,8 @@ const waitsForChild = (thread: Thread): boolean =>
  * ever wake it, and it is ended.
  */
 export function reportDeadlock({ process, guests, waiting }: ProcessTree): void {
-  if (!waiting.every(waitsForChild)) return;
+  // As on a real cluster, a shutdown that hangs is killed after its grace period.
+  if (process.isStopping || !waiting.every(waitsForChild)) return;
   const blocked = guests
     .flatMap((guest) => [...guest.threads.values()])
     .filter((one) => !waiting.includes(one));

@@ -97,13 +97,22 @@ function orphan(child: Task, parent: Task): void {
   }
 }
 
+/** After SIGTERM, a wrapper may exit while its server is still shutting down. */
+function endsTree(task: Task, hasCrashed: boolean): boolean {
+  const { process, root, guests } = task.tree;
+  if (!process.isStopping) return task === root;
+  return (
+    (hasCrashed && task.parent === undefined) || guests.every(({ tasks }) => tasks.length === 0)
+  );
+}
+
 /** `status` is as `wait` reports it. `error` describes a crash. */
 export function exit(task: Task, status: number, error?: Error): void {
   if (task.status !== undefined) return;
   const { tree, parent } = task;
   if (tree.guests.length > 1) for (const thread of task.threads.values()) releaseFutexes(thread);
   release(task, status);
-  if (task === tree.root) {
+  if (endsTree(task, error !== undefined)) {
     return tree.process.exit({ code: status & 127 ? 128 + status : status >> 8, error });
   }
   for (const child of task.children) orphan(child, task);

@@ -1,0 +1,23 @@
+/** How a node ended after SIGTERM, in either world. */
+
+interface Status {
+  readonly code: number | null;
+  readonly signal?: string | null;
+}
+
+/** `timed-out`: the grace period ended. `interrupted`: another fault killed it first. */
+export type ShutdownEnd = Status | 'timed-out' | 'interrupted';
+
+/** With Linux's numbers. Shells, container engines and the simulator report them plus 128. */
+const crashSignals = { SIGILL: 4, SIGTRAP: 5, SIGABRT: 6, SIGBUS: 7, SIGFPE: 8, SIGSEGV: 11 };
+
+/** A program may choose any other exit status when it is asked to stop. */
+export const isCrash = ({ code, signal }: Status): boolean =>
+  Object.entries(crashSignals).some(([name, number]) => signal === name || code === 128 + number);
+
+export function describeShutdown(end: ShutdownEnd, elapsedMs: number): string {
+  const time = `${Math.round(elapsedMs)} ms`;
+  if (end === 'timed-out') return `killed after the grace period of ${time}`;
+  if (end === 'interrupted') return `killed by another fault after ${time}`;
+  return `exited with ${end.signal ?? `code ${end.code}`} after ${time}`;
+}
