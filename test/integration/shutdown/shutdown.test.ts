@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { executableIn } from '#packages/core/executable';
 import { firingInWords } from '#reports/kit/fault-sentence';
+import { eventsInHistory } from '#reports/run/history-events';
 import { runTest } from '#src/run/run-test';
 import { buildSpec, type TestRequest } from '#src/run/spec/build-spec';
 import { lackHere } from '#src/run/spec/possible-faults';
@@ -72,6 +73,8 @@ for (const world of ['sim', 'real'] as const) {
 
     it('passes a fatal level and an exit code, and reports the exit', async () => {
       const { faults } = await check('complains', [sigterm()], 0, /^exited with code 3 after/);
+      const timeline = eventsInHistory([], faults).map(({ text }) => text);
+      assert.match(timeline.join(), /^got SIGTERM,exited with code 3 after/);
       assert.match(
         firingInWords(faults[0]),
         /is sent SIGTERM \(n1 exited with code 3 after \d+ ms\)/,
@@ -97,6 +100,13 @@ for (const world of ['sim', 'real'] as const) {
     it(`fails a panic${nightly}`, async () => {
       const { reasons } = await check('panics', [sigterm()], 1, /^exited with code 3/);
       assert.match(reasons.join(), /send on closed channel/);
+    });
+
+    it(`passes a panic after an injected disk error${nightly}`, function () {
+      if (world === 'real' && lackHere('disk', 'etcd')) skip(this, 'disk errors need FUSE');
+      const point = { on: { before: 'fsync log', after: 'fsync log' }, target: 'trigger' };
+      const schedule = [sigterm(), entry(0, { kind: 'disk', mode: 'error' }, point)];
+      return check('syncs', schedule, 0, /^exited with code 2/);
     });
 
     it('fails a fatal signal', async () => {
