@@ -38,6 +38,7 @@ module.exports = {
     './test/support/salt.ts',
     './test/support/bundle/setup.ts',
     './test/support/registries.ts',
+    './test/support/worker-title.ts',
   ],
   // Another V8 may reject one of them.
   'node-option': process.version.startsWith('v24.') ? workerFlags : [],

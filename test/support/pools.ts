@@ -22,7 +22,7 @@ async function runPool([pool, nice]: [string, number]) {
   const [passed = 0, failed = 1, skipped = 0] = closing?.slice(1).map(Number) ?? [];
   const seconds = Math.round(run.durationMs / 1000);
   const [failures = ''] = /^.* \d+ failing\b[\s\S]*?(?=^Slowest files)/m.exec(run.stdout) ?? [];
-  const [slowest = ''] = /^Slowest files.*\n(.+\n)*/m.exec(run.stdout) ?? [];
+  const [slowest = ''] = /^Slowest files.*\n(.+\n){0,20}/m.exec(run.stdout) ?? [];
   return {
     pool,
     seconds,

@@ -7,6 +7,7 @@
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import Mocha from 'mocha';
+import { sampleCpuByFile } from './cpu-by-file.ts';
 
 const escapeXml = (text: string): string =>
   text
@@ -46,16 +47,22 @@ function listSkips(heading: string, tests: readonly Mocha.Test[]): void {
   }
 }
 
-function listSlowest(msByFile: ReadonlyMap<string, number>): void {
-  console.log('Slowest files, with their hooks:');
-  for (const [file, ms] of [...msByFile].toSorted((a, b) => b[1] - a[1]).slice(0, 15)) {
-    console.log(`${(ms / 1000).toFixed(1).padStart(8)} s  ${relative('.', file)}`);
-  }
+type SecondsByFile = ReadonlyMap<string, number>;
+
+function listSlowest(cpu: SecondsByFile, wall: SecondsByFile): void {
+  const total = cpu.values().reduce((sum, seconds) => sum + seconds, 0);
+  const column = (seconds?: number): string => (seconds?.toFixed(1) ?? '-').padStart(8);
+  const ranked = [...(cpu.size > 0 ? cpu : wall)].toSorted((a, b) => b[1] - a[1]);
+  console.log('Slowest files, with their hooks and child processes:\n   CPU s  wall s');
+  if (cpu.size > 0) console.log(`${column(total)}${column()}  (total)`);
+  for (const [file] of process.env['CI'] ? ranked : ranked.slice(0, 15))
+    console.log(`${column(cpu.get(file))}${column(wall.get(file))}  ${file}`);
 }
 
 export default class Reporter extends Mocha.reporters.Spec {
   readonly #tests: Mocha.Test[] = [];
-  readonly #msByFile = new Map<string, number>();
+  readonly #cpu = sampleCpuByFile();
+  readonly #wall = new Map<string, number>();
   readonly #output: string;
 
   constructor(runner: Mocha.Runner, options?: Mocha.MochaOptions) {
@@ -63,7 +70,9 @@ export default class Reporter extends Mocha.reporters.Spec {
     this.#output = options?.reporterOptions?.output ?? 'test-results.xml';
     runner.on('test end', (test) => this.#tests.push(test));
     const addTime = ({ file, duration }: Mocha.Runnable): void => {
-      if (file) this.#msByFile.set(file, (this.#msByFile.get(file) ?? 0) + (duration ?? 0));
+      if (!file) return;
+      const name = relative('.', file);
+      this.#wall.set(name, (this.#wall.get(name) ?? 0) + (duration ?? 0) / 1000);
     };
     runner.on('test end', addTime).on('hook end', addTime);
   }
@@ -76,7 +85,7 @@ export default class Reporter extends Mocha.reporters.Spec {
     const unexpected = pending.filter((test) => !isExpected(test));
     const failed = failures + unexpected.length;
     const passed = tests.filter((test) => test.state === 'passed').length;
-    listSlowest(this.#msByFile);
+    listSlowest(this.#cpu, this.#wall);
     listSkips('Skipped:', skipped);
     listSkips('Skipped unexpectedly, and counted as failed:', unexpected);
     writeFileSync(
