@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire, enableCompileCache } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformCached } from '#src/sim/runtime/loader/transform-cache';
@@ -37,6 +38,25 @@ describe('the cache of compiled files', () => {
         transformCached(join(folder, 'a.js'), `a(${value} )`, {}).code,
         `a(${value});\n`,
       );
+  });
+
+  it('needs esbuild only once for both attempts at top-level await', () => {
+    enableCompileCache();
+    const attempt = (text) => transformCached(join(folder, 'a.js'), text, { format: 'cjs' });
+    const attemptBoth = () => {
+      assert.throws(() => attempt('await a()'), /Top-level await/);
+      assert.equal(attempt('a( )').code, 'a();\n');
+    };
+    attemptBoth();
+    const require = createRequire(import.meta.url);
+    const esbuild = require.cache[require.resolve('esbuild')];
+    const { exports } = esbuild;
+    esbuild.exports = {};
+    try {
+      attemptBoth();
+    } finally {
+      esbuild.exports = exports;
+    }
   });
 
   it('is bypassed if it is not writable', () => {

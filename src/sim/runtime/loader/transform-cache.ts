@@ -7,31 +7,39 @@ import { hash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire, getCompileCacheDir } from 'node:module';
 import { dirname, join } from 'node:path';
-import type { TransformOptions } from 'esbuild';
+import type { Message, TransformFailure, TransformOptions } from 'esbuild';
 
 const load = createRequire(import.meta.resolve('esbuild'));
 
 interface Transformed {
-  /** The hash of the compiler's version, its options and the source. */
-  readonly key: string;
   readonly code: string;
   readonly map: string;
 }
 
-function read(entry: string): Transformed | undefined {
+/** Cached too, because every module with top-level `await` is rejected at the first attempt. */
+interface Rejected {
+  readonly message: string;
+  readonly errors: readonly Message[];
+}
+
+/** `key` is the hash of the compiler's version, its options and the source. */
+type Entry = { readonly key: string } & (Transformed | Rejected);
+
+function read(entry: string, key: string): Entry | undefined {
   try {
-    return JSON.parse(readFileSync(entry, 'utf8'));
+    const stored: Entry = JSON.parse(readFileSync(entry, 'utf8'));
+    return stored.key === key ? stored : undefined;
   } catch {
     return undefined;
   }
 }
 
-function write(entry: string, transformed: Transformed): void {
+function write(entry: string, result: Entry): void {
   try {
     mkdirSync(dirname(entry), { recursive: true });
     // Workers share the cache, so an entry appears whole or not at all.
     const partial = `${entry}.${process.pid}`;
-    writeFileSync(partial, JSON.stringify(transformed));
+    writeFileSync(partial, JSON.stringify(result));
     renameSync(partial, entry);
   } catch {
     // The installation may be read-only.
@@ -46,6 +54,19 @@ function entryOf(file: string, options: TransformOptions, key: string): string |
   return folder && join(folder, 'simulated', hash('sha256', JSON.stringify([file, options])));
 }
 
+function transform(source: string, options: TransformOptions): Transformed | Rejected {
+  const { transformSync } = load('esbuild') as typeof import('esbuild');
+  try {
+    const { code, map } = transformSync(source, options);
+    return { code, map };
+  } catch (error) {
+    const { message, errors } = error as TransformFailure;
+    // Other failures may be transient, such as the end of esbuild's process.
+    if (!message.includes('Top-level await')) throw error;
+    return { message, errors };
+  }
+}
+
 /** Call it outside a simulated process, because esbuild starts a thread on first use. */
 export function transformCached(
   file: string,
@@ -55,12 +76,12 @@ export function transformCached(
   const { version } = load('esbuild/package.json');
   const key = hash('sha256', JSON.stringify([version, options, source]));
   const entry = entryOf(file, options, key);
-  const known = entry === undefined ? undefined : read(entry);
-  if (known?.key === key) return known;
-  const { code, map } = (load('esbuild') as typeof import('esbuild')).transformSync(
-    source,
-    options,
-  );
-  if (entry !== undefined) write(entry, { key, code, map });
-  return { key, code, map };
+  // A rejection has its own file, because the second attempt has the same options.
+  const known =
+    entry === undefined ? undefined : (read(entry, key) ?? read(`${entry}.rejected`, key));
+  const result = known ?? { key, ...transform(source, options) };
+  if (entry !== undefined && known === undefined)
+    write('errors' in result ? `${entry}.rejected` : entry, result);
+  if ('errors' in result) throw Object.assign(new Error(result.message), { errors: result.errors });
+  return result;
 }
