@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
+import { headlessShellPath } from '#checkers/porcupine-ts/test/support/browser';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { StoreIndex } from '#src/store/store-index';
@@ -21,7 +22,7 @@ describe('reports: store index in a browser', function () {
   let server: StoreServer | undefined;
 
   before(async function () {
-    const chromium = chromiumPath();
+    const chromium = headlessShellPath() ?? chromiumPath();
     if (chromium === undefined) {
       return skip(this, 'needs Chromium at /usr/bin/chromium, or its path in CHROMIUM');
     }

@@ -20,6 +20,9 @@ describe('programs written for earlier releases', function () {
     const env = {
       NODE_OPTIONS: `--require "${released}/../support/bundle/user-program.cjs"`,
       PATH: `${import.meta.dirname}/bin:${process.env.PATH}`,
+      // Each of the default four checkers would resolve the same types. Only an exported Bash
+      // function takes precedence over the script's own PATH.
+      'BASH_FUNC_tsc%%': '() { command tsc --checkers 1 "$@"; }',
     };
     assert.equal(await passedChecks('run-programs.sh', env), programs.length + 1);
   });

@@ -37,15 +37,15 @@ const runtimes: readonly (readonly [string, string, Record<string, RegExp>])[] =
     },
   ],
   [
-    'go build -race -o built reports.go',
+    'go build -o built reports.go',
     './built',
     {
-      panic: /^panic: no entry at main.fail \(reports.go:14\)$/,
+      panic: /^panic: no entry at main.fail \(reports.go:11\)$/,
       handler: /^N http: panic serving N: no entry$/,
-      race: /^data race \(reports.go:23, reports.go:25\)$/,
       handled: passes,
     },
   ],
+  ['go build -race -o built race.go', './built', { race: /^data race \(race.go:11, race.go:9\)$/ }],
   [
     'rustc -g -o built reports.rs',
     'env RUST_BACKTRACE=full ./built',

@@ -146,7 +146,7 @@ describe('the package', function () {
     const bare = install(join(folder, 'no-scripts'), tarball, '--ignore-scripts');
     mustRun(bare, 'npx', '--offline', 'dissent', 'init');
     const args =
-      'test ./kv.yaml --world sim --nodes 3 --nemesis partition --time 5 --seed 1 --json';
+      'test ./kv.yaml --world sim --nodes 3 --nemesis partition --time 5 --rate 20 --seed 1 --json';
     const results = JSON.parse(mustRun(bare, 'npx', '--offline', 'dissent', ...args.split(' ')));
     assert.deepEqual([results.valid, results.world], [true, 'sim']);
   });
@@ -193,7 +193,7 @@ describe('the package', function () {
   });
 
   it('analyzes a run again and renders its reports', () => {
-    dissent(0, 'test raft --world sim --nemesis partition,kill --time 5 --seed 3');
+    dissent(0, 'test raft --world sim --nemesis partition,kill --time 5 --rate 20 --seed 3');
     dissent(0, 'analyze store/latest');
     dissent(0, 'report store/latest --json');
     const page = join(app, 'store', 'latest', 'report.html');
@@ -208,7 +208,7 @@ describe('the package', function () {
 
   it('finds a known bug in a hunt and replays it', () => {
     const bug = '{"reads":"local-leader","checkQuorum":false}';
-    dissent(1, `hunt raft --runs 1000 --shrink-budget 1 --system-options ${bug}`);
+    dissent(1, `hunt raft --runs 1000 --workers 1 --shrink-budget 1 --system-options ${bug}`);
     const [repro = ''] = globSync('store/hunt/*.repro.json', { cwd: app });
     assert.match(dissent(1, `replay ${repro}`), /trace hash/);
   });
@@ -217,19 +217,20 @@ describe('the package', function () {
     const scenario = 'examples/scenarios/apple-and-mango.yaml';
     assert.match(dissent(0, `scenario ${scenario} --html out.html`), /expectations hold/);
     const schedule = 'examples/schedules/leader-cut-off.json';
-    dissent(0, `test raft --world sim --schedule ${schedule} --time 8 --seed 4`);
+    dissent(0, `test raft --world sim --schedule ${schedule} --time 8 --rate 20 --seed 4`);
   });
 
   it('loads a custom workload and a custom fault', () => {
     const own = '--workload ./tickets.ts --fault ./hang-up.ts --nemesis hang-up';
-    dissent(0, `test raft --world sim ${own} --time 5 --seed 5`);
+    dissent(0, `test raft --world sim ${own} --time 5 --rate 20 --seed 5`);
   });
 
   it("has types for every entry point, and runs in a user's test suite", () => {
     const all = entryPoints.map(() => 'true').join();
     assert.equal(mustRun(app, process.execPath, 'every-door.ts'), `${all}\n`);
     const files = ['every-door.ts', 'tickets.ts', 'hang-up.ts', 'kv.ts'];
-    const options = '--noEmit --strict --skipLibCheck false --target es2024 --lib esnext';
+    const options =
+      '--noEmit --checkers 1 --strict --skipLibCheck false --target es2024 --lib esnext';
     for (const module of ['nodenext', 'preserve']) {
       mustRun(app, tool('tsc'), ...options.split(' '), '--module', module, ...files);
     }

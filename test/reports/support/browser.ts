@@ -5,18 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
+import { headlessShellPath } from '#checkers/porcupine-ts/test/support/browser';
 import { skip } from '#test/support/skip';
 
 /** `CHROMIUM` or Debian's default path; undefined if it does not exist. */
 export function chromiumPath(): string | undefined {
   const path = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
   return existsSync(path) ? path : undefined;
-}
-
-/** It has no windows, and so opens a page in a third of the CPU time. */
-function headlessShellPath(): string | undefined {
-  const path = '/usr/bin/chromium-headless-shell';
-  return process.env['CHROMIUM'] === undefined && existsSync(path) ? path : undefined;
 }
 
 export const launch = (executablePath: string): Promise<Browser> =>

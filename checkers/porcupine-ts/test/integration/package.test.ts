@@ -178,6 +178,56 @@ describe('the package', function () {
     });
     assert.deepEqual([sideEffects, scripts], [['./dist/src/worker/thread.js'], undefined]);
   });
+
+  describe('in Chromium', function () {
+    this.timeout(180_000);
+    let browser: Browser | undefined;
+    before(async function () {
+      browser = await launch(this);
+    });
+    after(async () => {
+      await browser?.close();
+    });
+
+    it('checks a history, also in a web worker, and visualizes it', async () => {
+      writeFileSync(join(app, 'page.js'), inPage);
+      writeFileSync(join(app, 'worker.js'), "import 'porcupine-ts/worker';\n");
+      const { outputFiles, warnings } = await build({
+        entryPoints: [join(app, 'page.js'), join(app, 'worker.js')],
+        outdir: app,
+        bundle: true,
+        format: 'esm',
+        target: 'es2022',
+        minify: true,
+        write: false,
+        logLevel: 'silent',
+      });
+      assert.deepEqual(warnings, []);
+      const files = new Map([
+        ['/', '<!doctype html><body><script type="module" src="/page.js"></script>'],
+      ]);
+      for (const { path, text } of outputFiles) files.set(path.slice(app.length), text);
+      const [server, url] = await serve(files);
+      try {
+        const page = await browser?.newPage();
+        assert.ok(page !== undefined);
+        const complaints: string[] = [];
+        page.on('pageerror', (error) => complaints.push(error.message));
+        await page.goto(url);
+        await page.waitForFunction(() => Reflect.get(globalThis, 'answers') !== undefined);
+        const answers: unknown = await page.evaluate(() => Reflect.get(globalThis, 'answers'));
+        assert.ok(Array.isArray(answers));
+        assert.deepEqual(answers.slice(0, 3), ['illegal', 'illegal', true]);
+        assert.match(String(answers[3]), /createWorker/);
+        const frame = page.frameLocator('iframe');
+        await frame.locator('.details h2', { hasText: 'read → 2' }).waitFor();
+        assert.match((await frame.locator('h1').textContent()) ?? '', /Not linearizable/);
+        assert.deepEqual(complaints, []);
+      } finally {
+        server.close();
+      }
+    });
+  });
 });
 
 /** Serves the files of a bundle on 127.0.0.1. */
@@ -194,57 +244,3 @@ async function serve(files: ReadonlyMap<string, string>): Promise<[Server, strin
   assert.ok(typeof address === 'object' && address !== null);
   return [server, `http://127.0.0.1:${address.port}/`];
 }
-
-describe('the package in Chromium', function () {
-  this.timeout(180_000);
-  let folder = '';
-  let browser: Browser | undefined;
-  before(async function () {
-    browser = await launch(this);
-    folder = mkdtempSync(join(tmpdir(), 'porcupine-ts-browser-'));
-  });
-  after(async () => {
-    await browser?.close();
-    if (folder !== '') rmSync(folder, { recursive: true });
-  });
-
-  it('checks a history, also in a web worker, and visualizes it', async () => {
-    const { app } = packAndInstall(folder);
-    writeFileSync(join(app, 'page.js'), inPage);
-    writeFileSync(join(app, 'worker.js'), "import 'porcupine-ts/worker';\n");
-    const { outputFiles, warnings } = await build({
-      entryPoints: [join(app, 'page.js'), join(app, 'worker.js')],
-      outdir: app,
-      bundle: true,
-      format: 'esm',
-      target: 'es2022',
-      minify: true,
-      write: false,
-      logLevel: 'silent',
-    });
-    assert.deepEqual(warnings, []);
-    const files = new Map([
-      ['/', '<!doctype html><body><script type="module" src="/page.js"></script>'],
-    ]);
-    for (const { path, text } of outputFiles) files.set(path.slice(app.length), text);
-    const [server, url] = await serve(files);
-    try {
-      const page = await browser?.newPage();
-      assert.ok(page !== undefined);
-      const complaints: string[] = [];
-      page.on('pageerror', (error) => complaints.push(error.message));
-      await page.goto(url);
-      await page.waitForFunction(() => Reflect.get(globalThis, 'answers') !== undefined);
-      const answers: unknown = await page.evaluate(() => Reflect.get(globalThis, 'answers'));
-      assert.ok(Array.isArray(answers));
-      assert.deepEqual(answers.slice(0, 3), ['illegal', 'illegal', true]);
-      assert.match(String(answers[3]), /createWorker/);
-      const frame = page.frameLocator('iframe');
-      await frame.locator('.details h2', { hasText: 'read → 2' }).waitFor();
-      assert.match((await frame.locator('h1').textContent()) ?? '', /Not linearizable/);
-      assert.deepEqual(complaints, []);
-    } finally {
-      server.close();
-    }
-  });
-});

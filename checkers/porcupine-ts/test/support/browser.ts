@@ -4,9 +4,15 @@ import { existsSync } from 'node:fs';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { skip } from '../../../../test/support/skip.ts';
 
+/** It has no windows, and so opens a page in a third of the CPU time. */
+export function headlessShellPath(): string | undefined {
+  const path = '/usr/bin/chromium-headless-shell';
+  return process.env['CHROMIUM'] === undefined && existsSync(path) ? path : undefined;
+}
+
 /** Launches `CHROMIUM`, or Debian's binary. Skips the test if it is missing. */
 export async function launch(test: Mocha.Context): Promise<Browser> {
-  const executablePath = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
+  const executablePath = headlessShellPath() ?? process.env['CHROMIUM'] ?? '/usr/bin/chromium';
   if (!existsSync(executablePath)) {
     skip(test, `no Chromium at ${executablePath}; CHROMIUM=path names another`);
   }

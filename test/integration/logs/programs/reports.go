@@ -6,10 +6,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"runtime/debug"
-	"time"
 )
-
-var count int
 
 func fail(http.ResponseWriter, *http.Request) { panic("no entry") }
 
@@ -19,10 +16,6 @@ func main() {
 		fail(nil, nil)
 	case "handler":
 		http.Get(httptest.NewServer(http.HandlerFunc(fail)).URL)
-	case "race":
-		go func() { count++ }()
-		time.Sleep(500 * time.Millisecond)
-		count++
 	case "handled":
 		defer func() { log.Printf("request failed: %v\n%s", recover(), debug.Stack()) }()
 		fail(nil, nil)
