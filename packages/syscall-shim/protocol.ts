@@ -11,7 +11,10 @@
 export const command = {
   /** The clock, its horizon, and the wall clock's offset in s and ns. */
   run: 0,
-  /** Ends a stop, and has the response of `run`. Whether the trap was the program's own. */
+  /**
+   * Ends a stop, and has the response of `run`. After a breakpoint: -1 if the trap was the
+   * program's own, or else the thread's delay in ns.
+   */
   resume: 30,
 
   // Without a response:
@@ -140,6 +143,8 @@ export const event = {
   busyLoop: -5,
   /** The number of a 32-bit system call. */
   legacyCall: -6,
+  /** The address of the breakpoint at which the thread is delayed. */
+  lineStall: -7,
 } as const;
 
 /** 32-bit words that say what calls on a descriptor would do, so that they need no round trip. */

@@ -15,6 +15,9 @@ export type StallSites = z.infer<typeof sitesSchema>;
 
 export const allSites: StallSites = { from: 0, to: 1 };
 
+/** The sites of source lines form this many equal ranges. See `line-sites.ts`. */
+export const lineClasses = 4;
+
 const goroutinesSchema = z.strictObject({
   yields: share
     .default(0.02)
@@ -24,6 +27,11 @@ const goroutinesSchema = z.strictObject({
   sites: sitesSchema
     .exactOptional()
     .describe('limits stalls to the call paths whose hash, from 0 to 1, is in this range'),
+  lines: sitesSchema
+    .exactOptional()
+    .describe(
+      'native threads with debug information stall at the source lines in this range instead, for the fraction `stalls` of the time',
+    ),
   atEveryCall: z
     .boolean()
     .exactOptional()

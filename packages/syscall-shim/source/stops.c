@@ -74,11 +74,21 @@ bool is_debug_trap(const siginfo_t *info, bool is_step) {
   return is_step ? is_stepped() : has_breakpoints && may_be_breakpoint(info);
 }
 
+/* Only this outcome of a stop changes the run. */
+static _Noreturn void stall_at_line(long ns) {
+  current->spins = 0;
+  block(STALLED, SHARED->now + ns, 0);
+  report(EVENT_LINE_STALL, current->registers[REG_PC], 0);
+  continue_program();
+}
+
 /* Returns only for a trap of the program's own. */
 void handle_debug_trap(bool is_step) {
   if (is_step) return_to_program();
   current->registers[REG_PC] -= BREAKPOINT_ADVANCE;
-  if (!stop(REASON_BREAKPOINT)) resume_thread();
+  long delay_ns = stop(REASON_BREAKPOINT);
+  if (delay_ns == 0) resume_thread();
+  if (delay_ns > 0) stall_at_line(delay_ns);
   current->registers[REG_PC] += BREAKPOINT_ADVANCE;
 }
 

@@ -4,10 +4,12 @@
  */
 
 import { DiskCalls } from '#src/run/programs/disk-calls';
-import { environmentSchema } from '#src/sim/options';
+import { allSites, environmentSchema } from '#src/sim/options';
 import { rescheduleTimers } from '#src/sim/runtime/globals/timers';
 import { installRuntime } from '#src/sim/runtime/install';
 import { LineCoverage } from '#src/sim/runtime/native/coverage/line-coverage';
+import { guestObservers } from '#src/sim/runtime/native/debug/stops';
+import { lineSitesOf } from '#src/sim/runtime/native/line-stalls/line-sites';
 import { startNative } from '#src/sim/runtime/native/start';
 
 const host = process;
@@ -66,6 +68,21 @@ function startEchoServer(simulation) {
   simulation.network.listen({ process: server, accept }, 7000);
 }
 
+/** Keeps a breakpoint at each line, and makes a few steps after some of them. */
+function debug(simulation, result) {
+  result.stops = 0;
+  guestObservers.set(simulation, {
+    onExec({ program: { elf, base }, stops }) {
+      stops.insert(
+        lineSitesOf(elf)
+          .addressesIn(allSites)
+          .map((at) => base + at),
+      );
+    },
+    onStop: ({ stops }, { tid }) => stops.step(++result.stops % 13 < 8 ? tid : 0),
+  });
+}
+
 const results = [];
 for (const one of JSON.parse(host.argv[2])) {
   const {
@@ -76,6 +93,7 @@ for (const one of JSON.parse(host.argv[2])) {
     fault,
     env,
     coversLines,
+    isDebugged,
     beside,
     hasEchoServer,
     afterPowerLoss,
@@ -97,6 +115,7 @@ for (const one of JSON.parse(host.argv[2])) {
       result.notices = [...(result.notices ?? []), text];
     };
     const coverage = coversLines && new LineCoverage(simulation);
+    if (isDebugged) debug(simulation, result);
     if (hasEchoServer) startEchoServer(simulation);
     if (beside) void execute(simulation, machine, beside, cwd, result);
     result.code = await execute(simulation, machine, words, cwd, result, fault, env);

@@ -34,9 +34,9 @@ export async function compile(source: string, directory: string, ...flags: strin
 export const runOnLinux = (words: readonly string[]) => machine.runUnprivileged(words);
 
 /**
- * A case has `words`, and optionally `seed`, `cwd`, `env`, `coversLines`, disk `troubles`, a
- * `fault`, further commands (`beside`, `afterKill`, `afterPowerLoss`) and fields of the
- * environment. A result has `stdout`, `stderr` and `diskEvents`, and either `code`, `endMs`,
+ * A case has `words`, and optionally `seed`, `cwd`, `env`, `coversLines`, `isDebugged`, disk
+ * `troubles`, a `fault`, further commands (`beside`, `afterKill`, `afterPowerLoss`) and fields of
+ * the environment. A result has `stdout`, `stderr` and `diskEvents`, and either `code`, `endMs`,
  * `writtenBytes`, `hash` and `hostFiles`, or a `refusal`. `wrapper` is a program that starts the
  * simulator.
  */

@@ -106,6 +106,8 @@ void save_thread(int signal, ucontext_t *context) {
   long *registers = memcpy(current->registers, REGISTERS(context), sizeof(registers_t));
   current->fpu = FPU(context);
   registers[REG_EFL] &= ~(TRAP_FLAG | RESUME_FLAG);
+  /* The address of the latest fault, which may be that of a debugger's patch. */
+  if (signal == SIGTRAP) registers[REG_CR2] = 0;
   if (signal != SIGSYS) return;
   registers[REG_R11] &= ~TRAP_FLAG;
   registers[REG_ERR] = registers[REG_TRAPNO] = registers[REG_CR2] = 0;

@@ -6,6 +6,7 @@
 
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import { lineClasses } from '../../../sim/options.ts';
 import { adapterOf, systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes } from './build.ts';
@@ -54,22 +55,36 @@ const drawEnvironment = (random: Random, segments: Random) => ({
 });
 
 /**
+ * Half of the tests with frequent stalls have them at source lines, and most of those next to
+ * synchronization. `line-sites.ts` lists the classes.
+ */
+function drawLines(random: Random, stalls: number) {
+  if (stalls < 0.15 || random.below(2) === 0) return {};
+  const parts = pick(random, [1, 1, 4]);
+  const part = parts * pick(random, [0, 0, 0, 1, 1, 1, 2, 3]) + random.below(parts);
+  const width = 1 / (lineClasses * parts);
+  return { lines: { from: part * width, to: (part + 1) * width } };
+}
+
+/**
  * A crash or a timer falls between two steps of a goroutine only while it stalls there, so most
  * tests stall as much as a cluster can bear: a request passes some hundred locks and channels, and
  * takes up to a few hundred ms. Each stall costs an event, so they are long. Most tests concentrate
  * them on a few sites, because a race that is open most of the time survives shrinking.
  */
-function drawGoroutines(random: Random) {
+function drawGoroutines(random: Random, lines: Random | undefined) {
   const msPerOperation = pick(random, [0, 0.1, 0.25, 0.25, 0.5, 0.5]);
   const mean = pick(random, [5, 10, 25]);
   const yields = pick(random, [0, 0.01, 0.05, 0.2]);
   const parts = pick(random, [1, 8, 16, 16, 32]);
   const part = random.below(parts);
+  const stalls = Math.min(0.5, (parts * msPerOperation) / mean);
   return {
     yields,
-    stalls: Math.min(0.5, (parts * msPerOperation) / mean),
+    stalls,
     stallMs: { min: 0, mean },
     sites: { from: part / parts, to: (part + 1) / parts },
+    ...(lines && drawLines(lines, stalls)),
   };
 }
 
@@ -97,7 +112,10 @@ function drawSimulation(subject: HuntSubject, random: Streams) {
       shortFinalPhase: true,
       followsEvents: true,
       ...(hasThreads(subject) && {
-        goroutines: drawGoroutines(random('goroutines')),
+        goroutines: drawGoroutines(
+          random('goroutines'),
+          subject.isNative ? random('lines') : undefined,
+        ),
         clients: slowRetries,
       }),
     },

@@ -1,10 +1,19 @@
-/** Simpler schedules of a Go server's goroutines. */
+/** Simpler schedules of a server's goroutines or threads. */
 
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { allSites, type Goroutines } from '../../../sim/options.ts';
+import { allSites, type Goroutines, lineClasses, type StallSites } from '../../../sim/options.ts';
 
 /** A large server passes a few thousand sites, so this range holds about one. */
 const narrowestSites = 1 / 4096;
+
+/** It runs some ten thousand lines. */
+const narrowestLines = 2 ** -18;
+
+/** No hunt generates a narrower range. */
+const generatedLines = 1 / 16;
+
+/** A thread that is delayed for more of the time cannot keep up with its work. */
+const lineStallsMax = 0.5;
 
 /** Longer stalls would exceed the timeouts of requests and elections. */
 const stallMsMax = 100;
@@ -17,15 +26,22 @@ function withGoroutines<Test extends TestSpec>(test: Test, change: Partial<Gorou
 /** The least range of sites, and the rate of stalls there, in a variation of a narrowed test. */
 const widened = { sites: 1 / 4, stalls: 0.05 };
 
+/** An edit of a function moves its lines, but only within their classes. */
+const wholeClasses = ({ from, to }: StallSites): StallSites => ({
+  from: Math.floor(from * lineClasses) / lineClasses,
+  to: Math.ceil(to * lineClasses) / lineClasses,
+});
+
 /**
  * An edit of the program moves its sites, so a variation must not depend on the range that
  * shrinking found. `position`: from 0 to 1.
  */
-export function withOtherSites(test: TestSpec, position: number): TestSpec {
-  const { stalls = 0, sites = allSites } = test.sim?.goroutines ?? {};
-  if (stalls === 0) return test;
+export function withOtherSites(given: TestSpec, position: number): TestSpec {
+  const { stalls = 0, sites = allSites, lines } = given.sim?.goroutines ?? {};
+  if (stalls === 0) return given;
+  const test = lines ? withGoroutines(given, { lines: wholeClasses(lines) }) : given;
   const narrow = sites.to - sites.from;
-  const width = Math.max(narrow, widened.sites);
+  const width = lines ? narrow : Math.max(narrow, widened.sites);
   const start = position * (1 + width) - width;
   return width === 1
     ? test
@@ -57,13 +73,22 @@ export function withLowerRate<Test extends TestSpec>(
 export function withHalfOfSites<Test extends TestSpec>(test: Test): readonly Test[] {
   const goroutines = test.sim?.goroutines;
   if (goroutines === undefined || goroutines.stalls === 0) return [];
-  const { stalls, stallMs, sites: { from, to } = allSites } = goroutines;
-  if (to - from <= narrowestSites) return [];
+  const { lines, ...atCalls } = goroutines;
+  const { stalls, stallMs, sites = allSites } = atCalls;
+  const { from, to } = lines ?? sites;
+  if (to - from <= (lines ? narrowestLines : narrowestSites)) return [];
   const mean = Math.max(stallMs.mean, Math.min(stallMsMax, 2 * stallMs.mean));
-  const more = stalls < 1 ? { stalls: Math.min(1, 2 * stalls) } : { stallMs: { ...stallMs, mean } };
+  const most = lines ? lineStallsMax : 1;
+  // Longer delays at lines are also fewer, so they wait until few lines are left.
+  const longer = lines && to - from > narrowestSites ? {} : { stallMs: { ...stallMs, mean } };
+  const more = stalls < most ? { stalls: Math.min(most, 2 * stalls) } : longer;
   const middle = (from + to) / 2;
-  return [
+  const halves = [
     { from, to: middle },
     { from: middle, to },
-  ].map((sites) => withGoroutines(test, { ...more, sites }));
+  ].map((half) => withGoroutines(test, { ...more, [lines ? 'lines' : 'sites']: half }));
+  // A stripped or single-threaded program ignores `lines`, and has the same execution without.
+  return lines && to - from >= generatedLines
+    ? [{ ...test, sim: { ...test.sim, goroutines: atCalls } }, ...halves]
+    : halves;
 }

@@ -9,6 +9,7 @@
 
 import { readSync, writeSync } from 'node:fs';
 import host from 'node:process';
+import { preloadLineSites } from '../native/guest.ts';
 import { hasLauncher, reap } from '../native/launcher.ts';
 import { words } from '../native/words.ts';
 import { endCopy, WorkerCopier } from './copy-worker.ts';
@@ -80,6 +81,7 @@ export class Checkpoints<Label, Task, Request, Response> {
     if (bytes > budgetBytes || host.availableMemory() < 3 * bytes) return undefined;
     if (!this.#isBranch) this.#makeRoom(bytes);
     if (bytes > this.#freeBytes) return undefined;
+    preloadLineSites();
     call('rt_sigprocmask', SIG_BLOCK, wakeMask, 0, wakeMask.length);
     const pid = this.#copier.copy('dissent-checkpt');
     if (pid === 0) return this.#serve();

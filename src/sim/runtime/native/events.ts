@@ -4,7 +4,13 @@ import { event } from '#packages/syscall-shim/protocol';
 import { perProcess } from '../kernel/running.ts';
 import { busySeconds } from '../kernel/turns.ts';
 import { cpu } from './arch/cpu.ts';
-import { cannotSimulateThread, logCrash, logStallSite, refuseCall } from './diagnostics/reports.ts';
+import {
+  cannotSimulateThread,
+  logCrash,
+  logLineStall,
+  logStallSite,
+  refuseCall,
+} from './diagnostics/reports.ts';
 import { exit } from './processes/lifecycle.ts';
 import { crashSignals, signalName, stopSignals } from './processes/signals.ts';
 import type { Thread } from './thread.ts';
@@ -52,7 +58,10 @@ export function handleEvent(thread: Thread, kind: number, a: number, b: number):
       return takeDefaultAction(thread, a, b);
     case event.stall:
       return logStallSite(thread, a);
+    case event.lineStall:
+      return logLineStall(thread, a);
     case event.spin:
+      thread.guest.schedule.lines?.noteSpin();
       return countSpin(thread, a !== 0);
     case event.busyLoop:
       throw cannotSimulateThread(

@@ -6,6 +6,7 @@ import { chargeProgram } from './build-cost.ts';
 import { type GuestObserver, guestObservers, Stops } from './debug/stops.ts';
 import { Forecasts } from './descriptors/forecast.ts';
 import type { LoadedProgram } from './elf/loader.ts';
+import { sitesFor } from './line-stalls/line-stalls.ts';
 import { AddressSpace } from './memory/address-space.ts';
 import { GuestMemory } from './memory/guest-memory.ts';
 import { ThreadSchedule } from './schedule.ts';
@@ -20,6 +21,13 @@ import type { ProcessTree } from './tree.ts';
  * trip.
  */
 const leadNs = 100_000;
+
+const open = new Set<Guest>();
+
+/** Call it before a checkpoint, because what a branch reads is lost with it. */
+export function preloadLineSites(): void {
+  for (const guest of open) sitesFor(guest);
+}
 
 export class Guest {
   readonly tree: ProcessTree;
@@ -37,7 +45,7 @@ export class Guest {
   idleUntilNs = 0;
   /** Virtual CPU time. */
   cpuNs = 0;
-  readonly #schedule: ThreadSchedule;
+  readonly schedule: ThreadSchedule;
   readonly forecasts: Forecasts;
 
   constructor(tree: ProcessTree, parent?: Guest) {
@@ -45,13 +53,18 @@ export class Guest {
     this.channel = startRealProcess(parent?.channel);
     this.memory = new GuestMemory(this.channel);
     this.space = new AddressSpace(this.channel, parent?.space);
-    this.#schedule = new ThreadSchedule(tree.process, this.channel);
+    this.schedule = new ThreadSchedule(this);
     this.forecasts = new Forecasts(this.channel, parent?.forecasts);
     const { isAuxiliary, simulation } = tree.process;
     this.observer = isAuxiliary ? undefined : guestObservers.get(simulation);
     this.stops = new Stops(this, parent?.stops);
     this.program = parent?.program;
     tree.guests = [...tree.guests, this];
+    open.add(this);
+  }
+
+  get isMultithreaded(): boolean {
+    return this.threads.size > this.tasks.length;
   }
 
   /** Lets the program run, and serves the requests with which it returns. */
@@ -59,7 +72,7 @@ export class Guest {
     const { tree, channel, memory, tasks } = this;
     this.observer?.onRun?.(this);
     countRoundTrip();
-    this.#schedule.update(tree.nowNs);
+    this.schedule.update(tree.nowNs);
     this.forecasts.update(tasks.length === 1 ? tasks[0]?.io : undefined);
     channel.queue(
       command.run,
@@ -101,6 +114,7 @@ export class Guest {
     if (this.program && this.tree.guests.includes(this))
       chargeProgram(this.program.elf, this.channel.realPid);
     this.tree.guests = this.tree.guests.filter((one) => one !== this);
+    open.delete(this);
     this.space.close();
     endRealProcess(this.channel);
   }

@@ -5,9 +5,11 @@
 
 import { command } from '#packages/syscall-shim/protocol';
 import { draw } from '../../mix.ts';
-import { allSites, defaultGoroutines } from '../../options.ts';
+import { allSites, defaultGoroutines, type StallSites } from '../../options.ts';
 import type { Draws } from '../kernel/draws.ts';
 import type { VirtualProcess } from '../kernel/process.ts';
+import type { Guest } from './guest.ts';
+import { LineStalls, sitesFor } from './line-stalls/line-stalls.ts';
 import type { Channel } from './shim/channel.ts';
 
 /** Stalls would stretch the initialization of a runtime to many seconds. */
@@ -21,6 +23,9 @@ export const hasQuietCalls = ({ simulation }: VirtualProcess): boolean =>
   simulation.environment.goroutines?.atEveryCall !== true;
 
 export class ThreadSchedule {
+  /** If set, threads stall at source lines instead of system calls. */
+  lines: LineStalls | undefined;
+  readonly #guest: Guest;
   readonly #process: VirtualProcess;
   readonly #channel: Channel;
   readonly #stallsFromNs: number;
@@ -28,10 +33,13 @@ export class ThreadSchedule {
   #turnNs = -1;
   #yields = -1;
   #stalls = -1;
+  #hasSoughtLines = false;
 
-  constructor(process: VirtualProcess, channel: Channel) {
+  constructor(guest: Guest) {
+    const { process } = guest.tree;
+    this.#guest = guest;
     this.#process = process;
-    this.#channel = channel;
+    this.#channel = guest.channel;
     this.#draws = process.machine.drawsFor('threads');
     this.#stallsFromNs = process.nowNs() + startNs;
   }
@@ -49,7 +57,10 @@ export class ThreadSchedule {
     const { yields, stallMs, sites = allSites } = options;
     const nowNs = process.nowNs();
     const canStall = nowNs >= this.#stallsFromNs && nowNs < process.simulation.stallsUntilNs;
-    const stalls = canStall ? options.stalls : 0;
+    const isStalling = canStall && options.stalls > 0;
+    if (isStalling && options.lines) this.#seekLines(options.lines);
+    this.lines?.update(isStalling ? options : undefined);
+    const stalls = isStalling && !this.lines ? options.stalls : 0;
     if (stalls !== this.#stalls || yields !== this.#yields)
       this.#channel.queue(
         command.rates,
@@ -70,5 +81,13 @@ export class ThreadSchedule {
       outOf32Bits(sites.from),
       outOf32Bits(sites.to - sites.from),
     );
+  }
+
+  #seekLines(range: StallSites): void {
+    const guest = this.#guest;
+    if (this.#hasSoughtLines || !guest.isMultithreaded) return;
+    this.#hasSoughtLines = true;
+    const sites = sitesFor(guest);
+    this.lines = sites && new LineStalls(guest, sites, range);
   }
 }

@@ -80,6 +80,13 @@ export interface Abi {
     /** Whether the saved fp and return address are always next to the CFA. */
     readonly hasRecordAtTop: boolean;
   };
+  /** Whether the code between two offsets has an atomic instruction, or calls a target. */
+  synchronizes(
+    code: Buffer,
+    start: number,
+    end: number,
+    isTarget: (offset: number) => boolean,
+  ): boolean;
   /** Decodes the response to `command.threadState`. */
   registers(state: Buffer): Registers;
   /** Why this Linux cannot run the shim. `launcher` starts it, or throws. */

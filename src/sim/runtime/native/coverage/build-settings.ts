@@ -1,8 +1,14 @@
 /** Recognizes builds whose lines cannot be measured, and names the setting that fixes each. */
 
+import { basename } from 'node:path';
 import { AT, type Entry, TAG, type Unit } from '../dwarf/units.ts';
 import type { ElfFile } from '../elf/file.ts';
 import { inheritedName, type OwnUnit } from './functions.ts';
+
+const interpreter =
+  /^(?:java|python[\d.]*|pypy\d*|ruby[\d.]*|perl|dotnet|beam\.smp|node|deno|bun)$/;
+
+export const isInterpreter = (path: string): boolean => interpreter.test(basename(path));
 
 export function compilerOf({ root }: Unit): OwnUnit['compiler'] {
   const producer = root.string(AT.producer) ?? '';

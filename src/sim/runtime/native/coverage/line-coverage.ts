@@ -3,7 +3,6 @@
  * nothing once it has been reached.
  */
 
-import { basename } from 'node:path';
 import host from 'node:process';
 import { messageOf } from '#packages/core/errors';
 import { mergeSources, type SourceCoverage } from '#packages/core/source-coverage';
@@ -12,7 +11,7 @@ import type { Simulation } from '../../kernel/simulation.ts';
 import { type GuestObserver, guestObservers, type Stop } from '../debug/stops.ts';
 import { type ElfFile, perFile } from '../elf/file.ts';
 import type { Guest } from '../guest.ts';
-import { settingFor } from './build-settings.ts';
+import { isInterpreter, settingFor } from './build-settings.ts';
 import { ProgramMap } from './program-map.ts';
 
 /** Or why there is none. */
@@ -26,8 +25,6 @@ const mapOf = perFile((elf): ProgramMap | string => {
   }
 });
 
-const interpreter =
-  /^(?:java|python[\d.]*|pypy\d*|ruby[\d.]*|perl|dotnet|beam\.smp|node|deno|bun)$/;
 const systemTool = /^\/(?:usr\/)?s?bin\//;
 
 const notesOf = ({ caveats }: ProgramMap): string[] =>
@@ -49,7 +46,7 @@ export class LineCoverage implements GuestObserver {
   onExec({ program, stops }: Guest): void {
     if (program === undefined) return;
     const { elf, file, base } = program;
-    const map = interpreter.test(basename(file.path))
+    const map = isInterpreter(file.path)
       ? 'is an interpreter: only Rust, Go, C and C++ are supported'
       : outside(() => mapOf(elf));
     if (typeof map === 'string') this.#unmapped.set(file.path, map);

@@ -45,7 +45,7 @@ export const readBytesMax = 65_536;
 export function readMemory(guest: Guest, at: number, size: number): Buffer {
   if (!Number.isSafeInteger(at) || !(size > 0)) return Buffer.alloc(0);
   const bytes = readPrefix(guest, at, Math.min(size, readBytesMax));
-  for (const [instruction, original] of guest.stops.breakpoints) {
+  for (const [instruction, original] of guest.stops.originals) {
     const place = instruction + abi.breakpoint.offset;
     if (place >= at && place < at + bytes.length) bytes[place - at] = original;
   }

@@ -1,6 +1,7 @@
 /**
  * Breakpoints and single steps in one real process. At a stop, the shim serves commands in the
- * middle of a round trip. Nothing here has an effect on the run.
+ * middle of a round trip. Only an injected delay has an effect on the run, and observers cannot see
+ * or change its breakpoints.
  */
 
 import { HarnessFailure } from '#packages/core/errors';
@@ -39,11 +40,16 @@ export const guestObservers = new WeakMap<Simulation, GuestObserver>();
 
 const { breakpoint } = abi;
 const patchesPerCommand = 32_768;
+/** For `command.resume`. */
+const ownTrap = -1;
 
 export class Stops {
   readonly #guest: Guest;
   /** The bytes that the breakpoints have replaced, by address. */
   readonly #originals: Map<number, number>;
+  /** The observer's breakpoints, and those for delays. An address may have both. */
+  readonly #observed: Set<number>;
+  readonly #delays: Set<number>;
   #steppedTid = 0;
   /** During a stop, where the requests that precede it end in the coming batch. */
   #queuedWords = 0;
@@ -54,23 +60,45 @@ export class Stops {
   /** The child of a fork inherits the breakpoints. */
   constructor(guest: Guest, parent?: Stops) {
     this.#guest = guest;
-    this.#originals = new Map(parent?.breakpoints);
+    this.#originals = new Map(parent?.originals);
+    this.#observed = new Set(parent?.breakpoints);
+    this.#delays = new Set(parent && parent.#delays);
     if (parent !== undefined) this.#lifted = parent.#lifted;
     if (guest.observer !== undefined) this.#configure();
   }
 
-  get breakpoints(): ReadonlyMap<number, number> {
+  get breakpoints(): ReadonlySet<number> {
+    return this.#observed;
+  }
+
+  get originals(): ReadonlyMap<number, number> {
     return this.#originals;
   }
 
   /** Each address begins an instruction in mapped code. Ascending order is fastest. */
-  insert(addresses: Iterable<number>): void {
+  insert(addresses: readonly number[]): void {
+    this.#insert(addresses, this.#observed);
+  }
+
+  /** Each fires once, and asks the guest's schedule for a delay. */
+  armDelays(addresses: readonly number[]): void {
+    this.#insert(addresses, this.#delays);
+  }
+
+  remove(at: number): void {
+    this.#remove(at, this.#observed);
+  }
+
+  #insert(addresses: readonly number[], owner: Set<number>): void {
+    for (const at of addresses) owner.add(at);
     const added = [...new Set(addresses)].filter((at) => !this.#originals.has(at));
     const originals = this.#patch(added, Buffer.alloc(added.length, breakpoint.byte));
     for (const [i, at] of added.entries()) this.#originals.set(at, originals[i] as number);
   }
 
-  remove(at: number): void {
+  #remove(at: number, owner: Set<number>): void {
+    owner.delete(at);
+    if (this.#observed.has(at) || this.#delays.has(at)) return;
     this.#restore(at);
     this.#originals.delete(at);
     if (at === this.#lifted) this.#lifted = undefined;
@@ -91,13 +119,14 @@ export class Stops {
       const [tid, pc] = [requests.get(stop.tid), requests.get(stop.pc)];
       const isOwnTrap =
         why === reason.breakpoint && (!this.#originals.has(pc) || pc === this.#lifted);
+      let delayNs = 0;
       if (why !== reason.call) this.#queuedWords = requests.get(stop.queuedWords);
       if (why === reason.call) this.#serveCall();
       else if (why === reason.output) this.#guest.observer?.onOutput?.(this.#guest);
-      else if (!isOwnTrap) this.#arrive({ tid, pc });
+      else if (!isOwnTrap) delayNs = this.#arrive({ tid, pc }, why === reason.step);
       this.#queuedWords = 0;
       if (why !== reason.call) this.#configure();
-      channel.queue(command.resume, Number(isOwnTrap));
+      channel.queue(command.resume, isOwnTrap ? ownTrap : delayNs);
       channel.exchange(requests);
     }
   }
@@ -126,15 +155,24 @@ export class Stops {
     if (thread !== undefined) tree.serve(thread, stop.request);
   }
 
-  #arrive(stop: Stop): void {
+  /** Returns the thread's delay in ns. The observer sees it arrive only after that. */
+  #arrive(stop: Stop, isStep: boolean): number {
     if (this.#lifted !== undefined) this.#patch([this.#lifted], Buffer.of(breakpoint.byte));
     this.#lifted = undefined;
+    if (this.#delays.has(stop.pc)) {
+      // It traps next, as it would without a debugger.
+      if (isStep) return 0;
+      this.#remove(stop.pc, this.#delays);
+      const delayNs = this.#guest.schedule.lines?.delayAt(stop.pc) ?? 0;
+      if (delayNs > 0) return delayNs;
+    }
     if (stop.tid === this.#steppedTid || this.#originals.has(stop.pc)) {
       this.#guest.observer?.onStop?.(this.#guest, stop);
     }
-    if (!this.#originals.has(stop.pc)) return;
+    if (!this.#originals.has(stop.pc)) return 0;
     this.#restore(stop.pc);
     this.#lifted = stop.pc;
+    return 0;
   }
 
   #configure(): void {

@@ -2,7 +2,7 @@
 
 import { threadStallMarker } from '#checkers/log-pattern';
 import { Undecided } from '#packages/core/errors';
-import { command } from '#packages/syscall-shim/protocol';
+import { command, limit } from '#packages/syscall-shim/protocol';
 import { useRealWorld } from '../../kernel/escapes.ts';
 import { perProcess } from '../../kernel/running.ts';
 import type { UnsupportedCode } from '../../kernel/unsupported-call.ts';
@@ -101,12 +101,25 @@ export function reportDeadlock({ process, guests, waiting }: ProcessTree): void 
 const loggedSitesOf = perProcess(() => new Set<number>());
 
 /** Once for each site. A shrunk repro shows these lines as the window of its race. */
-export function logStallSite(thread: Thread, site: number): void {
+export function logStallSite(thread: Thread, site: number, trace = framesOf): void {
   const logged = loggedSitesOf(thread.process);
   if (logged.has(site)) return;
   logged.add(site);
-  const frames = framesOf(thread).map(
-    ({ name = '?', place }) => `${name.replaceAll(' ', '_')} ${place}`,
+  const frames = trace(thread).flatMap(({ name = '?', place }) =>
+    [name, place].map((word) => word.replaceAll(' ', '_')),
   );
   thread.process.write('stderr', `${threadStallMarker} ${frames.join(' ')}\n`);
+}
+
+/** With the callers that have source lines. */
+export function logLineStall(thread: Thread, pc: number): void {
+  const { lines } = thread.guest.schedule;
+  if (!lines || (lines.range.to - lines.range.from) * 2 ** 32 > limit.reportedSites) return;
+  logStallSite(thread, pc, () =>
+    stackTrace(thread).flatMap((frame, _, [innermost]) => {
+      const { path, address, functionStart = address } = frame;
+      const place = path === innermost?.path && lines.sites.placeOf(address, functionStart);
+      return place ? { ...frame, place } : [];
+    }),
+  );
 }

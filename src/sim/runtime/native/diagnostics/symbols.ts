@@ -84,13 +84,26 @@ function goLayout(table: Buffer, text: number) {
   return { width: 4, base: word(3) || text, names: word(4), index: word(8), records: word(8) };
 }
 
-export interface GoFunction {
+export interface FunctionSymbol {
   readonly name: string;
   readonly address: number;
   readonly size: number;
 }
 
-function readGoFunctions(elf: ElfFile): GoFunction[] {
+/** In ascending order, with mangled names. Empty for a stripped file. */
+export function elfFunctions(elf: ElfFile): FunctionSymbol[] {
+  const names = elf.read(elf.sections.get('.strtab'));
+  return Elf64_Sym.decodeAll(elf.read(elf.sections.get('.symtab')))
+    .filter((one) => (one.st_info & 15) === STT_FUNC && one.st_value > 0 && one.st_size > 0)
+    .map((one) => ({
+      name: stringAt(names, one.st_name),
+      address: one.st_value,
+      size: one.st_size,
+    }))
+    .sort((a, b) => a.address - b.address);
+}
+
+function readGoFunctions(elf: ElfFile): FunctionSymbol[] {
   const table = elf.read(elf.goTable);
   const { width, base, names, index, records } = goLayout(
     table,
@@ -105,7 +118,7 @@ function readGoFunctions(elf: ElfFile): GoFunction[] {
 }
 
 /** In ascending order. Empty for a table of an unknown layout. */
-export const goFunctions = perFile((elf): readonly GoFunction[] => {
+export const goFunctions = perFile((elf): readonly FunctionSymbol[] => {
   try {
     return readGoFunctions(elf);
   } catch (error) {

@@ -36,6 +36,17 @@ export const arm64Abi: Abi = {
   cpuinfoFeatures: 'Features\t: fp asimd',
   // All encodings with this top byte are reserved, and raise SIGILL.
   breakpoint: { offset: 3, byte: 0x01 },
+  synchronizes(code, start, end, isTarget) {
+    for (let at = start; at >= 0 && at + 4 <= Math.min(end, code.length); at += 4) {
+      const word = code.readInt32LE(at);
+      const isExclusiveOrOrdered = (word & 0x3f00_0000) === 0x0800_0000;
+      const isAtomic = (word & 0x3f20_0c00) === 0x3820_0000;
+      const isBranch = (word & 0x7c00_0000) === 0x1400_0000;
+      if (isExclusiveOrOrdered || isAtomic || (isBranch && isTarget(at + ((word << 6) >> 4))))
+        return true;
+    }
+    return false;
+  },
   frames: { fp, sp, atEntry: { register: sp, offset: 0 }, hasRecordAtTop: false },
   registers: decodeRegisters,
   hostProblem: () => kernelProblem(hostKernel()),

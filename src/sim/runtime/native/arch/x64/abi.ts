@@ -7,6 +7,7 @@ import { command } from '#packages/syscall-shim/protocol';
 import { timespec } from '../../layouts.ts';
 import { x64Calls } from '../call-names.ts';
 import type { Abi } from '../types.ts';
+import { synchronizes } from './instructions.ts';
 import { decodeRegisters } from './registers.ts';
 
 const OSXSAVE = 1 << 27;
@@ -37,6 +38,7 @@ export const x64Abi: Abi = {
   libraryFlags: 0x303,
   cpuinfoFeatures: 'flags\t\t: fpu tsc sse sse2',
   breakpoint: { offset: 0, byte: int3 },
+  synchronizes,
   frames: {
     fp: rbp,
     sp: rsp,

@@ -1,4 +1,6 @@
-/** Finds the boundaries of x86-64 instructions. */
+/** Finds the boundaries of x86-64 instructions, and those that synchronize threads. */
+
+import type { Abi } from '../types.ts';
 
 /**
  * What follows each opcode, in rows of 16:
@@ -83,3 +85,20 @@ export function instructionOffsets(code: Uint8Array): number[] {
   for (; at < code.length; at = endOf(code, at)) offsets.push(at);
   return at === code.length ? offsets : [];
 }
+
+const [LOCK, XCHG, CALL, JMP, INDIRECT, MOV] = [0xf0, 0x87, 0xe8, 0xe9, 0xff, 0x8b];
+
+export const synchronizes: Abi['synchronizes'] = (code, start, end, isTarget) => {
+  for (let at = start, next = 0; at >= 0 && at < end; at = next) {
+    next = endOf(code, at);
+    if (!(next <= code.length)) return false;
+    const opcodeAt = ((code[at] ?? 0) & 0xf0) === 0x40 ? at + 1 : at;
+    const opcode = code[opcodeAt] ?? 0;
+    const modRm = code[opcodeAt + 1] ?? 0;
+    if (opcode === LOCK || ((opcode | 1) === XCHG && modRm >> 6 !== 3)) return true;
+    const mayReadGot = (opcode === INDIRECT || opcode === MOV) && (modRm & 0xc7) === 5;
+    const isRelative = opcode === CALL || opcode === JMP || mayReadGot;
+    if (isRelative && isTarget(next + code.readInt32LE(next - 4))) return true;
+  }
+  return false;
+};
