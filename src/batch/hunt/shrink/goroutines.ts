@@ -1,7 +1,13 @@
 /** Simpler schedules of a server's goroutines or threads. */
 
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { allSites, type Goroutines, lineClasses, type StallSites } from '../../../sim/options.ts';
+import {
+  allSites,
+  defaultGoroutines,
+  type Goroutines,
+  lineClasses,
+  type StallSites,
+} from '../../../sim/options.ts';
 
 /** A large server passes a few thousand sites, so this range holds about one. */
 const narrowestSites = 1 / 4096;
@@ -23,23 +29,35 @@ function withGoroutines<Test extends TestSpec>(test: Test, change: Partial<Gorou
   return { ...test, sim: { ...sim, goroutines: { ...sim?.goroutines, ...change } } };
 }
 
-/** The least range of sites, and the rate of stalls there, in a variation of a narrowed test. */
-const widened = { sites: 1 / 4, stalls: 0.05 };
+/**
+ * In a variation of a narrowed test: the least range of sites, the rate of stalls there, and the
+ * longest mean delay at lines.
+ */
+const widened = { sites: 1 / 4, stalls: 0.05, lineMs: 25 };
 
-/** An edit of a function moves its lines, but only within their classes. */
-const wholeClasses = ({ from, to }: StallSites): StallSites => ({
-  from: Math.floor(from * lineClasses) / lineClasses,
-  to: Math.ceil(to * lineClasses) / lineClasses,
-});
+/**
+ * An edit of a function moves its lines, but only within their classes. Those share the time, so
+ * the delays that shrinking has prolonged become short again.
+ */
+function inWholeClasses({ from, to }: StallSites, { stallMs }: Goroutines): Partial<Goroutines> {
+  return {
+    lines: {
+      from: Math.floor(from * lineClasses) / lineClasses,
+      to: Math.ceil(to * lineClasses) / lineClasses,
+    },
+    stallMs: { ...stallMs, mean: Math.max(stallMs.min, Math.min(stallMs.mean, widened.lineMs)) },
+  };
+}
 
 /**
  * An edit of the program moves its sites, so a variation must not depend on the range that
  * shrinking found. `position`: from 0 to 1.
  */
 export function withOtherSites(given: TestSpec, position: number): TestSpec {
-  const { stalls = 0, sites = allSites, lines } = given.sim?.goroutines ?? {};
+  const goroutines = given.sim?.goroutines ?? defaultGoroutines;
+  const { stalls, sites = allSites, lines } = goroutines;
   if (stalls === 0) return given;
-  const test = lines ? withGoroutines(given, { lines: wholeClasses(lines) }) : given;
+  const test = lines ? withGoroutines(given, inWholeClasses(lines, goroutines)) : given;
   const narrow = sites.to - sites.from;
   const width = lines ? narrow : Math.max(narrow, widened.sites);
   const start = position * (1 + width) - width;
@@ -62,6 +80,8 @@ export function withLowerRate<Test extends TestSpec>(
   factor: number,
 ): Test | undefined {
   const value = test.sim?.goroutines?.[rate] ?? 0;
+  // Fewer delays at one line are no easier to read, and would weaken the variations.
+  if (rate === 'stalls' && factor > 0 && test.sim?.goroutines?.lines) return undefined;
   return value === 0 ? undefined : withGoroutines(test, { [rate]: value * factor });
 }
 

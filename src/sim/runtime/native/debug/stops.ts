@@ -62,7 +62,7 @@ export class Stops {
     this.#guest = guest;
     this.#originals = new Map(parent?.originals);
     this.#observed = new Set(parent?.breakpoints);
-    this.#delays = new Set(parent && parent.#delays);
+    this.#delays = new Set(parent ? parent.#delays : []);
     if (parent !== undefined) this.#lifted = parent.#lifted;
     if (guest.observer !== undefined) this.#configure();
   }
