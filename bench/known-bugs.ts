@@ -2,10 +2,11 @@
  * How long default hunts take to find published bugs in released servers, and whether the fixed
  * releases pass.
  *
- *     npm run bench -- known-bugs [--only NAME,...] [--minutes 10] [--seeds 1,1001,2001] [--shrink-budget 180] [--releases buggy,fixed] [--cache DIR] [--out DIR]
+ *     npm run bench -- known-bugs [--only NAME,...] [--minutes 10] [--seeds 1,1001,2001] [--shrink-budget 180] [--releases buggy,fixed] [--go-runtimes wasm,native] [--cache DIR] [--out DIR]
  *
  * It needs root, micromamba, Go, Maven and apt; the rows `sim-…` need only Go, or Cargo for
- * openraft. Exits with 1 if a fixed release fails, unless by another of the known bugs.
+ * openraft. By default, etcd and NATS run as WebAssembly, and hashicorp/raft natively. Exits with 1
+ * if a fixed release fails, unless by another of the known bugs.
  */
 
 import { globSync } from 'node:fs';
@@ -29,6 +30,7 @@ const { values } = parseArgs({
     seeds: { type: 'string', default: '1,1001,2001' },
     'shrink-budget': { type: 'string', default: '180' },
     releases: { type: 'string', default: 'buggy,fixed' },
+    'go-runtimes': { type: 'string' },
     cache: { type: 'string', default: '.cache/known-bugs' },
     out: { type: 'string', default: 'store/known-bugs' },
   },
@@ -133,6 +135,9 @@ async function measure(
   }
 }
 
+const goRuntimes = values['go-runtimes']
+  ? selected(values['go-runtimes'], ['wasm', 'native'] as const, String)
+  : [undefined];
 const chosen = selected(values.only, all, ({ name }) => name);
 for (const release of selected(values.releases, ['buggy', 'fixed'] as const, String)) {
   for (const bug of bugs.filter((one) => chosen.includes(one))) {
@@ -147,12 +152,19 @@ for (const release of selected(values.releases, ['buggy', 'fixed'] as const, Str
   for (const [key, group] of Map.groupBy(simulated, (bug) => `${bug.system} ${bug[release]}`)) {
     const [system = '', version = ''] = key.split(' ');
     const names = group.map(({ name }) => name);
-    await measure(names, version, release, 'CPU s', (limits) =>
-      huntInSimulation(system, version, names, limits, {
-        cache: resolve(values.cache),
-        out: values.out,
-      }),
-    );
+    for (const runtime of system === 'openraft' ? [undefined] : goRuntimes)
+      await measure(
+        names,
+        runtime ? `${version}, ${runtime}` : version,
+        release,
+        'CPU s',
+        (limits) =>
+          huntInSimulation(system, version, names, limits, {
+            cache: resolve(values.cache),
+            out: join(values.out, runtime ?? ''),
+            runtime,
+          }),
+      );
   }
 }
 console.log(aligned(rows).join('\n'));

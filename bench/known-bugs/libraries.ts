@@ -1,6 +1,8 @@
 /** Published bugs in Raft libraries, which are hunted through the servers in ./servers. */
 
-import { join } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { GoServer } from '#src/adapter/system';
 import type { Repro } from '#src/batch/hunt/repro/repro';
 import { drawTest } from '#src/batch/hunt/strategies';
 import type { HuntSubject } from '#src/batch/hunt/subject';
@@ -13,14 +15,27 @@ const servers = { hashicorp: hashicorpServer, openraft: openraftServer };
 
 export const isLibrary = (system: string): system is keyof typeof servers => system in servers;
 
+/** Writes an adapter that builds the Go package in this directory, and returns its path. */
+function withRuntime(adapter: string, directory: string, runtime: string): string {
+  const file = join(directory, `${runtime}.mjs`);
+  writeFileSync(
+    file,
+    `import system from ${JSON.stringify(adapter)};
+export default { ...system, go: { package: '.', runtime: '${runtime}' } };\n`,
+  );
+  return file;
+}
+
 /** Builds the server, and probes it as `dissent hunt` does. */
 export async function librarySubject(
   system: keyof typeof servers,
   version: string,
   cache: string,
+  runtime?: GoServer['runtime'],
 ): Promise<HuntSubject> {
   const binary = installed(servers[system](version), cache);
-  await loadSystemFile(join(import.meta.dirname, 'servers', `${system}.ts`));
+  const adapter = join(import.meta.dirname, 'servers', `${system}.ts`);
+  await loadSystemFile(runtime ? withRuntime(adapter, dirname(binary), runtime) : adapter);
   const subject = { system, systemOptions: { binary } };
   const { isNative, supported } = await simulatedTrial(drawTest(subject, 1));
   return { ...subject, isNative, ...supported };

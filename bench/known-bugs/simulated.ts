@@ -5,14 +5,19 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { buildGo } from '#src/adapter/go/build';
+import { goSourceOf } from '#src/adapter/go/source';
+import type { GoServer } from '#src/adapter/system';
 import { originOf, type Repro, reproOf, serializeRepro } from '#src/batch/hunt/repro/repro';
 import { inconclusive } from '#src/batch/hunt/run-simulated';
 import { shrinkTest } from '#src/batch/hunt/shrink/shrink-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
 import type { HuntSubject } from '#src/batch/hunt/subject';
 import { runProgram } from '#src/run/programs/run-program';
+import { simulatedTrial } from '#src/run/programs/simulate-program';
 import { SimWorker } from '#src/run/programs/worker';
 import { runInMemory } from '#src/run/run-in-memory';
+import { adapterOf } from '#src/systems/index';
 import { ownCpuSeconds } from '../tree-cpu.ts';
 import { undoneSnapshot } from './bugs.ts';
 import { type Hunted, huntFor, type Limits } from './hunt.ts';
@@ -152,8 +157,25 @@ async function recognized(repro: Failure, logs?: ReadonlyMap<string, string>): P
   return otherName(repro);
 }
 
-async function built(system: string, serverVersion: string, cache: string): Promise<HuntSubject> {
-  if (isLibrary(system)) return librarySubject(system, serverVersion, cache);
+interface Setup {
+  readonly cache: string;
+  readonly out: string;
+  readonly runtime?: GoServer['runtime'];
+}
+
+async function built(
+  system: string,
+  serverVersion: string,
+  { cache, runtime }: Setup,
+): Promise<HuntSubject> {
+  if (isLibrary(system)) return librarySubject(system, serverVersion, cache, runtime);
+  const adapter = adapterOf(system);
+  const source = adapter && goSourceOf(adapter, { serverVersion });
+  if (source && runtime === 'native') {
+    const native = { system, systemOptions: { binary: (await buildGo(source, 'real')).file } };
+    const { isNative, supported } = await simulatedTrial(drawTest(native, 1));
+    return { ...native, isNative, ...supported };
+  }
   using worker = new SimWorker();
   const subject = { system, systemOptions: { serverVersion } };
   await worker.run({ spec: drawTest(subject, 1), stopsAtCrash: true, isTrial: true });
@@ -170,9 +192,10 @@ export async function huntInSimulation(
   version: string,
   wanted: readonly string[],
   limits: Limits,
-  { cache, out }: { readonly cache: string; readonly out: string },
+  setup: Setup,
 ): Promise<Hunted> {
-  const subject = await built(system, version, cache);
+  const subject = await built(system, version, setup);
+  const { out } = setup;
   mkdirSync(out, { recursive: true });
   return huntFor(wanted, subject, 'sim', limits, async (spec, isWanted, seed) => {
     const before = ownCpuSeconds();

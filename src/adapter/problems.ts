@@ -85,6 +85,7 @@ const buildTags = allowed(z.array(z.string().regex(/^[\w.]+$/)), 'a list of buil
 const goServer = fieldsOf(
   {
     package: allowed(goPackage, goPackages),
+    runtime: allowed(z.enum(['wasm', 'native']), 'wasm, native'),
     tags: buildTags,
     assertionTags: buildTags,
     shims: allowed(z.string().min(1), 'a directory'),
@@ -109,7 +110,7 @@ export const systemData = {
   go: chosenBy((given) =>
     typeof given === 'object'
       ? goServer
-      : allowed(goPackage, `${goPackages}; or {package, tags, shims, env}`),
+      : allowed(goPackage, `${goPackages}; or {package, runtime, tags, shims, env}`),
   ),
   name: aName,
   summary: line,

@@ -235,6 +235,8 @@ export interface GoServer {
    * `import/path@version`.
    */
   readonly package: string;
+  /** How it is simulated. By default as WebAssembly, if it compiles for that. */
+  readonly runtime?: 'wasm' | 'native';
   /** Build tags. */
   readonly tags?: readonly string[];
   /** Further build tags, if the system's option `assertions` is true. */

@@ -25,6 +25,9 @@ const fieldsOf = (go: string | GoServer): GoServer =>
 export const simulatedEnvironment = ({ go }: System): GoServer['env'] =>
   go === undefined ? {} : fieldsOf(go).env;
 
+export const runtimeOf = ({ go }: System): GoServer['runtime'] =>
+  go === undefined ? undefined : fieldsOf(go).runtime;
+
 export const hasVersions = ({ go }: System): boolean =>
   go !== undefined && !localPackage.test(fieldsOf(go).package);
 

@@ -11,10 +11,16 @@ import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simula
 import { buildGo } from '../go/build.ts';
 import { buildProgress } from '../go/progress.ts';
 import { simulatesBuild } from '../go/server.ts';
-import { describeSource, type GoSource, goSourceOf, versionOption } from '../go/source.ts';
+import {
+  describeSource,
+  type GoSource,
+  goSourceOf,
+  runtimeOf,
+  versionOption,
+} from '../go/source.ts';
 import { endpointsOf } from '../running/endpoints.ts';
 import { type InstalledServer, requireDrivers, requireServer, serverOption } from '../server.ts';
-import type { Options, System } from '../system.ts';
+import type { GoServer, Options, System } from '../system.ts';
 
 export interface SimulatedServer {
   readonly context?: Partial<Pick<SimulatedContext, 'goModule' | 'executable' | 'options'>>;
@@ -27,20 +33,26 @@ export interface SimulatedServer {
 const built = new Map<string, SimulatedServer>();
 const installed = new Map<string, InstalledServer>();
 
-async function goServer(source: GoSource, print: (text: string) => void): Promise<SimulatedServer> {
+async function goServer(
+  source: GoSource,
+  runtime: GoServer['runtime'],
+  print: (text: string) => void,
+): Promise<SimulatedServer> {
   const name = describeSource(source);
   const onProgress = buildProgress(`${name} for simulation`, print);
   let note: string | undefined;
-  const { file, inputs, ...build } = await buildGo(source, 'sim', { onProgress }).catch(
+  const target = runtime === 'native' ? 'real' : 'sim';
+  const { file, inputs, ...build } = await buildGo(source, target, { onProgress }).catch(
     (error: unknown) => {
-      if (!(error instanceof Undecided) || nativeProblem() !== undefined) throw error;
+      if (runtime || !(error instanceof Undecided) || nativeProblem() !== undefined) throw error;
       const reason = error.message.split('\n')[0]?.replace(/^.*cannot be simulated: |[.:]$/g, '');
       note = `${name} is simulated as a native program, which explores fewer interleavings: ${reason}`;
       return buildGo(source, 'real', { onProgress });
     },
   );
   for (const input of inputs) readSource(input);
-  const context = note === undefined ? { goModule: file } : { executable: file };
+  const context =
+    target === 'sim' && note === undefined ? { goModule: file } : { executable: file };
   return { context, identity: { build }, note };
 }
 
@@ -65,8 +77,8 @@ export async function simulatedServer(
   const { server } = system;
   const source = goSourceOf(system, options, file);
   if (source !== undefined && simulatesBuild(system, options)) {
-    const key = JSON.stringify(source);
-    const build = built.get(key) ?? (await goServer(source, print));
+    const key = JSON.stringify([source, runtimeOf(system)]);
+    const build = built.get(key) ?? (await goServer(source, runtimeOf(system), print));
     built.set(key, build);
     return build;
   }

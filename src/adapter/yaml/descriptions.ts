@@ -40,6 +40,7 @@ const others: Readonly<Record<string, string>> = {
   'hunt.coverage': 'Coverage points by name: the text that a node logs, with * for any text.',
   'hunt.time': 'The duration of a test on a real cluster, in seconds (default 15).',
   'go.package': 'A directory such as ./cmd/kv, or import/path@version.',
+  'go.runtime': 'How it is simulated: wasm or native. By default wasm, if it compiles for that.',
   'go.tags': 'Build tags.',
   'go.assertionTags': 'Further build tags, if the option `assertions` is true.',
   'go.shims': 'A directory with files to add to dependencies in simulation.',

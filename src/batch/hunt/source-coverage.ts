@@ -14,7 +14,7 @@ export function requireNative(subject: HuntSubject): void {
   throw new BadInput(
     isGo(subject)
       ? `--coverage needs a native executable, and ${subject.system} is simulated as WebAssembly.\n` +
-          "next: build it with `go build`, and name the binary in the adapter's `command` in place of `go`"
+          "next: set `runtime: native` in the adapter's `go`, or name a binary from `go build`"
       : `--coverage is for executables built from Rust, Go, C or C++, and ${subject.system} is not one`,
   );
 }

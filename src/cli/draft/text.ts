@@ -67,7 +67,7 @@ export function projectLines(project: Project, given: Choices): readonly string[
     ...(go
       ? [
           `${fields({ go })}     # built and run in place of the first word of \`command\``,
-          '#   It is simulated as WebAssembly. For --gdb and --coverage, run `go build` in `build` instead.',
+          '#   It is simulated as WebAssembly. For --gdb and --coverage, write {package: ..., runtime: native}.',
         ]
       : []),
     ...(given.command === undefined ? todo : []),

@@ -196,6 +196,24 @@ describe('native programs in simulation', function () {
     assert.match(all, /no anomalies/);
   });
 
+  it("simulates a Go server in the adapter's runtime, or not at all", async function () {
+    need(this, 'go');
+    const directory = join(cwd, 'go-runtimes');
+    cpSync(join(import.meta.dirname, '../sim-go/programs'), directory, { recursive: true });
+    const yaml = readFileSync(join(directory, 'kv.yaml'), 'utf8');
+    const trial = async (runtime: string) => {
+      const file = join(directory, `${runtime}.yaml`);
+      writeFileSync(file, yaml.replace('./kv', `{ package: ./kv, runtime: ${runtime} }`));
+      return simulatedTrial(testOf({ system: await loadSystemFile(file), nodes: 1 }));
+    };
+    assert.equal((await trial('native')).isNative, true);
+    writeFileSync(
+      join(directory, 'kv/thread.go'),
+      'package main\n\nimport "syscall"\n\nvar _ = syscall.Gettid()\n',
+    );
+    await assert.rejects(trial('wasm'), /does not compile for WebAssembly/);
+  });
+
   describe('a Maelstrom node in Python', () => {
     before(function () {
       need(this, '/usr/bin/python3');

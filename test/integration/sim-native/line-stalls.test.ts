@@ -7,6 +7,7 @@ import { execa } from 'execa';
 import { executableIn } from '#packages/core/executable';
 import { stallSitesIn } from '#src/batch/hunt/repro/stall-sites';
 import { withHalfOfSites, withOtherSites } from '#src/batch/hunt/shrink/goroutines';
+import { drawTest } from '#src/batch/hunt/strategies';
 import { logsInMemory } from '#src/run/folder/node-logs';
 import { ElfFile } from '#src/sim/runtime/native/elf/file';
 import { lineSitesOf } from '#src/sim/runtime/native/line-stalls/line-sites';
@@ -79,6 +80,20 @@ describe('delays at source lines', function () {
       assert.match(readFileSync(at(source), 'utf8').split('\n')[line - 1], /window$/);
     });
   }
+
+  it('are in some tests of native programs, and are first removed by shrinking', () => {
+    const withLines = (isNative: boolean) =>
+      Array.from({ length: 60 }, (_, seed) => drawTest({ system: 'etcd', isNative }, seed)).filter(
+        ({ sim }) => sim.goroutines.lines && sim.goroutines.stalls > 0,
+      );
+    assert.deepEqual(withLines(false), []);
+    const tests = withLines(true);
+    assert.ok(tests.length > 0 && tests.length < 30);
+    for (const test of tests) {
+      const { lines: _, ...others } = test.sim.goroutines;
+      assert.deepEqual(withHalfOfSites(test)[0].sim.goroutines, others);
+    }
+  });
 
   it('survive an edit, and spare hot lines, spin locks and stripped programs', async () => {
     const gcc = `${builds['main.c']} main.c`;

@@ -45,7 +45,8 @@ export function rolesAmong(paths: readonly string[]): (path: string) => Role {
         : 'excluded';
     if (synchronization.test(path)) return 'synchronization';
     if (excluded.test(path)) return 'excluded';
-    if (!isDependencyPath(path)) return 'program';
+    if (!isDependencyPath(path))
+      return /\/logg(?:er|ing)\.\w+$/.test(path) ? 'excluded' : 'program';
     return logger.test(path) || codec.test(path) ? 'excluded' : 'library';
   };
 }
