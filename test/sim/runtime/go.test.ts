@@ -121,6 +121,18 @@ describe('a failure that needs a goroutine to stall at one site', () => {
     assert.ok(yields === 0 && stalls > 0);
   });
 
+  it('is shrunk to a source line that only a smaller workload isolates', async () => {
+    const fails = async ({ operations, sim }) => {
+      const { stalls, lines: { from, to } = { from: 0, to: 0 } } = sim.goroutines;
+      return stalls > 0 && from <= site && site < to && (to - from > 0.1 || operations.length < 3);
+    };
+    const sim = { goroutines: { ...goroutines, lines: { from: 0.25, to: 0.5 } } };
+    const options = { fails, budgetMs: 1e6, nowMs: () => 0, seeds: 1 };
+    const { test: best } = await shrink({ ...test, workloadOptions: {}, sim }, options);
+    const { from, to } = best.sim.goroutines.lines;
+    assert.ok(from <= site && site < to && to - from < 1e-5);
+  });
+
   it('names no site if it needs none', async () => {
     const { stalls } = await shrunk(({ seed, sim }) => seed > 1 || sim.goroutines.stalls > 0);
     assert.equal(stalls, 0);

@@ -97,11 +97,12 @@ export function withHalfOfSites<Test extends TestSpec>(test: Test): readonly Tes
   const { stalls, stallMs, sites = allSites } = atCalls;
   const { from, to } = lines ?? sites;
   if (to - from <= (lines ? narrowestLines : narrowestSites)) return [];
-  const mean = Math.max(stallMs.mean, Math.min(stallMsMax, 2 * stallMs.mean));
+  // Longer delays at lines are also fewer, so the longest wait until few lines are left.
+  const longestMs = lines && to - from > narrowestSites ? widened.lineMs : stallMsMax;
+  const mean = Math.max(stallMs.mean, Math.min(longestMs, 2 * stallMs.mean));
   const most = lines ? lineStallsMax : 1;
-  // Longer delays at lines are also fewer, so they wait until few lines are left.
-  const longer = lines && to - from > narrowestSites ? {} : { stallMs: { ...stallMs, mean } };
-  const more = stalls < most ? { stalls: Math.min(most, 2 * stalls) } : longer;
+  const more =
+    stalls < most ? { stalls: Math.min(most, 2 * stalls) } : { stallMs: { ...stallMs, mean } };
   const middle = (from + to) / 2;
   const halves = [
     { from, to: middle },

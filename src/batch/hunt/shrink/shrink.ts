@@ -140,6 +140,8 @@ class Shrinker {
     await this.#lowerRates([0]);
     await this.#narrowStalls();
     await this.#removeChunks();
+    // Few operations reach few lines, so a bisection that was stuck can now go on.
+    if (this.best.sim?.goroutines?.lines) while (await this.#keepsAny(withHalfOfSites(this.best)));
     for (let before = Number.POSITIVE_INFINITY; sizeOf(this.best) < before; ) {
       before = sizeOf(this.best);
       await this.#removeFaults();

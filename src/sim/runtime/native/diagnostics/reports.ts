@@ -2,7 +2,7 @@
 
 import { threadStallMarker } from '#checkers/log-pattern';
 import { Undecided } from '#packages/core/errors';
-import { command, limit } from '#packages/syscall-shim/protocol';
+import { command } from '#packages/syscall-shim/protocol';
 import { useRealWorld } from '../../kernel/escapes.ts';
 import { perProcess } from '../../kernel/running.ts';
 import type { UnsupportedCode } from '../../kernel/unsupported-call.ts';
@@ -114,7 +114,7 @@ export function logStallSite(thread: Thread, site: number, trace = framesOf): vo
 /** With the callers that have source lines. */
 export function logLineStall(thread: Thread, pc: number): void {
   const { lines } = thread.guest.schedule;
-  if (!lines || (lines.range.to - lines.range.from) * 2 ** 32 > limit.reportedSites) return;
+  if (!lines?.isNarrow) return;
   logStallSite(thread, pc, () =>
     stackTrace(thread).flatMap((frame, _, [innermost]) => {
       const { path, address, functionStart = address } = frame;

@@ -6,6 +6,7 @@
 
 import { existsSync } from 'node:fs';
 import { ascending } from '#packages/core/source-coverage';
+import { limit } from '#packages/syscall-shim/protocol';
 import { draw, happens } from '../../../mix.ts';
 import type { Goroutines, StallSites } from '../../../options.ts';
 import { outside } from '../../kernel/running.ts';
@@ -15,6 +16,8 @@ import { type LineSites, lineSitesOf } from './line-sites.ts';
 
 /** Each may copy a page of code. A process samples a range that has more. */
 const breakpointsMax = 4096;
+
+const fewLines = 3;
 
 /** In mean delays: the longest one, and the most that an idle process saves up. */
 const meansMax = 3;
@@ -32,7 +35,8 @@ export function sitesFor({ program, isMultithreaded, tree }: Guest): LineSites |
 
 export class LineStalls {
   readonly sites: LineSites;
-  readonly range: StallSites;
+  /** Whether its lines are few enough to be named in the log. */
+  readonly isNarrow: boolean;
   readonly #guest: Guest;
   /** The addresses whose breakpoints have fired. */
   readonly #reached: number[] = [];
@@ -48,8 +52,9 @@ export class LineStalls {
   constructor(guest: Guest, sites: LineSites, range: StallSites) {
     this.#guest = guest;
     this.sites = sites;
-    this.range = range;
     const all = sites.addressesIn(range);
+    this.isNarrow =
+      all.length <= fewLines || (range.to - range.from) * 2 ** 32 <= limit.reportedSites;
     const key = this.#bits();
     const sample = all.filter((_, i) => happens(breakpointsMax / all.length, key, i));
     guest.stops.armDelays(ascending(sample).map((at) => at + (guest.program?.base ?? 0)));
