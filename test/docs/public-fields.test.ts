@@ -20,6 +20,7 @@ const documented: Readonly<Record<string, string>> = {
   terminate: 'fault-support.md',
   envelope: 'adapter-reference.md',
   minSuccesses: 'formats.md',
+  runtime: 'simulate-go.md',
   sentinel: 'formats.md',
   startSeed: 'checkpoints.md',
 };
