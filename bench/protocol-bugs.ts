@@ -4,7 +4,7 @@
  */
 
 import { homedir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { heldOut } from './protocol-bugs/bugs/held-out.ts';
 import { operationsHeldOut } from './protocol-bugs/bugs/operations-held-out.ts';
@@ -18,8 +18,11 @@ import {
   type Mode,
 } from './protocol-bugs/build.ts';
 import { generatorParts } from './protocol-bugs/generator-parts.ts';
-import { harmOf } from './protocol-bugs/harm.ts';
+import { harmOf, harmOfMutant } from './protocol-bugs/harm.ts';
 import { type Hunted, hunt } from './protocol-bugs/hunt.ts';
+import { libraryOf, sitesIn } from './protocol-bugs/mutants/libraries.ts';
+import { halfNames, type Mutant, readMutants, summaryOf } from './protocol-bugs/mutants/list.ts';
+import { screen } from './protocol-bugs/mutants/screen.ts';
 import { type Bug, servers } from './protocol-bugs/plant.ts';
 import { harmOfSchedule } from './protocol-bugs/schedules.ts';
 
@@ -27,7 +30,10 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     half: { type: 'string', default: 'tuning' },
-    server: { type: 'string', default: 'raft,paxos' },
+    server: { type: 'string' },
+    mutants: { type: 'boolean' },
+    screen: { type: 'string' },
+    candidates: { type: 'string', default: '1000' },
     only: { type: 'string' },
     controls: { type: 'boolean' },
     mode: { type: 'string' },
@@ -56,18 +62,25 @@ function count(text: string): number {
 }
 
 /** A control has no name. */
-type Subject = Pick<Bug, 'server'> & Partial<Bug>;
+type Subject = Pick<Bug, 'server'> & Partial<Bug> & { readonly mutant?: Mutant };
 
 const halves = {
   tuning: [...tuning, ...operationsTuning],
   'held-out': [...heldOut, ...operationsHeldOut],
 };
 
+const usesMutants = values.mutants === true || values.screen !== undefined;
+const chosen = selected(values.server ?? (usesMutants ? servers.join() : 'raft,paxos'), servers);
+const cache = resolve(values.cache);
+
 function chosenSubjects(): readonly Subject[] {
-  const chosen = selected(values.server, servers);
   if (values.controls) return chosen.map((server) => ({ server }));
-  const bugs = selected(values.half, ['tuning', 'held-out'])
-    .flatMap((half) => halves[half])
+  const bugs = selected(values.half, halfNames)
+    .flatMap((half): (Subject & Pick<Bug, 'name'>)[] =>
+      usesMutants
+        ? readMutants(half).map((mutant) => ({ ...mutant, mutant, summary: summaryOf(mutant) }))
+        : halves[half],
+    )
     .filter(({ server }) => chosen.includes(server));
   const names = bugs.map(({ name }) => name);
   const only = values.only === undefined ? names : selected(values.only, names);
@@ -76,17 +89,18 @@ function chosenSubjects(): readonly Subject[] {
 
 const subjects = chosenSubjects();
 const modes = selected(
-  values.mode ?? (values.against ? 'none' : 'events'),
+  values.mode ?? (values.against && !usesMutants ? 'none' : 'events'),
   Object.keys(allModes) as Mode[],
 );
 const seeds = values.seeds.split(',').map(count);
-const built = build(resolve(values.cache), [
-  ...tuning,
-  ...heldOut,
-  ...operationsTuning,
-  ...operationsHeldOut,
-]);
-const folderOf = ({ name }: Subject): string => join(built, name ? 'planted' : 'control');
+const planted = [...tuning, ...heldOut, ...operationsTuning, ...operationsHeldOut];
+
+function folderOf({ server, name }: Subject): string {
+  if (!usesMutants) return join(build(cache, planted), name ? 'planted' : 'control');
+  const folder = libraryOf(server).build(cache);
+  if (name === undefined || sitesIn(folder).some((site) => site.name === name)) return folder;
+  throw new Error(`the source of ${name} has changed: repeat --screen`);
+}
 
 const columns = {
   mode: 8,
@@ -129,7 +143,7 @@ async function measure(subject: Subject, mode: Mode, seed: number): Promise<Hunt
   const hunted = await hunt({
     dissent: resolve(values.against ?? join(import.meta.dirname, '..'), 'bin', 'dissent.js'),
     adapter:
-      values.against && server === 'operations'
+      values.against && !usesMutants && server === 'operations'
         ? adapterAgainst(folderOf(subject), resolve(values.against))
         : join(folderOf(subject), adapterName(server, mode)),
     bug: name,
@@ -155,17 +169,28 @@ async function measure(subject: Subject, mode: Mode, seed: number): Promise<Hunt
   return outcome;
 }
 
-if (values.list) {
+async function showHarm(subject: Subject, runs: number): Promise<ReturnType<typeof harmOf>> {
+  const { server, name, schedule, mutant } = subject;
+  const folder = folderOf(subject);
+  if (mutant) return harmOfMutant(join(folder, 'server'), mutant, runs);
+  if (usesMutants) throw new RangeError('--mutants --harm includes the controls: omit --controls');
+  return name && schedule
+    ? harmOfSchedule(join(folder, adapterName(server, 'events')), name, schedule, runs)
+    : harmOf(join(folder, 'server'), server === 'paxos' ? server : 'raft', name, runs);
+}
+
+if (values.screen !== undefined) {
+  if (values.against === undefined) throw new RangeError('--screen needs --against, with 0.6.0');
+  const limits = { schedules: count(values.screen), candidates: count(values.candidates) };
+  for (const library of new Set(chosen.map(libraryOf))) {
+    await screen(library, { ...limits, cache, release: resolve(values.against) });
+  }
+} else if (values.list) {
   for (const subject of subjects) print(subject, [subject.summary]);
-  console.log(built);
+  for (const folder of new Set(subjects.map(folderOf))) console.log(dirname(folder));
 } else if (values.harm !== undefined) {
   for (const subject of subjects) {
-    const { server, name, schedule } = subject;
-    const [folder, runs] = [folderOf(subject), count(values.harm)];
-    const { isExpected, text } =
-      name && schedule
-        ? await harmOfSchedule(join(folder, adapterName(server, 'events')), name, schedule, runs)
-        : harmOf(join(folder, 'server'), server === 'paxos' ? server : 'raft', name, runs);
+    const { isExpected, text } = await showHarm(subject, count(values.harm));
     print(subject, [text]);
     if (!isExpected) process.exitCode = 1;
   }

@@ -16,18 +16,18 @@ import {
 import { dirname, join } from 'node:path';
 import { type Bug, plant, type Server, servers } from './plant.ts';
 
-type Files = Map<string, Buffer>;
+export type Files = Map<string, Buffer>;
 export type Variant = 'control' | 'planted';
 
-const libraries = ['raft', 'omnipaxos'];
+export const libraries = ['raft', 'omnipaxos'];
 
-function readCrate(name: string, cwd: string): Files {
-  const paths = globSync(['Cargo.toml', '**/*.rs'], { cwd, exclude: ['target'] }).sort();
+export function readCrate(name: string, cwd: string): Files {
+  const paths = globSync(['**/Cargo.toml', '**/*.rs'], { cwd, exclude: ['target'] }).sort();
   return new Map(paths.map((path) => [join(name, path), readFileSync(join(cwd, path))]));
 }
 
 /** Leaves unchanged files alone, because Cargo goes by their modification times. */
-function write(folder: string, files: Files): void {
+export function write(folder: string, files: Files): void {
   for (const [name, content] of files) {
     const path = join(folder, name);
     if (existsSync(path) && content.equals(readFileSync(path))) continue;
@@ -37,17 +37,21 @@ function write(folder: string, files: Files): void {
 }
 
 /** Cargo's warnings quote the planted code, so its output appears only in an error. */
-const cargo = (cache: string, variant: Variant, args: readonly string[]): string =>
+export const cargo = (cache: string, crate: string, args: readonly string[]): string =>
   execFileSync('cargo', [...args, '--quiet'], {
-    cwd: join(cache, 'sources', variant, 'server'),
+    cwd: join(cache, 'sources', crate),
     env: { ...process.env, CARGO_TARGET_DIR: join(cache, 'target') },
     encoding: 'utf8',
     stdio: 'pipe',
     maxBuffer: 2 ** 26,
   });
 
-function plantedSources(cache: string, server: Files, bugs: readonly Bug[]): Files {
-  const { packages } = JSON.parse(cargo(cache, 'control', ['metadata', '--format-version=1'])) as {
+/** The server with copies of its libraries. */
+export function withLibraries(cache: string, server: Files): Files {
+  write(join(cache, 'sources', 'control'), server);
+  const { packages } = JSON.parse(
+    cargo(cache, 'control/server', ['metadata', '--format-version=1']),
+  ) as {
     packages: { name: string; manifest_path: string }[];
   };
   const copies = packages
@@ -57,6 +61,11 @@ function plantedSources(cache: string, server: Files, bugs: readonly Bug[]): Fil
   const patches = libraries.map((name) => `${name} = { path = "../${name}" }`);
   const manifest = [String(files.get('server/Cargo.toml')), '[patch.crates-io]', ...patches];
   files.set('server/Cargo.toml', Buffer.from(manifest.join('\n')));
+  return files;
+}
+
+function plantedSources(cache: string, server: Files, bugs: readonly Bug[]): Files {
+  const files = withLibraries(cache, server);
   for (const bug of bugs) plant(files, bug);
   return files;
 }
@@ -85,7 +94,7 @@ export function adapterAgainst(folder: string, checkout: string): string {
 }
 
 /** An adapter with events is the plain one followed by its `events`. */
-function adapters(): Files {
+export function adapters(): Files {
   const read = (name: string) => readFileSync(join(import.meta.dirname, 'adapters', name));
   const files: Files = new Map(
     servers.flatMap((server) =>
@@ -99,6 +108,9 @@ function adapters(): Files {
   return files.set(portableAdapter, read(portableAdapter));
 }
 
+export const hashOf = (value: unknown): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
+
 /**
  * Returns a folder with `control` and `planted`, each holding `server` and its adapters. It is
  * named after its sources, so checkouts can share a cache if only one compiles at a time.
@@ -109,15 +121,14 @@ export function build(
   variants: readonly Variant[] = ['control', 'planted'],
 ): string {
   const server = readCrate('server', join(import.meta.dirname, 'server'));
-  const inputs = JSON.stringify([...server, ...adapters(), bugs]);
-  const folder = join(cache, createHash('sha256').update(inputs).digest('hex').slice(0, 12));
+  const folder = join(cache, hashOf([...server, ...adapters(), bugs]));
   for (const variant of variants) {
     const binary = join(folder, variant, 'server');
     if (existsSync(binary)) continue;
     console.error(`building ${binary}`);
     const sources = variant === 'control' ? server : plantedSources(cache, server, bugs);
     write(join(cache, 'sources', variant), sources);
-    cargo(cache, variant, ['build']);
+    cargo(cache, `${variant}/server`, ['build']);
     write(dirname(binary), adapters());
     copyFileSync(join(cache, 'target', 'debug', 'server'), `${binary}.new`);
     renameSync(`${binary}.new`, binary);

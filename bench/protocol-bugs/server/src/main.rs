@@ -5,6 +5,7 @@
 //!                       [--json=true] [--quiet=true]
 //!                       [--addresses=1=ADDRESS,2=ADDRESS,... [--join=true]]
 //!     server raft|paxos --schedules=N
+//!     server raft|paxos --trials=true
 
 mod connection;
 mod http;
@@ -18,7 +19,7 @@ mod serve;
 mod wal;
 
 use replica::{Replica, Settings};
-use std::{str::FromStr, sync::LazyLock};
+use std::{fs, str::FromStr, sync::LazyLock};
 
 /// Whether the messages between nodes are lines of JSON.
 static IS_JSON: LazyLock<bool> = LazyLock::new(|| flags("json").any(|value| value == "true"));
@@ -39,6 +40,11 @@ fn run<R: Replica>() -> std::io::Result<()> {
         scheduler::explore::<R>(flag("schedules"));
         return Ok(());
     }
+    if flags("trials").next().is_some() {
+        scheduler::trials::serve::<R>();
+        return Ok(());
+    }
+    switches::select(&[&std::env::var("PLANTED_BUG").unwrap_or_default()]);
     let id = flag("id");
     let mut members = vec![id];
     let mut peers = peers::Peers::listen(id, flag("listen"))?;

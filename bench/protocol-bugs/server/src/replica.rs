@@ -37,6 +37,13 @@ pub trait Replica {
 
     fn recover(settings: Settings, records: &[Vec<u8>]) -> Self;
     fn leader(&self) -> Option<u64>;
+    fn applied(&self) -> u64;
+    /// The voters and the learners.
+    fn members(&self) -> (&[u64], &[u64]);
+    /// Whether a known bug of the library keeps this replica from following the leader.
+    fn is_stranded(&self, _leader: &Self) -> bool {
+        false
+    }
     fn tick(&mut self);
     /// A session is a connection. Later ones have higher numbers, and each delivers in order.
     fn receive(&mut self, from: u64, session: u64, message: &[u8]);

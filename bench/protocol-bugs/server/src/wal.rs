@@ -1,6 +1,7 @@
 //! A write-ahead log. A record is its length, its CRC-32 and its bytes.
 
-use std::fs::{self, File};
+// The scheduler compiles this file again, with its own file system.
+use super::fs::{self, File};
 use std::io::{Read, Result, Write};
 use std::path::PathBuf;
 

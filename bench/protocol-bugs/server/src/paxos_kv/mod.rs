@@ -104,6 +104,20 @@ impl Replica for PaxosKv {
         is_accepting.then_some(id)
     }
 
+    fn applied(&self) -> u64 {
+        self.machine.state.index
+    }
+
+    fn members(&self) -> (&[u64], &[u64]) {
+        (&self.settings.members, &[])
+    }
+
+    /// A restarted proposer keeps its promise, but its heartbeats have round 0. So the others never
+    /// learn of its ballot, and it ignores their lower one.
+    fn is_stranded(&self, leader: &Self) -> bool {
+        self.node.get_promise() > leader.node.get_promise()
+    }
+
     fn tick(&mut self) {
         self.node.tick();
     }

@@ -132,6 +132,15 @@ impl Replica for RaftKv {
         Some(self.node.raft.leader_id).filter(|&id| id != INVALID_ID)
     }
 
+    fn applied(&self) -> u64 {
+        self.machine.state.index
+    }
+
+    fn members(&self) -> (&[u64], &[u64]) {
+        let members = &self.node.store().members;
+        (&members.voters, &members.learners)
+    }
+
     fn tick(&mut self) {
         self.node.tick();
     }

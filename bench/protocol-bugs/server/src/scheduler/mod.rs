@@ -1,65 +1,21 @@
 //! A seeded message scheduler, which shows without Dissent that a bug can do harm. It does only
 //! what TCP and crashes can: it delays links, breaks connections and restarts nodes.
 
+mod fs;
 mod oracle;
+pub mod trials;
+#[path = "../wal.rs"]
+mod wal;
+mod world;
 
-use crate::kv::{Command, Operation, Response};
-use crate::replica::{Host, Replica, Settings};
-use oracle::Oracle;
+use crate::kv::{Command, Operation};
+use crate::replica::{Replica, Settings};
 use rand::{rngs::StdRng, Rng, SeedableRng};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::panic::{catch_unwind, AssertUnwindSafe};
+use world::World;
 
 const TICKS: usize = 600;
-
-#[derive(Default)]
-struct Link {
-    session: u64,
-    /// Messages with their sessions.
-    queue: VecDeque<(u64, Vec<u8>)>,
-    is_blocked: bool,
-}
-
-impl Link {
-    fn reset(&mut self) {
-        self.queue.clear();
-        self.session += 1;
-    }
-}
-
-#[derive(Default)]
-struct World {
-    /// The node that is running.
-    node: u64,
-    links: BTreeMap<(u64, u64), Link>,
-    disks: BTreeMap<u64, Vec<Vec<u8>>>,
-    oracle: Oracle,
-}
-
-impl Host for World {
-    fn send(&mut self, to: u64, message: Vec<u8>) {
-        let link = self.links.entry((self.node, to)).or_default();
-        link.queue.push_back((link.session, message));
-    }
-
-    fn respond(&mut self, request: u64, response: Response) {
-        self.oracle.responded(request, response);
-    }
-
-    fn append(&mut self, record: Vec<u8>) {
-        self.disks.entry(self.node).or_default().push(record);
-    }
-
-    fn checkpoint(&mut self, record: Vec<u8>) {
-        self.disks.insert(self.node, vec![record]);
-    }
-
-    fn applied(&mut self, index: u64, id: u64, digest: u64) {
-        self.oracle.applied(index, id, digest);
-    }
-
-    fn log(&mut self, _: std::fmt::Arguments) {}
-}
 
 /// Probabilities for each tick, and for each node or link where that applies.
 #[derive(Clone, Copy, Default)]
@@ -71,11 +27,22 @@ struct Rates {
     reset: f64,
     /// That a new leader is isolated.
     interruption: f64,
+    /// That a node crashes at one of its next storage steps.
+    crash: f64,
+    /// That a restart loses unsynced data.
+    power_loss: f64,
+    /// That a link's messages are handled before one flush.
+    coalescing: f64,
+    operation: f64,
 }
 
 struct Cluster<R> {
     random: StdRng,
     size: u64,
+    /// How many of the nodes begin outside the cluster. Only the server `operations` has any.
+    spares: u64,
+    /// The probability of a tick, for each node.
+    clock_rates: [f64; 6],
     snapshot_entries: u64,
     batch: u64,
     rates: Rates,
@@ -100,6 +67,7 @@ impl<R: Replica> Cluster<R> {
             restart: pick(&mut random, &[0.0, 0.003, 0.02, 0.05]),
             reset: pick(&mut random, &[0.0, 0.01, 0.05]),
             interruption: pick(&mut random, &[0.0, 0.7, 1.0]),
+            ..Rates::default()
         };
         Cluster {
             size: pick(&mut random, &[3, 5]),
@@ -107,27 +75,41 @@ impl<R: Replica> Cluster<R> {
             batch: pick(&mut random, &R::BATCHES),
             rates: if has_faults { faulty } else { Rates { request, ..Rates::default() } },
             random,
+            spares: 0,
+            clock_rates: [0.8; 6],
             interruption: None,
             replicas: BTreeMap::new(),
             world: World::default(),
         }
     }
 
+    /// A rate of zero draws no number, so a new kind of fault leaves other schedules unchanged.
+    fn happens(&mut self, rate: f64) -> bool {
+        rate > 0.0 && self.random.gen_bool(rate)
+    }
+
     fn restart(&mut self, id: u64) {
+        let loses_power = self.happens(self.rates.power_loss);
+        let disk = self.world.disks.entry(id).or_default();
+        disk.countdown = None;
+        if loses_power {
+            disk.lose_power(&mut self.random);
+        }
+        let founders = 1..=self.size - self.spares;
         // With a single timeout, raft-rs's unseeded random numbers have no effect.
         let timeout = self.random.gen_range(10..14);
         let settings = Settings {
             id,
-            members: (1..=self.size).collect(),
+            members: if founders.contains(&id) { founders.collect() } else { Vec::new() },
             election_ticks: timeout..timeout + 1,
             snapshot_entries: self.snapshot_entries,
             batch: self.batch,
-            pre_vote: false,
-            is_reconfigurable: false,
+            pre_vote: self.spares > 0,
+            is_reconfigurable: self.spares > 0,
             is_quiet: true,
         };
-        let records = self.world.disks.entry(id).or_default();
-        self.replicas.insert(id, R::recover(settings, records));
+        let records = self.world.run(id, World::open_wal).unwrap();
+        self.replicas.insert(id, R::recover(settings, &records));
         for (&(from, to), link) in &mut self.world.links {
             if to == id {
                 link.reset();
@@ -162,18 +144,25 @@ impl<R: Replica> Cluster<R> {
         self.replicas[&id].leader() == Some(id)
     }
 
-    fn step(&mut self, id: u64, action: impl FnOnce(&mut R, &mut World)) {
+    /// Returns false if the node has crashed.
+    fn step(&mut self, id: u64, action: impl FnOnce(&mut R, &mut World)) -> bool {
         let has_led = self.leads(id);
         let replica = self.replicas.get_mut(&id).unwrap();
-        self.world.node = id;
-        action(replica, &mut self.world);
-        replica.flush(&mut self.world);
+        let finished = self.world.run(id, |world| {
+            action(replica, world);
+            replica.flush(world);
+        });
+        if finished.is_none() {
+            self.restart(id);
+            return false;
+        }
         if !has_led && self.leads(id) && self.random.gen_bool(self.rates.interruption) {
             self.interruption = Some((id, pick(&mut self.random, &[0, 0, 1, 2, 3, 5])));
         }
         if self.interruption.take_if(|next| *next == (id, 0)).is_some() {
             self.isolate(id);
         }
+        true
     }
 
     fn request(&mut self, node: u64) {
@@ -196,8 +185,15 @@ impl<R: Replica> Cluster<R> {
         if self.random.gen_bool(self.rates.delay) {
             count = self.random.gen_range(0..=count);
         }
-        for (session, message) in link.queue.drain(..count).collect::<Vec<_>>() {
-            self.step(to, |replica, _| replica.receive(from, session, &message));
+        let messages: Vec<_> = link.queue.drain(..count).collect();
+        let size = if count > 1 && self.happens(self.rates.coalescing) { count } else { 1 };
+        for chunk in messages.chunks(size) {
+            let receive = |replica: &mut R, _: &mut World| {
+                chunk.iter().for_each(|(session, bytes)| replica.receive(from, *session, bytes))
+            };
+            if !self.step(to, receive) {
+                break;
+            }
         }
     }
 
@@ -212,8 +208,12 @@ impl<R: Replica> Cluster<R> {
             if self.random.gen_bool(self.rates.restart) {
                 self.restart(id);
             }
+            if self.happens(self.rates.crash) {
+                let steps = self.random.gen_range(0..8);
+                self.world.disks.entry(id).or_default().countdown = Some(steps);
+            }
             // Skipped ticks break ties between equal timeouts.
-            if self.random.gen_bool(0.8) {
+            if self.random.gen_bool(self.clock_rates[id as usize - 1]) {
                 self.step(id, |replica, _| replica.tick());
             }
             for from in (1..=self.size).filter(|&from| from != id) {
@@ -222,18 +222,22 @@ impl<R: Replica> Cluster<R> {
             if self.leads(id) && self.random.gen_bool(self.rates.request) {
                 self.request(id);
             }
+            if self.leads(id) && self.happens(self.rates.operation) {
+                self.operate(id);
+            }
         }
     }
 
-    fn outcome(mut self) -> Option<&'static str> {
+    fn outcome(&mut self, ticks: usize, finish: fn(&mut Self)) -> Option<&'static str> {
         let run = catch_unwind(AssertUnwindSafe(|| {
             (1..=self.size).for_each(|id| self.restart(id));
-            for _ in 0..TICKS {
+            for _ in 0..ticks {
                 self.tick();
                 if self.world.oracle.harm.is_some() {
-                    break;
+                    return;
                 }
             }
+            finish(self);
         }));
         self.world.oracle.harm.or(run.err().map(|_| "panic"))
     }
@@ -243,12 +247,12 @@ impl<R: Replica> Cluster<R> {
 /// One seed in fifty also runs without faults.
 pub fn explore<R: Replica>(schedules: u64) {
     for seed in 1..=schedules {
-        if let Some(outcome) = Cluster::<R>::new(seed, true).outcome() {
+        if let Some(outcome) = Cluster::<R>::new(seed, true).outcome(TICKS, |_| {}) {
             println!("{seed},faults,{outcome}");
         }
     }
     for seed in 1..=schedules / 50 {
-        if let Some(outcome) = Cluster::<R>::new(seed, false).outcome() {
+        if let Some(outcome) = Cluster::<R>::new(seed, false).outcome(TICKS, |_| {}) {
             println!("{seed},no faults,{outcome}");
         }
     }
