@@ -23,7 +23,7 @@ import { type Hunted, hunt } from './protocol-bugs/hunt.ts';
 import { libraryOf, sitesIn } from './protocol-bugs/mutants/libraries.ts';
 import { halfNames, type Mutant, readMutants, summaryOf } from './protocol-bugs/mutants/list.ts';
 import { screen } from './protocol-bugs/mutants/screen.ts';
-import { type Bug, servers } from './protocol-bugs/plant.ts';
+import { type Bug, mutatedServers, servers } from './protocol-bugs/plant.ts';
 import { harmOfSchedule } from './protocol-bugs/schedules.ts';
 
 const { values, positionals } = parseArgs({
@@ -70,7 +70,9 @@ const halves = {
 };
 
 const usesMutants = values.mutants === true || values.screen !== undefined;
-const chosen = selected(values.server ?? (usesMutants ? servers.join() : 'raft,paxos'), servers);
+const chosen: readonly Bug['server'][] = usesMutants
+  ? selected(values.server ?? mutatedServers.join(), mutatedServers)
+  : selected(values.server ?? 'raft,paxos', servers);
 const cache = resolve(values.cache);
 
 function chosenSubjects(): readonly Subject[] {

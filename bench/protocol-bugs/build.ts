@@ -94,18 +94,22 @@ export function adapterAgainst(folder: string, checkout: string): string {
 }
 
 /** An adapter with events is the plain one followed by its `events`. */
-export function adapters(): Files {
+export function adapters(
+  of: readonly Server[] = servers,
+  chosen = Object.keys(modes) as Mode[],
+): Files {
   const read = (name: string) => readFileSync(join(import.meta.dirname, 'adapters', name));
   const files: Files = new Map(
-    servers.flatMap((server) =>
-      Object.entries(modes).map(([mode, { events, flags }]) => {
+    of.flatMap((server) =>
+      chosen.map((mode) => {
+        const { events, flags } = modes[mode];
         const plain = String(read(`${server}.yaml`)).replace('--id={number}', `$&${flags}`);
         const added = events ? read(`${server.replace('operations', 'raft')}-${events}.yaml`) : '';
-        return [adapterName(server, mode as Mode), Buffer.from(plain + String(added))] as const;
+        return [adapterName(server, mode), Buffer.from(plain + String(added))] as const;
       }),
     ),
   );
-  return files.set(portableAdapter, read(portableAdapter));
+  return of.includes('operations') ? files.set(portableAdapter, read(portableAdapter)) : files;
 }
 
 export const hashOf = (value: unknown): string =>

@@ -4,7 +4,9 @@ import type { Schedule } from '#nemesis/schedule/schedule';
 
 /** `operations` is the Raft server with its administrative requests. */
 export const servers = ['raft', 'paxos', 'operations'] as const;
-export type Server = (typeof servers)[number];
+/** The Go server `etcd` has only mutants. */
+export const mutatedServers = [...servers, 'etcd'] as const;
+export type Server = (typeof mutatedServers)[number];
 
 export interface Edit {
   /** The crate (`raft`, `omnipaxos` or `server`), and a path below its `src`. */

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Server } from '../plant.ts';
+import { buildGo } from './build-go.ts';
 import { buildRust } from './build-rust.ts';
 import type { Site } from './sites.ts';
 
@@ -19,6 +20,7 @@ export interface Library {
 const libraries: readonly Library[] = [
   { name: 'raft', servers: ['raft', 'operations'], files: /raft|wal/, build: buildRust },
   { name: 'paxos', servers: ['paxos'], files: /paxos/, build: buildRust },
+  { name: 'etcd', servers: ['etcd'], files: /etcd/, build: buildGo },
 ];
 
 export const sitesIn = (folder: string): Site[] =>

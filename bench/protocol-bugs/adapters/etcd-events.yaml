@@ -1,0 +1,3 @@
+events:
+  preset: etcd
+  apply: 'applied (?<index>\d+) (?<value>\d+)'

@@ -1,0 +1,4 @@
+package switches
+
+// Sorted. The build of the mutant schemata fills it in.
+var names = [...]string{}
