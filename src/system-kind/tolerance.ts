@@ -15,6 +15,7 @@ export type Tolerance = z.infer<typeof toleranceSchema>;
  */
 export const finalChecks = [
   'idle',
+  'replication',
   'pauses',
   'isolation',
   'transfers',

@@ -11,6 +11,7 @@ import { probeReconfiguration, probeTransfers } from './operations.ts';
 import { type OutageCheck, probeOutages } from './outages.ts';
 import { probeIdleLeader } from './progress.ts';
 import type { Recovery } from './recovery.ts';
+import { probeReplication } from './replication.ts';
 
 /** Resolves with whether to go on, or with why it had nothing to check. */
 type Check = (recovery: Recovery) => Promise<boolean | Miss>;
@@ -31,15 +32,19 @@ const idle: Check = async (recovery) => {
   };
 };
 
-const outages =
-  (name: OutageCheck): Check =>
+const withRequests =
+  (check: Check): Check =>
   async (recovery) =>
     serviceRequests(recovery).length > 0
-      ? probeOutages(recovery, name)
+      ? check(recovery)
       : { cause: 'no operation could be repeated', remedy: 'give the workload `repeatableWrites`' };
+
+const outages = (name: OutageCheck): Check =>
+  withRequests((recovery) => probeOutages(recovery, name));
 
 const checks: Readonly<Record<FinalCheck, Check>> = {
   idle,
+  replication: withRequests(probeReplication),
   pauses: outages('pauses'),
   isolation: outages('isolation'),
   transfers: probeTransfers,

@@ -4,7 +4,7 @@ import { type Claim, isMissed } from '#packages/core/claim';
 import { type Counts, type Miss, observed } from '#packages/core/observation';
 import type { FinalCheck } from '../../system-kind/tolerance.ts';
 import { evidenceIn, type RecordedRun } from './all.ts';
-import { majorityServes } from './fault-tolerance.ts';
+import { outageChecks } from './fault-tolerance.ts';
 import { type ProbeRecord, recordsOf, requestsOf } from './probes.ts';
 import type { Evidence } from './rule.ts';
 
@@ -41,6 +41,7 @@ function checkClaim(probes: readonly ProbeRecord[], name: FinalCheck): Claim {
   const counts = {
     outages: recordsOf(own, 'outage').length,
     'requests during them': requestsOf(own, 'outage').length,
+    'writes watched': name === 'replication' ? requestsOf(own, 'healed').length : 0,
     operations: recordsOf(own, 'operation').length,
     'idle periods': name === 'idle' ? recordsOf(probes, 'idle').length : 0,
   };
@@ -100,7 +101,7 @@ export function finalClaims(run: RecordedRun): Claim[] {
   );
   return [
     ...finalChecks.map((name) => checkClaim(probes, name)),
-    ...(finalChecks.some((name) => majorityServes.finalChecks?.includes(name))
+    ...(finalChecks.some((name) => outageChecks.some((one) => one === name))
       ? []
       : untestedFailover(evidence)),
     ...(requestsOf(probes, 'return').length > 0 ? [catchUp] : []),

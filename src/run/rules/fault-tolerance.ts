@@ -33,7 +33,7 @@ export const majorityServes: Rule = {
   requires: 'While nodes are down that the system `tolerates`, the others serve reads and writes.',
   assumes: 'Failover needs no operator.',
   otherwise: 'liveness failure',
-  finalChecks: outageChecks,
+  finalChecks: [...outageChecks, 'replication'],
   check(evidence) {
     const outage = lastOutage(evidence);
     if (outage === undefined) return [];
@@ -64,7 +64,7 @@ export const returningNodeRecovers: Rule = {
     'A node that returns to an idle cluster catches up before any write, if it reports its commit index. Then all nodes serve.',
   assumes: 'As `nodes-end-alike`. Omit `committed` if replicas catch up only on demand.',
   otherwise: 'liveness failure',
-  finalChecks: outageChecks,
+  finalChecks: [...outageChecks, 'replication'],
   check(evidence) {
     const outage = lastOutage(evidence);
     if (outage === undefined) return [];

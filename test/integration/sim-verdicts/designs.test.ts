@@ -140,6 +140,35 @@ describe('designs of Raft and Paxos', function () {
     });
   });
 
+  describe('the final check replication', () => {
+    const outage = { schedule: [kill('n3', 100, 2500)], time: 3 };
+    const checked = { ...outage, finalChecks: ['replication'] };
+    const observed = async (switches, request = checked) => {
+      const tested = await run(design(switches), request);
+      assert.equal(textOf(tested), 'passed');
+      return tested.claims.find(({ name }) => name === 'replication').observation;
+    };
+
+    it('causes no outage if every replica stores a write', async () => {
+      assert.deepEqual(Object.keys((await observed('paxos')).counts), ['writes watched']);
+    });
+
+    it('finds a replica that is never written to again', async () => {
+      const stuck = 'paxos+bug:stops-reconnecting';
+      assert.equal(await verdictOf(design(stuck), outage), 'passed');
+      assert.match(await verdictOf(design(stuck), checked), /majority-serves.* was paused/);
+    });
+
+    it('accepts a replica that is left out until it is needed', async () => {
+      assert.equal((await observed('paxos+thrifty+volatile-decisions')).counts.outages, 3);
+    });
+
+    it('claims nothing for a store without a disk', async () => {
+      const { cause } = await observed('raft+in-memory', { ...checked, schedule: [] });
+      assert.match(cause, /no node was seen to store/);
+    });
+  });
+
   it('only a decided slot may grant any ballot', async () => {
     const lenient = 'paxos+messages+decided-responds+decided-is-ok';
     assert.equal(await verdictOf(design(lenient), { rate: 100 }), 'passed');
