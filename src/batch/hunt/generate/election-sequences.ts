@@ -13,6 +13,7 @@ import {
   between,
   crash,
   type Generate,
+  holding,
   isolate,
   logUniform,
   type Placement,
@@ -29,6 +30,8 @@ const eventAmong = (names: readonly string[], { triggers }: FaultSpace): Trigger
   triggers.find(({ event = '' }) => names.includes(event));
 
 export const campaignOf = (space: FaultSpace): Trigger | undefined => eventAmong(campaigns, space);
+
+export const voteOf = (space: FaultSpace): Trigger | undefined => eventAmong(votes, space);
 
 export const elected: Trigger = { event: 'becomeLeader' };
 
@@ -53,19 +56,19 @@ const electionMs = ({ t, hopMs = 0 }: FaultSpace): number => 1.75 * t + 4 * hopM
 function tenureMs(random: Random, { t, hopMs = 1 }: FaultSpace): number {
   return weighted(random, [
     [0, 3],
-    [between(random, hopMs, 7 * hopMs), 3],
-    [between(random, t / 2, 3 * t) + 4 * hopMs, 3],
+    [between(random, hopMs, 6 * hopMs), 5],
+    [between(random, t / 2, 2 * t) + 4 * hopMs, 2],
   ] as const);
 }
 
 /** `hold` delivers the messages of an old term late, and `drop` loses them. */
-const styleOf = (random: Random) => pick(random, ['drop', 'drop', 'hold']);
+const styleOf = (random: Random) => pick(random, ['drop', 'hold', 'hold']);
 
 /** Ends a leadership. With `halves`, the leader goes on replicating to a minority. */
-function deposition(random: Random, space: FaultSpace): FaultSpec {
-  const cut = { ...isolate, style: styleOf(random) };
+function deposition(random: Random, space: FaultSpace, style = styleOf(random)): FaultSpec {
+  const cut = { ...isolate, style };
   const others = [crash(random), { kind: 'pause' }, { ...cut, direction: 'out' }];
-  if (random.below(4) === 0) return pick(random, allowedOf(others, space));
+  if (random.below(6) === 0) return pick(random, allowedOf(others, space));
   return space.nodes.length > 3 && random.below(4) > 0 ? { ...cut, shape: 'halves' } : cut;
 }
 
@@ -97,17 +100,20 @@ const untilElection = (space: FaultSpace, delay: number): Pick<Slot, 'for' | 'un
  * restart in between, and must remember what they have promised and acknowledged.
  */
 export const successiveLeaders: Generate = (random, placement) => {
-  const tenures = Array.from({ length: between(random, 2, 3) }, () => tenureMs(random, placement));
+  const { anchor, endMs = 0, isAlone } = placement;
+  const length = isAlone
+    ? Math.max(2, Math.ceil((endMs - anchor.at) / electionMs(placement)))
+    : between(random, 2, 3);
+  const tenures = Array.from({ length }, () => tenureMs(random, placement));
   // In half of the sequences the first leader is still isolated while its successor serves.
   if (random.below(2) === 0) tenures[0] = between(random, placement.t, 3 * placement.t);
-  const hasRestart = random.below(2) === 0;
+  const style = styleOf(random);
+  const hasRestart = random.below(3) === 0;
   const restartMs = hasRestart ? statusMs : 0;
   const slots = tenures.map((tenure, i) => ({
-    ...(i === 0
-      ? placement.anchor
-      : election(random, placement, i, (tenures[i - 1] ?? 0) + restartMs)),
+    ...(i === 0 ? anchor : election(random, placement, i, (tenures[i - 1] ?? 0) + restartMs)),
     ...untilElection(placement, tenure + restartMs),
-    fault: deposition(random, placement),
+    fault: deposition(random, placement, style),
   }));
   if (!hasRestart) return slots;
   const count = between(random, 1, tenures.length - 1);
@@ -236,74 +242,19 @@ export const unannouncedCommit: Generate = (random, placement) => {
 };
 
 /**
- * What one node sends is held while the leader changes once or twice, and arrives in a later term.
- * If only some connections are held, newer messages overtake it.
+ * Each round holds the messages on a random half of the one-way links. Candidates then reach only
+ * some voters, and responses arrive in a later term than their requests.
  */
-export const lateMessages: Generate = (random, placement) => {
-  const { anchor, t, holdsConnections, hopMs = 1 } = placement;
-  const count = between(random, 1, 2);
-  const cut = { ...isolate, style: 'hold' };
-  const connections = holdsConnections && pick(random, ['one', 'one', 'established', undefined]);
-  const { for: waitMs, until } = untilElection(placement, tenureMs(random, placement));
-  const held = {
-    ...anchor,
-    for: count * waitMs,
-    ...(until && { until: { ...until, count } }),
-    fault: { ...cut, direction: pick(random, ['out', 'in']), ...(connections && { connections }) },
-  };
-  const starts = [
-    afterwards(anchor, between(random, 2 * hopMs, t)),
-    election(random, placement, 1, tenureMs(random, placement)),
-  ];
-  // A restarted node opens new connections. The heal of a `drop` would reset the held ones.
-  const depositions = allowedOf([cut, { kind: 'pause' }, { kind: 'kill' }], placement);
-  return [
-    held,
-    ...starts.slice(0, count).map((start) => ({
-      ...start,
-      for: between(random, t, 2.5 * t),
-      fault: pick(random, depositions),
-    })),
-  ];
-};
-
-/**
- * Connections of the leader break and lose a few messages, too briefly for an election. Then one of
- * the followers, whose logs must have no gaps, takes over.
- */
-export const lostMessages: Generate = (random, placement) => {
-  const { anchor, t } = placement;
-  const losses = Array.from({ length: 3 }, (_, i) => ({
-    ...afterwards(anchor, i * t),
-    for: between(random, t / 8, t / 2),
-    fault: { ...isolate, direction: pick(random, ['out', 'both']) },
-  }));
-  const deposed = afterwards(anchor, 3.5 * t);
-  return [...losses, { ...deposed, for: electionMs(placement) + t, fault: isolate }];
-};
-
-/**
- * A round trip takes about as long as the election timeout, so candidates overlap and responses
- * arrive in a later term than their requests. Some voters restart.
- */
-export const slowElections: Generate = (random, placement) => {
-  const { anchor, t } = placement;
-  const [latencyMs, jitterMs] = [logUniform(random, t / 10, t / 2), logUniform(random, t / 4, t)];
-  const durationMs = between(random, 5 * t, 8 * t);
-  const slow = { kind: 'slow-link', direction: 'both', latencyMs, jitterMs };
-  const vote = eventAmong(votes, placement);
-  const restarts = Array.from({ length: random.below(3) }).flatMap(() => {
-    const at = anchor.at + between(random, t, durationMs - 2 * t);
-    const voter = vote
-      ? { at, on: { ...vote, delay: between(random, t / 10, t / 3) }, target: triggerTarget }
-      : { at, target: 'one' };
-    return restart(random, placement, voter);
+export const heldLinks: Generate = (random, { anchor, nodes, t }) => {
+  const links = nodes.flatMap((from) => nodes.flatMap((to) => (to === from ? [] : [[from, to]])));
+  let { at } = anchor;
+  return Array.from({ length: between(random, 5, 8) }, () => {
+    const count = between(random, links.length / 3, (2 * links.length) / 3);
+    const fault = holding(shuffle(random, links).slice(0, count));
+    const slot = { at, for: logUniform(random, t / 2, 3 * t), fault, target: 'all' };
+    at += slot.for;
+    return slot;
   });
-  return [
-    { ...anchor, for: between(random, t, 3 * t), fault: deposition(random, placement) },
-    { ...anchor, for: durationMs, fault: slow, target: 'all' },
-    ...restarts,
-  ];
 };
 
 /**

@@ -11,8 +11,10 @@ import { hasSimulatedSockets } from '../../../run/spec/sockets.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
-import { compose, inTimeOrder } from './compose.ts';
-import { chain } from './layouts.ts';
+import { compose, inTimeOrder, place } from './compose.ts';
+import { seesElections } from './election-sequences.ts';
+import { interference } from './interference.ts';
+import { type Chain, chain } from './layouts.ts';
 import { hasLightClients, traitsOf } from './magnitudes.ts';
 import { between, crashKinds } from './sequence.ts';
 import { chooseSequence } from './sequences.ts';
@@ -31,14 +33,22 @@ import {
  * The mean latency of a link. A slow one leaves time for a fault or a request between two steps of
  * the protocol, but some systems give up on a peer after a fraction of the timeout.
  */
-const latencies = [1 / 40, 1 / 15, 1 / 15, 1 / 6];
-const rates = [1, 3, 5, 8];
+const latencies = [1 / 60, 1 / 25, 1 / 12, 1 / 6];
+/**
+ * Requests cost more than elections. With few of them logs are also often equal, so that any node
+ * can win.
+ */
+const rates = [1, 1, 2, 2, 5];
+/** With fewer, a test might have no successful write. */
+const minOperations = 30;
 /**
  * Sequences start until then, if the test has no fixed duration. A long test amortizes the start of
- * its cluster, but a database with maintenance operations needs that time for its storage, and an
- * operation test for its final checks.
+ * its cluster, but its later faults repair what earlier ones have left stuck. A database with
+ * maintenance operations needs the time for its storage, and an operation test for its final
+ * checks.
  */
-const durations = { usual: 52, short: 26 };
+const durations = { usual: [16, 40, 52], short: [14, 28, 36] };
+const pauses = { min: 0.25, max: 1.5 };
 /** In a shorter test, the timeout is scaled down. */
 const minDuration = 6;
 const requestTimeout = 1.5;
@@ -59,10 +69,25 @@ const maxDurationMs = 26_000;
 
 /** The sequences of an operation test, by weight. */
 const sources = [
-  ['operation', 5],
+  ['operation', 9],
   ['interrupted-operation', 2],
   ['election', 1],
 ] as const;
+
+/**
+ * The end of a sequence can only be estimated, so the next one comes late or disturbs it. A test
+ * with nothing but successive leaders has neither loss.
+ */
+const succession = { oneIn: 3, duration: 32 };
+
+type Window = readonly [fromMs: number, untilMs: number];
+
+function oneSuccession(random: Random, space: FaultSpace, [fromMs, endMs]: Window): Chain {
+  const sequence = 'successive-leaders';
+  const anchor = { at: fromMs, target: 'leader' };
+  const slots = place(sequence, random, { ...space, anchor, endMs, isAlone: true });
+  return { slots, spans: [{ sequence, fromMs, untilMs: endMs }], endMs };
+}
 
 function scheduleOf(
   random: Random,
@@ -77,8 +102,12 @@ function scheduleOf(
     ({ kind }) => hasCrashes || !crashKinds.some((crash) => crash.kind === kind),
   );
   const space = { ...given, hopMs, faults };
-  const duration =
-    allows(given, 'maintenance') || hasOperations ? durations.short : durations.usual;
+  const isShort = allows(given, 'maintenance') || hasOperations;
+  const isSuccession =
+    !hasOperations && seesElections(space) && random.below(succession.oneIn) === 0;
+  const duration = isSuccession
+    ? succession.duration
+    : pick(random, isShort ? durations.short : durations.usual);
   const untilMs = fixedMs ?? Math.min(duration * space.t, maxDurationMs);
   const window = [between(random, space.t, 2 * space.t), untilMs] as const;
   // Shrinking tells consecutive sequences apart by their names.
@@ -87,11 +116,14 @@ function scheduleOf(
     if (source !== 'interrupted-operation') return chooseSequence(random, source, space, previous);
     return source === previous ? chooseSequence(random, 'operation', space) : source;
   };
-  const placed = chain(random, space, window, next);
+  const placed = isSuccession
+    ? oneSuccession(random, space, window)
+    : chain(random, space, window, next, pauses);
+  const overlapping = placed.spans.flatMap((span) => interference(random, space, span));
   const endMs = fixedMs ?? placed.endMs;
   const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
   const slow: ScheduleEntry = { at: 0, for: endMs, fault, target: 'all' };
-  const schedule = inTimeOrder(compose([slow, ...placed.slots], space, endMs));
+  const schedule = inTimeOrder(compose([slow, ...placed.slots, ...overlapping], space, endMs));
   return { schedule, time: endMs / 1000 };
 }
 
@@ -104,6 +136,7 @@ function loadOf(spec: TestSpec, subject: HuntSubject, t: number, random: Random)
   const opTimeoutMs = isFixed
     ? spec.opTimeoutMs
     : Math.max(minRequestTimeoutMs, Math.ceil(requestTimeout * t));
+  const rate = Math.max((1000 * pick(random, rates)) / t, minOperations / spec.time);
   const keys = { activeKeys: pick(random, activeKeys), operationsPerKey: 150 };
   return {
     ...(traitsOf(spec).hasRegisters && {
@@ -116,7 +149,7 @@ function loadOf(spec: TestSpec, subject: HuntSubject, t: number, random: Random)
       },
     }),
     clients: subject.clients ?? spec.nodes * clientsPerNode(subject),
-    rate: subject.rate ?? Math.min(maxRate, Math.ceil((1000 * pick(random, rates)) / t)),
+    rate: subject.rate ?? Math.min(maxRate, Math.ceil(rate)),
     opTimeoutMs,
     ...(subject.opTimeoutMs === undefined && { longOpTimeoutMs: patientTimeout * t }),
   };
@@ -168,15 +201,12 @@ export function withElections(
 ): TestSpec {
   const random = independentStream(spec.seed, focus);
   const space = electionSpace(spec, subject, kinds, seconds);
+  const fixedMs = seconds && Math.floor(seconds * 1000);
+  const hasOperations = focus === 'operations' && spec.nodes > 2;
+  const planned = { ...spec, ...scheduleOf(random, space, fixedMs, hasOperations) };
   return {
-    ...spec,
-    ...loadOf(spec, subject, space.t, random),
-    ...scheduleOf(
-      random,
-      space,
-      seconds && Math.floor(seconds * 1000),
-      focus === 'operations' && spec.nodes > 2,
-    ),
+    ...planned,
+    ...loadOf(planned, subject, space.t, random),
     ...(spec.sim && { sim: simulationOf(spec.sim, subject, space.t, random) }),
     oddValues: subject.oddValues === true,
     focus,

@@ -51,6 +51,7 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
       ? Math.min(value, spec.nodes - 1)
       : expendable(nodesOf(spec), roles).length;
   if (value === 'none' || spare === 0) return false;
+  if (check === 'replication') return applies('pauses', spec, kinds);
   if (check !== 'idle') return kinds.includes(outageFaultOf(spec, check) ?? '');
   const isFast =
     spec.regions === undefined &&

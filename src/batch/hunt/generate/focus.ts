@@ -49,13 +49,19 @@ const ofReplicas = {
 
 const table = {
   // `election-test.ts` chooses the load and the sequences of these two.
-  elections: { needs: [['partition']], needsReplicas: true, pace: 'low', workload: 'sensitive' },
+  elections: {
+    needs: [['partition']],
+    needsReplicas: true,
+    pace: 'low',
+    workload: 'sensitive',
+    finalChecks: { replication: 1 },
+  },
   operations: {
     needs: [['partition'], ['transfer', 'membership']],
     needsReplicas: true,
     pace: 'low',
     workload: 'sensitive',
-    finalChecks: { transfers: 1, reconfiguration: 0.5, pauses: 0.35 },
+    finalChecks: { replication: 1, transfers: 1, reconfiguration: 0.35, pauses: 0.2 },
   },
   anything: {},
   // The more entries a node applies, the likelier a crash falls between two of its writes.
@@ -113,7 +119,7 @@ const table = {
     ...ofReplicas,
     sequences: ['catch-up-and-lead', 'interrupted-catch-up', 'missed-promotion'],
     limits: 'lowest',
-    finalChecks: { pauses: 0.5, isolation: 0.5 },
+    finalChecks: { replication: 1, pauses: 0.2, isolation: 0.5 },
   },
   // Unlike operation tests, these have fast links, so an election can end before any lease does.
   transfers: {

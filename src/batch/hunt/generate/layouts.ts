@@ -13,26 +13,43 @@ import { type Anchor, between, type FaultSequence, logUniform, type Slot } from 
 import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.ts';
 import type { FaultSpace } from './space.ts';
 
+/** The time for which a sequence is expected to last. */
+export interface Span {
+  readonly sequence: SequenceName;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+export interface Chain {
+  readonly slots: readonly Slot[];
+  readonly spans: readonly Span[];
+  readonly endMs: number;
+}
+
 /**
  * One sequence after another, each aimed at the leader and starting before `untilMs`. `next` gets
- * the name of the previous one.
+ * the name of the previous one. The pauses between them are in election timeouts.
  */
 export function chain(
   random: Random,
   space: FaultSpace,
   [fromMs, untilMs]: readonly [number, number],
   next: (previous?: string) => SequenceName,
-): { slots: readonly Slot[]; endMs: number } {
+  pauses = { min: 1, max: 2.5 },
+): Chain {
   const slots: Slot[] = [];
+  const spans: Span[] = [];
   let at = fromMs;
   do {
     const anchor = { at, target: 'leader' };
-    const name = next(slots.at(-1)?.sequence);
-    const placed = place(name, random, { ...space, anchor, endMs: untilMs });
+    const sequence = next(slots.at(-1)?.sequence);
+    const placed = place(sequence, random, { ...space, anchor, endMs: untilMs });
+    const span = { sequence, fromMs: at, untilMs: Math.max(at, expectedEndOf(placed, space)) };
     slots.push(...placed);
-    at = Math.max(at, expectedEndOf(placed, space)) + between(random, space.t, 2.5 * space.t);
+    spans.push(span);
+    at = span.untilMs + between(random, pauses.min * space.t, pauses.max * space.t);
   } while (at < untilMs);
-  return { slots, endMs: at };
+  return { slots, spans, endMs: at };
 }
 
 /**

@@ -10,6 +10,8 @@ import type { FaultSpace } from './space.ts';
 export interface Profile {
   /** The foci of consecutive seeds, beginning with that of seed 1. */
   readonly turns: readonly FocusName[];
+  /** They follow for a user's own system, whose protocol is less proven than a shipped server's. */
+  readonly protocolTurns?: readonly FocusName[];
   /** The duration in seconds, unless a test may last as long as its faults need. */
   fixedSeconds(subject: HuntSubject, draft: TestSpec): number | undefined;
   /** Whether disk operations can trigger faults in a hunt with these kinds. */

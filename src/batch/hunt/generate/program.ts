@@ -16,6 +16,7 @@ import { withElections } from './election-test.ts';
 import { withFinalChecks } from './final-checks.ts';
 import { shuffledKinds, withScheduleStyle } from './schedule.ts';
 import { startSeedOf } from './shared-start.ts';
+import { withShutdowns } from './shutdowns.ts';
 import { type FaultSpace, faultSpaceOf } from './space.ts';
 import type { SimulatedStrategy } from './strategy.ts';
 import { adapterFaultSpace, focusFor, generateAdapterTest, kindsOf } from './swarm.ts';
@@ -165,7 +166,7 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
 export const programStrategy: SimulatedStrategy = {
   faultWorld: 'real',
   defaultKinds,
-  generate: withFinalChecks(withAffordableClients(generate)),
+  generate: withFinalChecks(withShutdowns(withAffordableClients(generate))),
   faultSpace,
   isCostly: true,
 };

@@ -16,6 +16,7 @@ import { declaredSpace, toleratedKinds } from './declared.ts';
 import { withElections } from './election-test.ts';
 import { withFinalChecks } from './final-checks.ts';
 import { shuffledKinds, usualKindsOf, withScheduleStyle } from './schedule.ts';
+import { withShutdowns } from './shutdowns.ts';
 import { electionTimeoutOf, type FaultSpace, faultSpaceOf } from './space.ts';
 import type { Strategy } from './strategy.ts';
 import { focusFor, generateAdapterTest, kindsOf } from './swarm.ts';
@@ -72,7 +73,7 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
 export const realStrategy: Strategy = {
   faultWorld: 'real',
   defaultKinds: toleratedKinds,
-  generate: withFinalChecks(generate),
+  generate: withFinalChecks(withShutdowns(generate)),
   faultSpace,
   workloads: ({ system }, trial) => servedBy(system, trial),
 };

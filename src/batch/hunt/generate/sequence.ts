@@ -18,6 +18,8 @@ export interface Placement extends FaultSpace {
   readonly anchor: Anchor;
   /** The end of the test's faults, if it is known. */
   readonly endMs?: number;
+  /** No other sequence follows, so it may go on until then. */
+  readonly isAlone?: boolean;
   /** For an exposure: the crash at its anchor. Default: any. */
   readonly fault?: FaultSpec;
 }
@@ -50,6 +52,15 @@ export const isolate: FaultSpec = {
   direction: 'both',
   style: 'drop',
 };
+
+/** Holds the messages from the first node of each pair to the second. */
+export const holding = (cuts: readonly (readonly string[])[]): FaultSpec => ({
+  kind: 'partition',
+  shape: 'graph',
+  direction: 'out',
+  style: 'hold',
+  cuts,
+});
 
 export const isDiskError = ({ fault }: ScheduleEntry): boolean =>
   fault.kind === 'disk' && fault['mode'] !== 'slow';

@@ -131,8 +131,9 @@ const operationFoci: readonly FocusName[] = ['operations', 'transfers'];
  * round has none.
  */
 function turnsOf({ system }: HuntSubject, world: TestSpec['world']): readonly FocusName[] {
-  const { turns } = profiles[world];
-  if (systems.get(system)?.file !== undefined || adapterOf(system) === undefined) return turns;
+  const { turns, protocolTurns = [] } = profiles[world];
+  if (systems.get(system)?.file !== undefined || adapterOf(system) === undefined)
+    return [...turns, ...protocolTurns];
   const first = turns.filter(
     (name, i) => !operationFoci.includes(name) || i === turns.indexOf(name),
   );

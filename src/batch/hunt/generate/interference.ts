@@ -1,0 +1,93 @@
+/**
+ * Small faults that overlap the sequences of an election test. A sequence decides who can lead, and
+ * these decide which messages are late or lost, and what a node remembers.
+ */
+
+import { triggerTarget } from '#nemesis/schedule/trigger';
+import { pick, type Random, shuffle } from '#packages/core/random/random';
+import { weighted } from '#packages/core/random/weighted';
+import { voteOf } from './election-sequences.ts';
+import type { Span } from './layouts.ts';
+import {
+  type Anchor,
+  afterwards,
+  between,
+  crash,
+  holding,
+  isolate,
+  type Slot,
+} from './sequence.ts';
+import { allows, canCrash, type FaultSpace } from './space.ts';
+
+type Interference = (random: Random, anchor: Anchor, space: FaultSpace) => Slot;
+
+const heldMs = (random: Random, t: number): number => between(random, t / 2, 4 * t);
+
+const heldLink: Interference = (random, anchor, { nodes, t }) => ({
+  ...anchor,
+  for: heldMs(random, t),
+  fault: holding([shuffle(random, nodes).slice(0, 2)]),
+});
+
+/** If only some connections are held, newer messages overtake theirs. */
+const heldNode: Interference = (random, anchor, { t, holdsConnections }) => {
+  const direction = pick(random, ['out', 'out', 'in']);
+  const connections =
+    holdsConnections && pick(random, ['one', 'established', undefined, undefined]);
+  const fault = { ...isolate, direction, style: 'hold', ...(connections && { connections }) };
+  return { ...anchor, for: heldMs(random, t), fault };
+};
+
+/** Connections break, too briefly for an election. */
+const lostMessages: Interference = (random, anchor, { t }) => ({
+  ...anchor,
+  for: between(random, t / 8, t / 2),
+  fault: { ...isolate, direction: pick(random, ['in', 'out', 'both']) },
+});
+
+/** A voter has time to send its response first. */
+const restart: Interference = (random, anchor, { hopMs = 1 }) => ({
+  ...afterwards(anchor, between(random, hopMs, 3 * hopMs)),
+  ...(random.below(4) === 0 && { target: pick(random, ['majority', 'all']) }),
+  for: 1,
+  fault: crash(random),
+});
+
+const transfer: Interference = (_, anchor) => ({
+  ...anchor,
+  for: 1,
+  fault: { kind: 'transfer', overlap: true, once: true },
+});
+
+/** In election timeouts. Denser faults keep a sequence from reaching its later steps. */
+const longestGap = 7;
+
+/**
+ * For half of the sequences: faults of one kind between these times, some of them at votes. They
+ * count as part of that sequence, so that shrinking removes them with it.
+ */
+export function interference(
+  random: Random,
+  space: FaultSpace,
+  { sequence, fromMs, untilMs }: Span,
+): readonly Slot[] {
+  if (random.below(2) === 0) return [];
+  const generate = weighted(random, [
+    [heldLink, 2],
+    [heldNode, 3],
+    [lostMessages, 2],
+    [restart, canCrash(space) ? 2 : 0],
+    [transfer, allows(space, 'transfer') ? 2 : 0],
+  ] as const);
+  const vote = voteOf(space);
+  const gapMs = (): number => between(random, 0, longestGap * space.t);
+  const slots: Slot[] = [];
+  for (let at = fromMs + Math.round(gapMs() / 3); at < untilMs; at += gapMs()) {
+    const anchor =
+      vote && random.below(2) === 0
+        ? { at, on: { ...vote, count: between(random, 1, 2) }, target: triggerTarget }
+        : { at, target: pick(random, space.nodes) };
+    slots.push({ ...generate(random, anchor, space), sequence });
+  }
+  return slots;
+}
