@@ -5,6 +5,9 @@
  */
 
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
+import { triggerTarget } from '#nemesis/schedule/trigger';
+import { inTimeOrder } from '../generate/compose.ts';
+import { elected } from '../generate/election-sequences.ts';
 import { withLowerRate } from './goroutines.ts';
 import { without } from './guesses.ts';
 import type { ScriptedTest } from './shrink.ts';
@@ -26,6 +29,8 @@ const fixedSeconds = 4;
 
 /** Bounds the number of cuts of each kind in a long schedule. */
 const partsMax = 12;
+
+const linksKept = [1, 2, 3, 4, 6];
 
 function spansOf({ schedule, time }: ScriptedTest): Span[] {
   const labelled = schedule.filter(({ sequence }) => sequence !== undefined);
@@ -68,6 +73,36 @@ function sequenceCuts(test: ScriptedTest, shownMs: number | undefined): Cut[] {
   ];
 }
 
+/**
+ * Entries that wait for the first, second and later elections form a chain, which breaks if one is
+ * removed. These cuts keep its last few links, and count the elections from the first of them.
+ */
+function successionCuts(test: ScriptedTest): Cut[] {
+  const countOf = ({ on }: ScheduleEntry): number => (on?.event === elected.event && on.count) || 0;
+  const last = Math.max(0, ...test.schedule.map(countOf));
+  const { at: fromMs = 0 } = test.schedule.find((one) => countOf(one) === last) ?? {};
+  const isLink = ({ at, sequence }: ScheduleEntry): boolean =>
+    at === fromMs && sequence !== undefined;
+  const others = { ...test, schedule: test.schedule.filter((one) => !isLink(one)) };
+  return linksKept
+    .filter((kept) => kept <= last)
+    .map((kept) => {
+      const skipped = last + 1 - kept;
+      const links = test.schedule.filter(isLink).flatMap((entry): ScheduleEntry[] => {
+        const count = countOf(entry) - skipped;
+        const { on, ...timed } = entry;
+        if (count > 0) return [{ ...entry, on: { ...on, count } }];
+        return count === 0 && entry.target === triggerTarget
+          ? [{ ...timed, target: 'leader' }]
+          : [];
+      });
+      const skippedMs = Math.floor(((1000 * test.time - fromMs) * skipped) / (last + 3));
+      const rest = without(others, fromMs, fromMs + skippedMs);
+      const schedule = inTimeOrder([...links, ...rest.schedule]);
+      return { likelihood: 2 + 2 * kept, test: { ...rest, schedule } };
+    });
+}
+
 /** Without each chunk of faults, and without everything before it. */
 function faultCuts(test: ScriptedTest): Cut[] {
   const { schedule } = test;
@@ -97,7 +132,7 @@ export function* withFewerFaults(
   shownMs: number | undefined,
   seedOffset: number,
 ): Generator<ScriptedTest> {
-  const all = [...sequenceCuts(test, shownMs), ...faultCuts(test)];
+  const all = [...sequenceCuts(test, shownMs), ...successionCuts(test), ...faultCuts(test)];
   const distinct = Map.groupBy(all, (cut) => JSON.stringify(cut.test.schedule));
   const queue = [...distinct.values()]
     .flatMap((equal) => equal.slice(0, 1))
