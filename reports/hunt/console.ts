@@ -88,12 +88,34 @@ function signatureLines({ signatures = [] }: HuntSummary): string[] {
   ];
 }
 
-export const guidanceLines = ({ guidance = [] }: HuntSummary): string[] =>
-  guidance.map(({ features, loaded, kept }) =>
-    features === 0
-      ? 'the search was not guided: the system emitted no events'
-      : `guided by ${plural(features, 'feature')}; corpus: ${plural(loaded, 'test')} loaded, ${grouped(kept)} kept`,
-  );
+/** A hunt whose last quarter adds a smaller share of its states has levelled off. */
+const levelShare = 0.02;
+
+/** The trend of fewer seeds is noise. */
+const seedsForTrend = 20;
+
+function trendOf({ features, curve }: NonNullable<HuntSummary['guidance']>[number]): string {
+  const [seconds = 0] = curve.at(-1) ?? [];
+  const [, before = 0] = curve.findLast(([at]) => at <= 0.75 * seconds) ?? [];
+  const added = features - before;
+  const advice =
+    added < levelShare * features
+      ? 'it has levelled off, so declare more faults, limits or events'
+      : 'a longer one would reach more';
+  return `, ${grouped(added)} of them in the last quarter of the hunt: ${advice}`;
+}
+
+const guidanceLines = ({ guidance = [], runs, failures, asked }: HuntSummary): string[] =>
+  guidance.flatMap((one) => {
+    const { features, loaded, kept } = one;
+    const hasTrend = runs >= seedsForTrend * guidance.length && failures.length === 0;
+    const states =
+      features === 0
+        ? 'no state was observed: no passing test had an event, a log line or a disk write'
+        : `${plural(features, 'state')} reached${hasTrend ? trendOf(one) : ''}`;
+    if (!asked?.guided) return hasTrend ? states : [];
+    return `${states}; corpus: ${plural(loaded, 'test')} loaded, ${grouped(kept)} kept`;
+  });
 
 const hasKnown = ({ signatures = [] }: Pick<HuntSummary, 'signatures'>): boolean =>
   signatures.some(({ known }) => known !== undefined);

@@ -47,10 +47,10 @@ export function featureSections(curves: readonly Curve[], legend: readonly strin
   const most = (at: 0 | 1) => Math.max(...curves.map(({ points }) => points.at(-1)?.[at] ?? 0));
   const chart: Chart = {
     name: 'features',
-    title: 'Features reached over time',
-    description: `Up to ${grouped(most(1))} features in ${duration(1000 * most(0))}`,
+    title: 'States reached over time',
+    description: `Up to ${grouped(most(1))} states in ${duration(1000 * most(0))}`,
     x: { label: 'seconds', includes: [0, 1] },
-    y: { label: 'features', includes: [0, 1] },
+    y: { label: 'states', includes: [0, 1] },
     legend,
     series: curves.map(({ system, points }) => ({
       system,
@@ -59,7 +59,7 @@ export function featureSections(curves: readonly Curve[], legend: readonly strin
     })),
   };
   const caption =
-    'A feature is an event in a context that no earlier test reached. While a curve still rises, a longer hunt tests new behaviour.';
+    'A state is an event together with the roles, logs or faults of the nodes at that moment. While a curve still rises, a longer hunt tests new behaviour.';
   return [{ id: 'features', title: 'Guided search', charts: [chart], caption }];
 }
 

@@ -34,6 +34,6 @@ export function refuseGuidedRealRuns(flags: {
   const isGuided = flags.guided === true || flags.corpus !== undefined;
   if (!isGuided || worldKinds.get(flags.world)?.isDeterministic !== false) return;
   throw new BadInput(
-    `${flags.guided ? '--guided' : '--corpus'} is for --world sim: a real run cannot be repeated up to the moment at which it is mutated`,
+    `${flags.guided ? '--guided' : '--corpus'} is for --world sim: a real run cannot be repeated up to the moment at which it branches`,
   );
 }

@@ -84,11 +84,11 @@ export const withSearchOptions = (command: Command): Command =>
     )
     .option(
       '--guided',
-      'coverage-guided search: mutate the simulated tests that reach something new',
+      'branch from rare states of a built-in algorithm too (simulated hunts of programs always do)',
     )
     .option(
       '--corpus <dir>',
-      'keep crash points and guided tests here, and continue from those of earlier hunts (in simulation, implies --guided)',
+      'keep crash points and the tests that reach rare states here, and continue from those of earlier hunts (in simulation, implies --guided)',
     )
     .option(
       '--known <file>',

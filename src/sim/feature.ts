@@ -7,7 +7,7 @@ import type { Node } from '#nemesis/world/world';
 export interface Feature {
   /**
    * What happened, without details that differ from run to run: a protocol event, an assertion, a
-   * block of code.
+   * kind of log line.
    */
   readonly label: string;
   /** A hash of the circumstances; 0 for the event as such. */

@@ -5,9 +5,9 @@
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import { GuidedSearch } from '#src/batch/hunt/guided/search';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import type { TestSpec } from '#src/run/spec/spec';
+import { guidedRuns } from './searches.ts';
 
 const [file = '', system, first, count] = process.argv.slice(2);
 const hashes: (string | undefined)[] = [];
@@ -18,18 +18,10 @@ if (system === undefined) {
   }
 } else {
   const subject = { system, systemOptions: undefined, workload: undefined, nemesis: undefined };
-  const search = new GuidedSearch(subject);
   const specs: TestSpec[] = [];
-  while (specs.length < Number(count)) {
-    const spec = search.next(Number(first) + specs.length);
-    const { traceHash, features = [] } = await runSimulated(spec, {
-      by: [],
-      hash: true,
-      features: true,
-    });
-    search.learn(spec, features);
-    specs.push(spec);
-    hashes.push(traceHash);
+  for await (const run of guidedRuns(subject, Number(first), { by: [], hash: true })) {
+    hashes.push(run.traceHash);
+    if (specs.push(run.spec) === Number(count)) break;
   }
   writeFileSync(file, JSON.stringify(specs));
 }

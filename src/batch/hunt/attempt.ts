@@ -10,16 +10,12 @@ import type { ElectionTimeout } from './protocol-depth.ts';
 import type { Repro } from './repro/repro.ts';
 import type { TestFacts } from './tested.ts';
 
-/** The test that a guided search chose for a seed. */
-export interface GuidedTest {
-  readonly seed: number;
-  readonly spec: TestSpec;
-}
-
 /** A test of a hunt: `spec`, or else the one that the seed generates. */
 export interface Origin {
   readonly seed: number;
   readonly spec?: TestSpec | undefined;
+  /** As in `ProgramJob`. */
+  readonly sharedUntilMs?: number | undefined;
 }
 
 /** What a hunt keeps of one test: its outcome without the history, unless it failed. */
@@ -41,11 +37,10 @@ export interface Attempt<O extends Outcome = Outcome> {
   readonly outcome?: O;
   /** Its simulated test, if a server sent a response that made no sense. */
   readonly unexplained?: TestSpec;
-  /** With `findsPoints`: the test, and the crash points that it reached. */
+  /** With `findsPoints` or `features`: the test, and what it reached. */
   readonly spec?: TestSpec;
+  readonly features?: readonly Feature[] | undefined;
   readonly sightings?: readonly Sighting[] | undefined;
   /** With `coversLines`: what its worker has reached so far. */
   readonly source?: SourceCoverage | undefined;
-  /** Only for guided tests. */
-  readonly features?: readonly Feature[] | undefined;
 }

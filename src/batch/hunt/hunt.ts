@@ -101,8 +101,8 @@ export async function huntIn(
   const options = { shrinkBudgetMs: 1000 * setup.shrinkSeconds(probed), ...given };
   const inOrder = firstTests(probed, strategy, given);
   const tests = strategy === programStrategy ? cheapFirst(inOrder) : inOrder;
-  // Guided search generates its tests ahead, and real clusters would disturb the measurement.
-  const canDefer = strategy === programStrategy && !request.guided && request.corpus === undefined;
+  // Real clusters would disturb the measurement.
+  const canDefer = strategy === programStrategy;
   const failed: Run[] = [];
   const { protocol, deferredTimeout } = await planProtocol(
     { ...probed, electionTimeoutMs: request.electionTimeoutMs },

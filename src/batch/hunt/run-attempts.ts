@@ -16,14 +16,14 @@ import { isUnexplained } from './unexplained.ts';
 
 export type AttemptOptions = Pick<
   SimulatedOptions,
-  'knownFailures' | 'findsPoints' | 'coversLines' | 'features'
+  'knownFailures' | 'findsPoints' | 'coversLines' | 'features' | 'sharedUntilMs'
 >;
 
 /**
  * Nothing stops a native program from using an instruction that is not deterministic, perhaps only
  * after some faults.
  */
-const verifiedEvery = 50;
+const verified = { first: 50, every: 200 };
 
 let usesCheckpoints = true;
 
@@ -47,7 +47,7 @@ async function runVerified(
   const outcome = await runSimulated(spec, { ...options, usesCheckpoints }).catch(inconclusive);
   const { traceHash } = outcome;
   const isBranch = outcome.branchedAtNs !== undefined;
-  const isDue = (isBranch || isNative) && seed % verifiedEvery === 0;
+  const isDue = (isBranch || isNative) && seed % verified.every === verified.first;
   if (!isDue || traceHash === undefined) return outcome;
   noteExecution(spec, traceHash);
   // If a program is not deterministic, this rejects, and no later result counts either.
@@ -72,7 +72,10 @@ async function attempt(
   const run = { spec, outcome };
   const facts = factsOf(run, subject);
   const unshrunk = newSymptoms(verdict).length > 0 ? await unshrunkOf(run, seed) : undefined;
-  const observed = options.findsPoints && { spec, sightings: outcome.sightings };
+  const observed = (options.findsPoints || options.features) && {
+    spec,
+    sightings: outcome.sightings,
+  };
   return {
     ...observed,
     ...(isUnexplained(outcome) && { unexplained: spec }),
@@ -94,8 +97,8 @@ export const runAttempts = (
   tests: readonly Origin[],
   options: AttemptOptions,
 ): Promise<readonly Attempt[]> =>
-  Array.fromAsync(tests, ({ seed, spec = drawTest(subject, seed) }) =>
-    attempt(subject, seed, spec, options).catch((error: unknown) => {
+  Array.fromAsync(tests, ({ seed, spec = drawTest(subject, seed), sharedUntilMs }) =>
+    attempt(subject, seed, spec, { ...options, sharedUntilMs }).catch((error: unknown) => {
       if (!isHarnessError(error)) throw error;
       return unfinished(seed, spec, subject, error);
     }),

@@ -108,6 +108,8 @@ export interface HuntWorld extends FailureKeeper {
   crashPoints?(): readonly CrashPointCoverage[];
   /** The fault kinds that no test has, each with the reason. */
   readonly omittedFaults?: Readonly<Record<string, string>> | undefined;
+  /** Whether the request has `guided` or `corpus`. */
+  readonly isGuidanceAsked?: boolean;
   /** Only in a guided hunt. */
   readonly guide?: { readonly features: number; finish(): Promise<Guidance> } | undefined;
 }
@@ -203,7 +205,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     const { system, seed, shard, runs, protocol } = options;
     const asked = {
       ...askedOf(options, fixedPartsOf(options)),
-      ...(where.guide && { guided: true }),
+      ...(where.isGuidanceAsked && { guided: true }),
       ...(options.coverage && { coverage: true }),
     };
     this.identity = { ...worldField(where.world), system, seed, shard, asked };

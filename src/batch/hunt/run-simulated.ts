@@ -36,6 +36,8 @@ export interface SimulatedOptions {
   readonly isVerified?: boolean;
   /** Programs: whether the run may branch from an earlier one of this thread. */
   readonly usesCheckpoints?: boolean;
+  /** Programs: as in `ProgramJob`. */
+  readonly sharedUntilMs?: number | undefined;
   /** Built-in algorithms: called with every message, disk operation and process change. */
   readonly witness?: (event: SimEvent) => void;
   /** Built-in algorithms: called with every protocol event. */
@@ -130,6 +132,7 @@ async function outcomeOf(
     coversLines: options.coversLines,
     findsPoints: options.findsPoints,
     usesCheckpoints: options.usesCheckpoints,
+    sharedUntilMs: options.sharedUntilMs,
     hash: options.hash === true,
     isVerified: options.isVerified === true,
     // Even if liveness is not checked, so that the run stays the same.

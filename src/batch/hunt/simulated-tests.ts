@@ -43,26 +43,22 @@ export class SimulatedTests {
     requireLines(this.#first?.source);
   }
 
-  /** Rejects with Interrupted as soon as the hunt is. `features`: for a guided search. */
-  async run(tests: readonly Origin[], features = false): Promise<readonly Attempt[]> {
+  /** Rejects with Interrupted as soon as the hunt is. */
+  async run(tests: readonly Origin[]): Promise<readonly Attempt[]> {
     const [test, ...others] = tests;
     if (test === undefined) return [];
     const first = this.#first;
     const at = tests.findIndex(
       ({ seed, spec }) => first?.seed === seed && (spec === undefined || first.harnessError),
     );
-    if (first && at >= 0)
-      return (await this.run(tests.toSpliced(at, 1), features)).toSpliced(at, 0, first);
+    if (first && at >= 0) return (await this.run(tests.toSpliced(at, 1))).toSpliced(at, 0, first);
     try {
-      return await this.#workers.call('runAttempts', this.#subject, tests, {
-        ...this.#options,
-        features,
-      });
+      return await this.#workers.call('runAttempts', this.#subject, tests, this.#options);
     } catch (error) {
       if (!isHarnessError(error) && !(error instanceof SeedFailure)) throw error;
       if (others.length === 0) return [this.#unfinished(test, error)];
       // Any of the job's tests may be the cause.
-      return (await Promise.all(tests.map((one) => this.run([one], features)))).flat();
+      return (await Promise.all(tests.map((one) => this.run([one])))).flat();
     }
   }
 

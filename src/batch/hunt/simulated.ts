@@ -10,7 +10,7 @@ import type { SimulatedOutcome } from '../../run/outcome.ts';
 import { runTest } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Workers } from '../worker/workers.ts';
-import type { Attempt } from './attempt.ts';
+import type { Attempt, Origin } from './attempt.ts';
 import { crashPointSearchOf } from './crash-points/search.ts';
 import { isUnsafe } from './election-timeout.ts';
 import { omittedKinds } from './generate/declared.ts';
@@ -36,8 +36,8 @@ export interface SimulatedSettings {
   /** Worker threads. Default: one per core. */
   readonly workers: number;
   /**
-   * Whether to mutate the tests that reach something new, instead of generating every test from its
-   * seed.
+   * Whether a hunt of a built-in algorithm also branches from rare states. That of a program always
+   * does.
    */
   readonly guided?: boolean | undefined;
   /**
@@ -59,6 +59,9 @@ const seedsPerJob = (before: number): number => Math.min(256, 4 + Math.floor(bef
 /** Small jobs give the search its feedback sooner. */
 const guidedSeedsPerJob = (before: number): number => Math.min(16, seedsPerJob(before));
 
+const asksForGuidance = ({ guided, corpus }: SimulatedSettings): boolean =>
+  guided === true || corpus !== undefined;
+
 /** Rejects with Undecided unless the test of `firstSeed` can be simulated, and repeats. */
 export async function openSimulated(
   subject: HuntSubject,
@@ -72,15 +75,21 @@ export async function openSimulated(
   const points = crashPointSearchOf(subject, 'sim', options);
   const knownFailures = knownFailuresOf([subject.system], options.known);
   const findsPoints = points !== undefined;
-  const runner = new SimulatedTests(subject, { findsPoints, coversLines, knownFailures }, workers);
-  const guide = guideOf(subject, options, (tests) => runner.run(tests, true));
+  const features = asksForGuidance(options) || strategyOf(subject.system, 'sim').isCostly;
+  const runner = new SimulatedTests(
+    subject,
+    { findsPoints, features, coversLines, knownFailures },
+    workers,
+  );
+  const run = (tests: readonly Origin[]) => runTimed(runner, subject, tests, deferredTimeout);
+  const guide = features ? guideOf(subject, options, run) : undefined;
   if (firstSeed !== undefined) await runner.verify(firstSeed);
-  const usualSize = guide === undefined ? seedsPerJob : guidedSeedsPerJob;
+  const usualSize = asksForGuidance(options) ? guidedSeedsPerJob : seedsPerJob;
   // A test of a Go or native server takes seconds, which the rest of a job would add to the time
   // budget and to a failure's report.
   const runsSingly = findsPoints || isGo(subject) || subject.isNative === true;
   const generated = (seeds: readonly number[]) =>
-    guide?.attempt(seeds) ?? runSeeds(runner, subject, seeds, deferredTimeout);
+    guide?.attempt(seeds) ?? run(seeds.map((seed) => ({ seed })));
   const searched = (seeds: readonly number[]) =>
     points &&
     Promise.all(
@@ -101,6 +110,7 @@ export async function openSimulated(
     seedsPerJob: runsSingly ? () => 1 : usualSize,
     firstSeed: runsSingly ? firstSeed : undefined,
     guide,
+    isGuidanceAsked: asksForGuidance(options),
     crashPoints: () => points?.coverage() ?? [],
     async attempt(seeds) {
       const attempts = await (searched(seeds) ?? generated(seeds));
@@ -125,23 +135,20 @@ function unexplainedKeeper({ out, signal }: HuntLimits) {
 }
 
 /** The workers do not know a timeout that was measured after their start. */
-async function runSeeds(
+async function runTimed(
   runner: SimulatedTests,
   subject: HuntSubject,
-  seeds: readonly number[],
+  tests: readonly Origin[],
   deferredTimeout: DeferredTimeout | undefined,
 ): Promise<readonly Attempt[]> {
-  const isTimed = (seed: number): boolean => isElectionLayout(focusFor(subject, 'sim', seed));
-  if (deferredTimeout === undefined || !seeds.some(isTimed)) {
-    return runner.run(seeds.map((seed) => ({ seed })));
-  }
+  const isTimed = ({ seed, spec }: Origin): boolean =>
+    spec === undefined && isElectionLayout(focusFor(subject, 'sim', seed));
+  if (deferredTimeout === undefined || !tests.some(isTimed)) return runner.run(tests);
   const electionTimeout = await deferredTimeout();
   const timed = { ...subject, electionTimeoutMs: measuredMs(electionTimeout) };
-  const tests = seeds.map((seed) => ({
-    seed,
-    ...(isTimed(seed) && { spec: drawTest(timed, seed) }),
-  }));
-  const attempts = await runner.run(tests);
+  const attempts = await runner.run(
+    tests.map((one) => (isTimed(one) ? { ...one, spec: drawTest(timed, one.seed) } : one)),
+  );
   return attempts.map((one) => ({ ...one, electionTimeout }));
 }
 
@@ -179,11 +186,10 @@ export async function simulatedHistory(
 
 function guideOf(
   subject: HuntSubject,
-  { guided, corpus, workers, onTrouble = () => undefined }: HuntLimits & SimulatedSettings,
+  { corpus, onTrouble = () => undefined }: HuntLimits & SimulatedSettings,
   run: GuideOptions['run'],
-): Guide | undefined {
-  if (guided !== true && corpus === undefined) return undefined;
+): Guide {
   const folder = corpus === undefined ? undefined : new CorpusFolder(corpus, subject, onTrouble);
   const stored = folder?.load(subject.systemFile) ?? [];
-  return new Guide({ subject, workers, folder, stored, run });
+  return new Guide({ subject, folder, stored, run });
 }

@@ -31,6 +31,8 @@ export interface ProgramJob {
    * the run, unless the program is rebuilt meanwhile. Not with `files` or `isTrial`.
    */
   readonly usesCheckpoints?: boolean | undefined;
+  /** The next jobs differ from this one only after this time of the workload, ms. */
+  readonly sharedUntilMs?: number | undefined;
   /** Only starts the cluster, and fits the test to its clients. */
   readonly isTrial?: boolean;
   /**
@@ -57,10 +59,7 @@ export type Response =
   /** gdb has asked to go back, and this job continues its session. */
   | { readonly kind: 'rewind'; readonly job: ProgramJob }
   | { readonly kind: 'heap'; readonly bytes: number; readonly residentBytes: number }
-  /**
-   * A source file has changed since this worker loaded it, or was loaded without the coverage that
-   * the job needs.
-   */
+  /** A source file has changed since this worker loaded it. */
   | { readonly kind: 'stale' };
 
 export const isFinal = ({ kind }: Response): boolean => ['done', 'failed', 'rewind'].includes(kind);

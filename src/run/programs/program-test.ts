@@ -35,6 +35,7 @@ import { simulatedDumps } from '../threads/simulated.ts';
 import { PointObserver } from '../triggers/observer.ts';
 import { PlanAmendments } from './branching/amendments.ts';
 import { type BranchPoint, watchesDisks, watchesNodes } from './branching/prefix.ts';
+import type { Topology } from './cluster-state.ts';
 import { DiskCalls } from './disk-calls.ts';
 import { ProgramFeatures } from './features.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
@@ -98,6 +99,7 @@ export class ProgramTest {
   readonly #triggers = programEvents((run) => this.#simulation.harness.at(0, run));
   readonly #budget: WorkBudget;
   #history: History | undefined;
+  #nodes: SimulatedSystem['nodes'] = [];
   /** Where the run was cut off. What the harness then saw of frozen nodes is no evidence. */
   #cut: { readonly records: number; readonly atNs: number } | undefined;
 
@@ -122,7 +124,7 @@ export class ProgramTest {
     simulation.onUnsupportedCall = (process, call) => calls.record(this.#control, process, call);
     if (job.stopsAtCrash) simulation.onPanic = () => this.#onPanic();
     this.#offer = systems.get(job.spec.system)?.events?.(job.spec.systemOptions, 'sim');
-    this.features = job.findsFeatures ? new ProgramFeatures() : undefined;
+    this.features = job.findsFeatures ? new ProgramFeatures(this.#topology()) : undefined;
     this.lines = job.coversLines ? new LineCoverage(simulation) : undefined;
     this.points = job.findsPoints ? new PointObserver(job.spec) : undefined;
     if (watchesNodes(job)) simulation.onNodeEvent = (event) => this.#onNodeEvent(event);
@@ -270,6 +272,7 @@ export class ProgramTest {
     if (sparesSetUp(this.#job.spec.schedule)) await system.world.disks.settle?.();
     this.originNs = this.#simulation.timeline.nowNs();
     this.#history = history;
+    this.#nodes = system.nodes;
     this.#budget.startHistory({ system, history, originNs: this.originNs });
     const { sim } = this.#job.spec;
     this.#simulation.stallsUntilNs = this.#workloadEndNs;
@@ -324,11 +327,18 @@ export class ProgramTest {
     return (on, ...rest) => (on.before ? calls.watch : watch)(on, ...rest);
   }
 
+  #topology(): Topology {
+    return {
+      isUp: (node) => this.#nodes.some(({ id, isDown }) => id === node && !isDown),
+      isOpen: (from, to) => this.#simulation.network.existingLink(from, to)?.isOpen ?? true,
+    };
+  }
+
   #onNodeEvent(event: NodeEvent): void {
     if (this.#control.phase !== 'recording') return;
     const { timeline } = this.#simulation;
     const ms = (timeline.nowNs() - this.originNs) / 1e6;
-    if (ms < this.#job.spec.time * 1000) this.features?.add(event, ms, timeline.events);
+    if (ms < this.#job.spec.time * 1000) this.features?.add(event, ms);
     if (event.source === 'log') this.points?.line(event.node, event.text, ms);
     this.#triggers.emit(event);
   }
@@ -336,10 +346,14 @@ export class ProgramTest {
   #onProtocolEvent(event: LogEvent): void {
     if (this.startSteps === undefined) this.#startEvents.push(event);
     const isViolated = this.#isViolated?.(event);
-    if (this.#control.phase !== 'recording') return;
-    if (!event.isSecondary)
-      this.#triggers.emit({ node: event.node, source: 'event', text: event.ev });
-    if (isViolated)
+    const step = { node: event.node, source: 'event', text: event.ev } as const;
+    const isRecording = this.#control.phase === 'recording';
+    if (isRecording && !event.isSecondary) {
+      if (this.#offer?.names.includes(event.ev)) this.#onNodeEvent(step);
+      else this.#triggers.emit(step);
+    }
+    this.features?.state.event(event);
+    if (isRecording && isViolated)
       this.#simulation.harness.at(0, () => this.#control.stop('an invariant was violated'));
   }
 

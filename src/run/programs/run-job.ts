@@ -12,7 +12,6 @@ import { describeWithStack } from '../../adapter/mistakes.ts';
 import type { RunSimulation } from '../../sim/runtime/install.ts';
 import type { Simulation } from '../../sim/runtime/kernel/simulation.ts';
 import { prepareProcess } from '../../sim/runtime/launch.ts';
-import { beginCoverage, takeCoverage } from '../../sim/runtime/loader/coverage.ts';
 import { MessageCapture } from '../../sim/runtime/net/capture.ts';
 import type { SimLog } from '../../sim/runtime/node-log.ts';
 import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
@@ -169,7 +168,6 @@ async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCal
     if (logged.push(event) === 2 * eventsKept) logged = logged.slice(eventsKept);
   };
   const options = { ...simulationOptionsOf(job), onEvent: job.logsEvents ? log : undefined };
-  beginCoverage(job.findsFeatures === true);
   const { run, test, system, simulation } = await host.runSimulation(
     options,
     async (simulation) => {
@@ -201,14 +199,8 @@ async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCal
     });
     system.writeFiles(job.files.folder, test.originNs);
   }
-  // Block coverage has no times.
-  test.features?.addBlocks(
-    takeCoverage(),
-    Math.min(run.spec.time * 1e3, run.endNs / 1e6) / 2,
-    run.counters.events / 2,
-  );
   const inputs = hostInputsOf(simulation);
-  const features = test.features?.found.toSorted((a, b) => a.ms - b.ms);
+  const features = test.features?.found;
   const { assertions, ...rest } = run;
   return {
     ...rest,

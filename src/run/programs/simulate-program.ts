@@ -25,6 +25,7 @@ export async function simulateProgram(
     coversLines: options.coversLines,
     findsPoints,
     usesCheckpoints: options.usesCheckpoints && !isVerified && !files,
+    sharedUntilMs: options.sharedUntilMs,
   };
   return (isVerified ? runProgramTwice : runProgram)(job, options);
 }

@@ -7,7 +7,6 @@ import { runInNewContext } from 'node:vm';
 import { startWatchdog } from '../../sim/runtime/busy-loop.ts';
 import { installRuntime } from '../../sim/runtime/install.ts';
 import { outside } from '../../sim/runtime/kernel/running.ts';
-import { startCoverage } from '../../sim/runtime/loader/coverage.ts';
 import { sourcesChanged } from '../../sim/runtime/loader/sources.ts';
 import { toSentError } from '../execute/sent-error.ts';
 import type { Branches } from './branching/branches.ts';
@@ -69,7 +68,7 @@ async function branchesFor(job: ProgramJob): Promise<Branches | undefined> {
 
 async function respond(job: ProgramJob): Promise<Response> {
   const { runJob } = await loading;
-  if (sourcesChanged() || (job.findsFeatures && !startCoverage())) return { kind: 'stale' };
+  if (sourcesChanged()) return { kind: 'stale' };
   const usable = await branchesFor(job);
   const branched = await usable?.run(job, isInterrupted);
   if (branched !== undefined) return branched;

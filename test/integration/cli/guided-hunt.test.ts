@@ -26,7 +26,7 @@ describe('dissent hunt --guided @nightly', function () {
     const args = ['--corpus', join(store.path, 'corpus'), '--runs', '24', '--shard'];
     const first = await hunt('first', ...args, '1/2');
     assert.equal(first.exitCode, 0, String(first.stderr));
-    assert.match(String(first.stderr), /guided by [\d\s]+ features; corpus: 0 tests loaded/);
+    assert.match(String(first.stderr), /[\d\s]+ states reached; corpus: 0 tests loaded/);
     const [{ kept }] = first.result.guidance;
     const second = await hunt('second', ...args, '2/2');
     assert.ok(kept > 0);

@@ -29,9 +29,9 @@ export const builtinStrategy: SimulatedStrategy = {
       ? {
           sparse: (seed) => drawBuiltinTest(subject, seed),
           dense: (seed, chooseTrigger) => drawDenseTest(subject, seed, chooseTrigger),
-          // Small limits let the mutants check for unbounded growth.
-          forMutation: (spec) => (isSmall(spec) ? withSmallRetention(spec) : spec),
+          // Small limits let the branches check for unbounded growth.
+          forBranching: (spec) => (isSmall(spec) ? withSmallRetention(spec) : spec),
         }
       : undefined,
-  mutated: withNewFinalChecks,
+  withChecks: (_, spec, random) => withNewFinalChecks(spec, random),
 };

@@ -11,9 +11,10 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { isHarmful, type Sighting } from '../../../run/triggers/observer.ts';
 import type { CrashPointCoverage } from '../../formats/hunt-coverage.ts';
+import { Feedback } from '../feedback.ts';
 import { declaredSpace } from '../generate/declared.ts';
 import { isElectionLayout } from '../generate/focus.ts';
-import { adapterFaultSpace, focusFor, kindsOf } from '../generate/swarm.ts';
+import { adapterFaultSpace, focusFor, kindsOf, roundOf } from '../generate/swarm.ts';
 import { newSymptoms } from '../known/match.ts';
 import type { HuntSubject } from '../subject.ts';
 import { Catalog, cheapest } from './catalog.ts';
@@ -27,11 +28,6 @@ export interface Observed {
   readonly sightings?: readonly Sighting[] | undefined;
 }
 
-interface Started {
-  readonly isDerived: boolean;
-  readonly result: Promise<Observed | undefined>;
-}
-
 /** Tests that only observe, unless points are stored. */
 const warmUp = 6;
 const saveEveryMs = 60_000;
@@ -39,16 +35,13 @@ const saveEveryMs = 60_000;
 const maxAimedEntries = 8;
 
 /**
- * Multiples of the golden ratio spread evenly over every arithmetic progression of seeds, such as a
- * shard or a focus.
+ * A turn that goes to a crash point keeps its focus in the next round. Within a round, multiples of
+ * the golden ratio spread evenly over the shards.
  */
-const isAimed = (seed: number): boolean => ((seed % 2 ** 32) * 0.618_033_988_75) % 1 < 0.5;
-
-/**
- * How many of the latest results a test does without. It does not depend on the number of workers,
- * so neither does the test.
- */
-const lagAt = (tests: number): number => Math.min(128, 2 + Math.floor(tests / 8));
+function isAimed(seed: number, turns: number): boolean {
+  const round = Math.floor(seed / turns);
+  return ((seed % turns) * 0.618_033_988_75 + (round % 2) / 2) % 1 < 0.5;
+}
 
 interface Derived {
   readonly spec: TestSpec;
@@ -77,8 +70,9 @@ export class CrashPointSearch {
   readonly #reported: Catalog;
   readonly #store: PointStore | undefined;
   readonly #inOrder = serial();
-  /** Oldest first. */
-  readonly #unseen: Started[] = [];
+  readonly #feedback = new Feedback<readonly [Observed, isDerived: boolean]>((one) =>
+    this.#learn(...one),
+  );
   #tests: number;
   #savedMs = performance.now();
 
@@ -106,15 +100,14 @@ export class CrashPointSearch {
     const started = await this.#inOrder('', async () => {
       const isDue =
         this.#tests >= warmUp &&
-        isAimed(seed) &&
+        isAimed(seed, roundOf(this.#subject, this.#world).length) &&
         !isElectionLayout(focusFor(this.#subject, this.#world, seed));
-      if (isDue) await this.#learnAllBut(lagAt(this.#tests));
+      if (isDue) await this.#catchUp();
       const derived = isDue ? this.#derive(seed) : undefined;
       const result = derived ? runDerived(derived, run) : run(undefined);
-      const one = { isDerived: derived !== undefined, result };
       this.#tests += 1;
-      this.#unseen.push(one);
-      return one;
+      this.#feedback.add(result.then((one) => one && [one, derived !== undefined]));
+      return { result };
     });
     const observed = await started.result;
     for (const sighting of this.#reported.reachable(observed?.sightings ?? []))
@@ -125,7 +118,7 @@ export class CrashPointSearch {
   /** Stores the points. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#store === undefined) return;
-    await this.#learnAllBut(0);
+    await this.#feedback.catchUp(0);
     this.#store.save([...this.#catalog.points.values()]);
   }
 
@@ -153,12 +146,8 @@ export class CrashPointSearch {
     return { spec, late: armedLate(spec, route, space.t) };
   }
 
-  async #learnAllBut(count: number): Promise<void> {
-    for (const { isDerived, result } of this.#unseen.splice(0, this.#unseen.length - count)) {
-      // The caller of `attempt` gets the error.
-      const observed = await result.catch(() => undefined);
-      if (observed !== undefined) this.#learn(observed, isDerived);
-    }
+  async #catchUp(): Promise<void> {
+    await this.#feedback.catchUp();
     if (performance.now() < this.#savedMs + saveEveryMs) return;
     this.#savedMs = performance.now();
     this.#store?.save([...this.#catalog.points.values()]);

@@ -10,6 +10,7 @@ import { isExcluded } from '../../../run/spec/possible-faults.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type FinalCheck, finalChecks } from '../../../system-kind/tolerance.ts';
+import type { HuntSubject } from '../subject.ts';
 import { type FocusName, foci } from './focus.ts';
 import type { Strategy } from './strategy.ts';
 import { kindsOf } from './swarm.ts';
@@ -59,6 +60,16 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
   return spec.world === 'sim' && isFast && !isLeaderless(spec);
 }
 
+/** The test with those of these checks that apply to it, in place of its own. */
+export function withOnlyChecks(
+  subject: HuntSubject,
+  { finalChecks: _, ...spec }: TestSpec,
+  wanted: readonly FinalCheck[],
+): TestSpec {
+  const chosen = wanted.filter((one) => applies(one, spec, kindsOf(subject, spec.world)));
+  return chosen.length > 0 ? { ...spec, finalChecks: chosen } : spec;
+}
+
 export const withFinalChecks =
   (generate: Strategy['generate']): Strategy['generate'] =>
   (subject, seed) => {
@@ -69,7 +80,6 @@ export const withFinalChecks =
     const { finalChecks: shares = {}, isBrief } = foci[(spec.focus ?? 'anything') as FocusName];
     const chosen = finalChecks
       .filter((one) => random.below(100) < 100 * (shares[one] ?? 0) || one === check)
-      .filter((one) => !isBrief || one === 'failover')
-      .filter((one) => applies(one, spec, kindsOf(subject, spec.world)));
-    return chosen.length > 0 ? { ...spec, finalChecks: chosen } : spec;
+      .filter((one) => !isBrief || one === 'failover');
+    return withOnlyChecks(subject, spec, chosen);
   };

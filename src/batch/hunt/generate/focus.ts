@@ -145,12 +145,11 @@ export const isElectionLayout = (focus: string | undefined): focus is 'elections
  * `sizes`: the cluster sizes that the hunt may use. The turns that do not fit are skipped, so a
  * system with few features spends more of its tests on each.
  */
-export function focusOf(
-  seed: number,
+export function fittingTurns(
   kinds: readonly string[],
   sizes: readonly number[],
   turns: readonly FocusName[],
-): FocusName {
+): readonly FocusName[] {
   const fits = (name: FocusName): boolean => {
     const { needs = [], needsReplicas } = foci[name];
     return (
@@ -158,6 +157,5 @@ export function focusOf(
       (!needsReplicas || Math.max(...sizes) > 2)
     );
   };
-  const fitting = turns.filter(fits);
-  return fitting.at((seed - 1) % fitting.length) ?? 'anything';
+  return turns.filter(fits);
 }

@@ -59,6 +59,15 @@ const transfer: Interference = (_, anchor) => ({
   fault: { kind: 'transfer', overlap: true, once: true },
 });
 
+export const chooseInterference = (random: Random, space: FaultSpace): Interference =>
+  weighted(random, [
+    [heldLink, 2],
+    [heldNode, 3],
+    [lostMessages, 2],
+    [restart, canCrash(space) ? 2 : 0],
+    [transfer, allows(space, 'transfer') ? 2 : 0],
+  ] as const);
+
 /** In election timeouts. Denser faults keep a sequence from reaching its later steps. */
 const longestGap = 7;
 
@@ -72,13 +81,7 @@ export function interference(
   { sequence, fromMs, untilMs }: Span,
 ): readonly Slot[] {
   if (random.below(2) === 0) return [];
-  const generate = weighted(random, [
-    [heldLink, 2],
-    [heldNode, 3],
-    [lostMessages, 2],
-    [restart, canCrash(space) ? 2 : 0],
-    [transfer, allows(space, 'transfer') ? 2 : 0],
-  ] as const);
+  const generate = chooseInterference(random, space);
   const vote = voteOf(space);
   const gapMs = (): number => between(random, 0, longestGap * space.t);
   const slots: Slot[] = [];

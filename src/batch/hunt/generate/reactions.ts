@@ -1,6 +1,6 @@
 /**
  * Reactions: one or a few faults anchored at an event or a time. Triggered entries, dense schedules
- * and mutations consist of them.
+ * and branches consist of them.
  */
 
 import type { Fault } from '#nemesis/index';

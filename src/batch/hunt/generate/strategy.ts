@@ -30,8 +30,8 @@ export interface SimulatedStrategy extends Strategy {
   readonly isCostly: boolean;
   /** Extensions of a guided search, if the hunt may choose the system's options. */
   tuning?(subject: HuntSubject): Tuning | undefined;
-  /** Changes a mutant in a way that keeps its run the same until the workload ends. */
-  mutated?(spec: TestSpec, random: Random): TestSpec;
+  /** Gives a branch final checks: cheap ones, or thorough ones if it has reached a new state. */
+  withChecks(subject: HuntSubject, spec: TestSpec, random: Random, isNovel: boolean): TestSpec;
 }
 
 export interface Tuning {
@@ -42,6 +42,6 @@ export interface Tuning {
    * earlier tests have reached.
    */
   dense(seed: number, chooseTrigger: (random: Random) => Trigger | undefined): TestSpec;
-  /** The test with options under which its mutants can be checked more closely. */
-  forMutation(spec: TestSpec): TestSpec;
+  /** The test with options under which its branches can be checked more closely. */
+  forBranching(spec: TestSpec): TestSpec;
 }

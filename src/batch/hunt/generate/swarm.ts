@@ -11,7 +11,7 @@ import { buildTest, fittingNodes, takesOddValues } from './build.ts';
 import { withDamagedFiles } from './damage.ts';
 import { declaredSpace, toleratedKinds, variedOptions } from './declared.ts';
 import { withElections } from './election-test.ts';
-import { type Focus, type FocusName, foci, focusOf, isElectionLayout } from './focus.ts';
+import { type Focus, type FocusName, fittingTurns, foci, isElectionLayout } from './focus.ts';
 import { withMagnitudes } from './magnitudes.ts';
 import type { Profile } from './profile.ts';
 import { realProfile } from './real-profile.ts';
@@ -141,14 +141,18 @@ function turnsOf({ system }: HuntSubject, world: TestSpec['world']): readonly Fo
   return world === 'sim' ? [...first, ...second] : first;
 }
 
-/** The focus of a seed's test. */
-export const focusFor = (subject: HuntSubject, world: TestSpec['world'], seed: number): FocusName =>
-  focusOf(
-    seed,
+/** The foci of the seeds from 1 on, until they repeat. */
+export const roundOf = (subject: HuntSubject, world: TestSpec['world']): readonly FocusName[] =>
+  fittingTurns(
     kindsOf(subject, world),
     clusterSizes(subject, declaredSpace(subject) ?? {}),
     turnsOf(subject, world),
   );
+
+export function focusFor(subject: HuntSubject, world: TestSpec['world'], seed: number): FocusName {
+  const round = roundOf(subject, world);
+  return round.at((seed - 1) % round.length) ?? 'anything';
+}
 
 /** `settings`: the world, and the parts of the test that only it has. */
 export function generateAdapterTest(

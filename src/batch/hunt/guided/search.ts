@@ -1,38 +1,51 @@
 /**
- * Coverage-guided search, after Mallory (Meng et al., CCS 2023) and model-guided fuzzing (Gulcan et
- * al., OOPSLA 2025): keeps the tests that reached something new, and mutates them from that point
- * on. The same seeds and results, in the same order, give the same tests.
+ * A search with feedback, after Go-Explore (Ecoffet et al., 2021) and Mallory (Meng et al., CCS
+ * 2023). Most seeds generate their own test, and the others branch from a rare state that an
+ * earlier test has reached. The same seeds and results, in the same order, give the same tests.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { independentStream } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import type { Feature } from '../../../sim/feature.ts';
+import type { Attempt, Origin } from '../attempt.ts';
 import { inTimeOrder } from '../generate/compose.ts';
+import { isDiskError } from '../generate/sequence.ts';
 import type { SimulatedStrategy, Tuning } from '../generate/strategy.ts';
+import { newSymptoms } from '../known/match.ts';
+import { measuredMs } from '../protocol-depth.ts';
 import { strategyOf } from '../strategies.ts';
 import type { HuntSubject } from '../subject.ts';
+import { branchesFrom } from './branch.ts';
 import { Corpus } from './corpus.ts';
-import { mutate } from './mutate.ts';
 
-/** Tests that are drawn from their seeds before the first mutation. */
-const warmUp = 24;
-/** Mutations keep a test's options and workload, so only one test in this many is a mutant. */
-const mutantOneIn = 2;
+/** Before this many seeds, every state looks rare. */
+const warmUp = 20;
 /**
- * Where dense tests exist, they reach more than mutants do until about this many tests have run.
+ * About a quarter of the CPU time. Branches find more stalls than generated tests do for the same
+ * cost, and fewer safety violations.
  */
-const early = { tests: 1500, mutantOneIn: 8 } as const;
+const branchingOneIn = 8;
+/** A stored test finds nothing new unless the program has changed. */
+const storedOneIn = 4;
 /**
  * Requests per election timeout in two of three tests that are not dense. Requests take most of the
  * time, and aimed faults need few of them.
  */
 const lightLoad = 4;
-/** Longer schedules are not mutated further. */
+/** Longer schedules get no branches. */
 const entriesMax = 60;
+
+/** What the search needs to know of a finished test. */
+export type Result = Pick<Attempt, 'verdict' | 'spec' | 'features' | 'electionTimeout'>;
+
+/** Runs the branches of one state in turn, until one has a new failure. */
+export type Exploration = <R extends Result>(
+  run: (test: Origin & { readonly spec: TestSpec }) => Promise<R>,
+) => Promise<readonly R[]>;
 
 export class GuidedSearch {
   readonly corpus = new Corpus();
-  readonly #subject: HuntSubject;
+  #subject: HuntSubject;
   readonly #strategy: SimulatedStrategy;
   readonly #tuning: Tuning | undefined;
   readonly #pending: TestSpec[];
@@ -54,42 +67,70 @@ export class GuidedSearch {
     return this.#pending;
   }
 
-  next(seed: number): TestSpec {
-    const random = independentStream(seed, 'guided');
-    if (this.#pending.length > 0 && (this.#tests < warmUp || random.below(2) === 0)) {
-      return this.#pending.splice(random.below(this.#pending.length), 1)[0] as TestSpec;
-    }
-    const isEarly = this.#tests < early.tests && this.#tuning !== undefined;
-    const isDrawn =
-      this.#tests < warmUp || random.below(isEarly ? early.mutantOneIn : mutantOneIn) > 0;
-    const branch = isDrawn ? undefined : this.corpus.choose(random);
-    if (branch !== undefined) {
-      return mutate(random, this.#subject, branch, () => this.corpus.chooseTrigger(random));
-    }
-    return this.draw(seed);
+  /** Whether the seed is meant for branches, which depend on the results so far. */
+  branchesAt(seed: number): boolean {
+    return (
+      this.#tests >= warmUp && independentStream(seed, 'branching').below(branchingOneIn) === 0
+    );
   }
 
-  /**
-   * A test that is not derived from another. Two in three are dense, if the strategy can tune the
-   * system's options.
-   */
-  draw(seed: number): TestSpec {
-    const [subject, tuning] = [this.#subject, this.#tuning];
+  /** Undefined for a seed that has a single test. */
+  exploration(seed: number): Exploration | undefined {
+    const random = independentStream(seed, 'branches');
+    const state = this.branchesAt(seed) ? this.corpus.choose(random) : undefined;
+    if (state === undefined) return undefined;
+    const [subject, noveltyOf] = [this.#subject, this.corpus.novelty()];
+    const sharedUntilMs = state.feature.ms;
+    return async (run) => {
+      const results = [];
+      let best: { readonly novelty: number; readonly spec?: TestSpec } = { novelty: 0 };
+      for (const spec of branchesFrom(random, subject, state)) {
+        const result = await run({ seed, spec, sharedUntilMs });
+        const features = result.features?.filter(({ ms }) => ms >= sharedUntilMs) ?? [];
+        results.push({ ...result, features });
+        if (newSymptoms(result.verdict).length > 0) return results;
+        const novelty = result.verdict.kind === 'passed' ? noveltyOf(features) : 0;
+        if (novelty > best.novelty) best = { novelty, spec };
+      }
+      const spec = best.spec && this.#strategy.withChecks(subject, best.spec, random, true);
+      if (spec === undefined || isDeepStrictEqual(spec, best.spec)) return results;
+      return [...results, { ...(await run({ seed, spec, sharedUntilMs })), features: [] }];
+    };
+  }
+
+  /** The single test of a seed. Undefined if it is the one that the seed generates. */
+  next(seed: number): TestSpec | undefined {
+    const random = independentStream(seed, 'guided');
+    const isStored = this.#pending.length > 0 && random.below(storedOneIn) === 0;
+    this.#tests += 1;
+    if (isStored) return this.#pending.splice(random.below(this.#pending.length), 1)[0];
+    return this.#tuning && this.#tuned(seed, this.#tuning);
+  }
+
+  /** Two in three are dense. */
+  #tuned(seed: number, tuning: Tuning): TestSpec {
     const random = independentStream(seed, 'guided/draw');
-    if (tuning !== undefined && random.below(3) > 0) {
-      return tuning.dense(seed, (from) => this.corpus.chooseTrigger(from));
-    }
-    const plain = tuning?.sparse(seed) ?? this.#strategy.generate(subject, seed);
+    if (random.below(3) > 0) return tuning.dense(seed, (from) => this.corpus.chooseTrigger(from));
+    const plain = tuning.sparse(seed);
     const spec = { ...plain, schedule: inTimeOrder(plain.schedule) };
     if (random.below(3) === 0) return spec;
-    const { t } = this.#strategy.faultSpace(subject, spec);
-    const rate = subject.rate ?? Math.min(spec.rate, Math.ceil((1000 * lightLoad) / t));
-    return { ...(tuning?.forMutation(spec) ?? spec), rate };
+    const { t } = this.#strategy.faultSpace(this.#subject, spec);
+    const rate = this.#subject.rate ?? Math.min(spec.rate, Math.ceil((1000 * lightLoad) / t));
+    return { ...tuning.forBranching(spec), rate };
   }
 
-  /** For tests that did not fail: the mutants of one that did would find the same failure again. */
-  learn(spec: TestSpec, features: readonly Feature[]): void {
-    this.#tests += 1;
-    if (spec.schedule.length <= entriesMax) this.corpus.add(spec, features);
+  learn({ spec, verdict, features = [], electionTimeout }: Result): void {
+    const electionTimeoutMs = measuredMs(electionTimeout);
+    if (electionTimeoutMs) this.#subject = { ...this.#subject, electionTimeoutMs };
+    // The branches of a failed or inconclusive test would end in the same way.
+    const isUsable = verdict.kind === 'passed' || verdict.kind === 'idle';
+    if (!isUsable || spec === undefined || spec.schedule.length > entriesMax) return;
+    // After such a fault, a correct cluster may not survive a further crash.
+    const damaging = spec.schedule.filter((one) => one.fault.kind === 'damage' || isDiskError(one));
+    const untilMs = Math.min(...damaging.map(({ at }) => at));
+    this.corpus.add(
+      spec,
+      features.filter(({ ms }) => ms < untilMs),
+    );
   }
 }

@@ -93,11 +93,11 @@ function workloadInputs(job: ProgramJob): unknown {
   ];
 }
 
-/** Retries and turns depend on the whole schedule, and features on the number of events. */
-const isAmendable = ({ spec, findsFeatures }: ProgramJob): boolean =>
+/** Retries and turns depend on the whole schedule. */
+const isAmendable = ({ spec }: ProgramJob): boolean =>
   spec.nemesis.length === 0 &&
   spec.schedule.length <= amendableEntriesMax &&
-  !(spec.inTurn || spec.openLoop || findsFeatures);
+  !(spec.inTurn || spec.openLoop);
 
 /** The earliest time at which two lists differ. `timeOf` gives it for unequal elements. */
 function firstDifference<T extends { readonly at: number }>(

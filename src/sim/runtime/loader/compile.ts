@@ -12,7 +12,6 @@ import { compileFunction } from 'node:vm';
 import type { TransformFailure, TransformOptions } from 'esbuild';
 import { refuse } from '../kernel/escapes.ts';
 import { outside } from '../kernel/running.ts';
-import { coverageSuffix } from './coverage.ts';
 import { readText } from './sources.ts';
 import { registerFile } from './stacks.ts';
 import { transformCached } from './transform-cache.ts';
@@ -82,7 +81,7 @@ function toFunction(file: string, source: string, options: TransformOptions, nam
     'Promise.resolve().then(() => (__import('.padEnd(found.length),
   );
   registerFile(file, map);
-  const run = compileFunction(code + coverageSuffix() + dataUrl(map), names, {
+  const run = compileFunction(code + dataUrl(map), names, {
     filename: file,
   }) as Compiled['run'];
   return { run, code };
@@ -143,7 +142,7 @@ function compileCommon(file: string, source: string): Compiled {
     return { ...common, run: toFunction(file, source, { treeShaking: false }, commonNames).run };
   }
   registerFile(file, undefined);
-  const run = compileFunction(source + coverageSuffix(), commonNames, {
+  const run = compileFunction(source, commonNames, {
     filename: file,
   }) as Compiled['run'];
   return { ...common, run };

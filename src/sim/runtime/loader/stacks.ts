@@ -13,10 +13,6 @@ export function registerFile(file: string, sourceMap: string | undefined): void 
   files.set(file, sourceMap);
 }
 
-export const hasProgramFiles = (): boolean => files.size > 0;
-
-export const isProgramFile = (file: string): boolean => files.has(file);
-
 /** The frame as V8 prints it, with the original position. */
 function describeFrame(site: NodeJS.CallSite): string {
   const text = (site as { toString(): string }).toString();
