@@ -8,6 +8,7 @@ import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { voteOf } from './election-sequences.ts';
 import type { Span } from './layouts.ts';
+import { crashAfterSnapshot } from './recovery-sequences.ts';
 import {
   type Anchor,
   afterwards,
@@ -72,15 +73,19 @@ export const chooseInterference = (random: Random, space: FaultSpace): Interfere
 const longestGap = 7;
 
 /**
- * For half of the sequences: faults of one kind between these times, some of them at votes. They
- * count as part of that sequence, so that shrinking removes them with it.
+ * For half of the sequences: faults of one kind between these times, some of them at votes. Some
+ * others get a crash after the next snapshot. All count as part of that sequence, so that shrinking
+ * removes them with it.
  */
 export function interference(
   random: Random,
   space: FaultSpace,
   { sequence, fromMs, untilMs }: Span,
 ): readonly Slot[] {
-  if (random.below(2) === 0) return [];
+  if (random.below(2) === 0) {
+    const crashes = random.below(2) === 0 ? crashAfterSnapshot(random, fromMs + 1, space) : [];
+    return crashes.map((slot) => ({ ...slot, sequence }));
+  }
   const generate = chooseInterference(random, space);
   const vote = voteOf(space);
   const gapMs = (): number => between(random, 0, longestGap * space.t);

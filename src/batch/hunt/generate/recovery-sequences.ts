@@ -3,6 +3,7 @@
  * so several of them end by making the cluster depend on that node.
  */
 
+import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import {
   type Anchor,
@@ -127,6 +128,23 @@ export const longOutage = relative((random, { t, nodes, endMs = 0 }) => {
   ];
 });
 
+/**
+ * A crash just after a node has installed and acknowledged a snapshot. Its next sync would hide
+ * what it has not persisted. Without that event, a rename is the likely sign.
+ */
+export function crashAfterSnapshot(
+  random: Random,
+  at: number,
+  { triggers, t }: FaultSpace,
+): Slot[] {
+  const on =
+    triggers.find(({ event }) => event === 'snapshotInstalled') ??
+    triggers.find(({ disk }) => disk === 'rename');
+  if (on === undefined) return [];
+  const delayed = { ...on, delay: logUniform(random, 1, t / 5) };
+  return [{ at, on: delayed, for: 10, fault: crash(random), target: triggerTarget }];
+}
+
 /** A node falls behind, catches up, perhaps restarts from what it has received, and then leads. */
 export const catchUpAndLead = relative((random, space) => {
   const { t } = space;
@@ -145,7 +163,7 @@ export const catchUpAndLead = relative((random, space) => {
       fault: crash(random),
       target,
     });
-  }
+  } else if (random.below(2) === 0) slots.push(...crashAfterSnapshot(random, endOf(slots), space));
   return [...slots, ...promote(random, { at: endOf(slots) + 2 * t, target }, space)];
 });
 

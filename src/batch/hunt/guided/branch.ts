@@ -16,6 +16,7 @@ import { chooseInterference } from '../generate/interference.ts';
 import { reactionAt } from '../generate/layouts.ts';
 import {
   type Anchor,
+  afterwards,
   between,
   crash,
   isDiskError,
@@ -36,7 +37,7 @@ const branchesPerState = 4;
 /**
  * In election timeouts. The branches of a state end together, or they could share no checkpoint.
  */
-const lengths = [0.5, 2, 4, 7];
+const lengths = [0.5, 1.5, 3, 5];
 
 function anchorAt({ ms, node, on }: Feature, { nodes }: FaultSpace): Anchor {
   if (on !== undefined) return { at: Math.max(0, ms - armingMs), on, target: triggerTarget };
@@ -47,8 +48,9 @@ function anchorAt({ ms, node, on }: Feature, { nodes }: FaultSpace): Anchor {
 function faultsAt(random: Random, anchor: Anchor, space: FaultSpace): readonly Slot[] {
   const { t } = space;
   const target = pick(random, [anchor.target, anchor.target, 'all']);
+  const soon = pick(random, [anchor, afterwards(anchor, logUniform(random, 1, t / 5))]);
   return weighted<() => readonly Slot[]>(random, [
-    [() => [{ ...anchor, target, for: logUniform(random, 1, t), fault: crash(random) }], 3],
+    [() => [{ ...soon, target, for: logUniform(random, 1, t), fault: crash(random) }], 3],
     [() => [{ ...anchor, for: between(random, t, 4 * t), fault: isolate }], 1],
     [() => [chooseInterference(random, space)(random, anchor, space)], 4],
     [() => reactionAt(random, anchor, space), 2],

@@ -47,7 +47,7 @@ function sample<T>(random: Random, all: readonly T[], weightOf: (one: T) => numb
 const rarityOf = ({ contexts }: Label): number => (contexts.get(0)?.visits ?? 1) ** -0.75;
 
 /** The cost of tests varies a hundredfold, so cheap ones are preferred. */
-const worthOf = ({ visits, work }: Reached): number => (visits * work) ** -2;
+const worthOf = ({ visits, work }: Reached): number => visits ** -3 / work;
 
 export class Corpus {
   readonly #labels = new Map<string, Label>();
