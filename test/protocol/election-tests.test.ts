@@ -3,12 +3,16 @@
 import assert from 'node:assert/strict';
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { independentStream } from '#packages/core/random/random';
 import { huntSummary } from '#reports/hunt/console';
 import { huntResultSchema, merge } from '#src/batch/formats/hunt-result';
 import { electionTimeoutFor, isUnsafe } from '#src/batch/hunt/election-timeout';
+import { place } from '#src/batch/hunt/generate/compose';
+import { electionSpace } from '#src/batch/hunt/generate/election-test';
 import { familyOf } from '#src/batch/hunt/generate/sequences';
 import { hunt } from '#src/batch/hunt/hunt';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
+import { withFewerFaults } from '#src/batch/hunt/shrink/fewer-faults';
 import { drawTest, strategyOf } from '#src/batch/hunt/strategies';
 import { searchSpace } from '#src/batch/hunt/tested';
 import { simulate } from '#src/run/execute/simulate';
@@ -42,7 +46,8 @@ describe('election tests', () => {
         [{ system: 'maelstrom', systemOptions: { bin: './node' } }, []],
       ]) {
         const tests = electionTests(subject, world);
-        assert.ok(tests.length >= 30 && tests.length <= 45, `${tests.length} of 120`);
+        const share = world === 'sim' ? 1 / 2 : 1 / 3;
+        assert.ok(Math.abs(tests.length / 120 - share) < 0.09, `${tests.length} of 120`);
         for (const spec of tests) refuseUnobservable(spec);
         const entries = entriesOf(tests);
         assert.deepEqual(new Set(entries.flatMap(({ on }) => on?.event ?? [])), new Set(events));
@@ -105,7 +110,19 @@ describe('election tests', () => {
   });
 
   it('depose the leader during the operations that a system tolerates', () => {
-    const entries = entriesOf(electionTests({ system: 'etcd' }, 'sim', 200));
+    const subject = { system: 'etcd' };
+    const space = electionSpace(drawTest(subject, 4), subject, [
+      'partition',
+      'transfer',
+      'membership',
+    ]);
+    const random = independentStream(1, 'test');
+    const entries = Array.from({ length: 20 }).flatMap((_, i) =>
+      place('interrupted-operation', random, {
+        ...space,
+        anchor: { at: i * 1e5, target: 'leader' },
+      }),
+    );
     const operations = entries.filter(({ fault }) => /transfer|membership/.test(fault.kind));
     assert.equal(new Set(operations.map(({ fault }) => fault.kind)).size, 2);
     for (const operation of operations) {
@@ -157,6 +174,22 @@ describe('election tests', () => {
       return assert.notEqual((await verdictOf(spec, 'correct')).by, 'invariant');
     }
     assert.fail('no test found it');
+  });
+
+  it('shrink a long succession of leaders to a short one that still unfolds', async () => {
+    const subject = { system: 'elect', workload: 'register', nodes: 3, nemesis: ['partition'] };
+    const long = electionTests(subject).find(({ schedule }) =>
+      schedule.every(({ on }, i) => (on?.count ?? 0) === i),
+    );
+    assert.ok(long.schedule.length > 10);
+    const short = withFewerFaults({ ...long, operations: [] }, undefined, 0)
+      .take(10)
+      .find(({ schedule }) => schedule.length === 3);
+    const faultsOf = (schedule) => schedule.map(({ fault, until }) => [fault, until]);
+    assert.deepEqual(faultsOf(short.schedule), faultsOf(long.schedule.slice(-3)));
+    assert.ok(short.time < long.time / 2);
+    const { faults } = await simulate(short);
+    assert.deepEqual(new Set(faults.map(({ outcome }) => outcome.kind)), new Set(['installed']));
   });
 
   it('let every second client outwait a fault', async () => {

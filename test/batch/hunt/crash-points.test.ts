@@ -12,6 +12,7 @@ import { callName } from '#packages/faulty-folder/model/calls';
 import { Catalog, cheapest } from '#src/batch/hunt/crash-points/catalog';
 import { crashPointSearchOf } from '#src/batch/hunt/crash-points/search';
 import { costOf } from '#src/batch/hunt/generate/cost';
+import { roundOf } from '#src/batch/hunt/generate/swarm';
 import { drawTest } from '#src/batch/hunt/strategies';
 
 const subject = { system: 'etcd', workload: 'register', nodes: 3, nemesis: ['kill'] };
@@ -64,6 +65,21 @@ describe('the crash point search', () => {
       assert.ok(derived.every(({ time }) => time === 9));
     }
     assert.equal(crashPointSearchOf({ ...subject, nemesis: ['pause'] }, 'sim', {}), undefined);
+  });
+
+  it('leaves each focus a test in any two rounds of seeds', async () => {
+    const of = { system: 'etcd', workload: 'register' };
+    const round = roundOf(of, 'sim');
+    await using search = crashPointSearchOf(of, 'sim', {});
+    const spec = drawTest(of, 1);
+    const generated = new Set();
+    for (const seed of seeds(3 * round.length)) {
+      await search.attempt(seed, async (given) => {
+        if (!given && seed > round.length) generated.add(seed % round.length);
+        return { spec, verdict: { kind: 'passed' }, sightings: sightingsOf(spec) };
+      });
+    }
+    assert.equal(generated.size, round.length);
   });
 
   it('derives nothing from a failed test', async () => {

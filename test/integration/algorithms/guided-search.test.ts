@@ -1,13 +1,13 @@
 /**
- * The parts of a guided search: features, the corpus, and mutations that keep the start of a run.
+ * The parts of a guided search: features, the corpus, and branches that keep the start of a run.
  */
 
 import assert from 'node:assert/strict';
 import { independentStream } from '#packages/core/random/random';
 import { drawDenseTest } from '#src/batch/hunt/builtin/dense';
 import { inTimeOrder } from '#src/batch/hunt/generate/compose';
+import { branchesFrom } from '#src/batch/hunt/guided/branch';
 import { Corpus } from '#src/batch/hunt/guided/corpus';
-import { mutate } from '#src/batch/hunt/guided/mutate';
 import { GuidedSearch } from '#src/batch/hunt/guided/search';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
@@ -64,7 +64,7 @@ describe('a corpus', () => {
   });
 });
 
-describe('a mutated test', () => {
+describe('a branch', () => {
   for (const system of ['raft', 'caspaxos']) {
     it(`of ${system} repeats the run up to the chosen feature, and then differs`, async () => {
       const subject = { system, nemesis: ['kill', 'partition', 'power-loss'] };
@@ -74,11 +74,9 @@ describe('a mutated test', () => {
       const feature = before[Math.floor(before.length / 2)];
       const earlier = (features) =>
         features.filter(({ ms }) => ms < feature.ms).map((one) => [keyOf(one), one.ms]);
-      for (let seed = 0; seed < 5; seed += 1) {
-        const random = independentStream(seed, 'test');
-        const mutant = mutate(random, subject, { spec, feature }, () => ({ disk: 'fsync' }));
-        assert.ok(mutant.schedule.every(({ fault }) => subject.nemesis.includes(fault.kind)));
-        const after = await featuresOf(mutant);
+      for (const branch of branchesFrom(independentStream(1, 'test'), subject, { spec, feature })) {
+        assert.ok(branch.schedule.every(({ fault }) => subject.nemesis.includes(fault.kind)));
+        const after = await featuresOf(branch);
         assert.deepEqual(earlier(after), earlier(before));
         assert.ok(after.some((one) => keyOf(one) === keyOf(feature)));
         assert.notDeepEqual(after, before);
@@ -133,23 +131,20 @@ describe('a guided search', () => {
     const systemOptions = { electionTimeoutMs: 200, keptEntries: 100 };
     const search = new GuidedSearch({ system: 'raft', systemOptions });
     for (let seed = 0; seed < 10; seed += 1) {
-      assert.partialDeepStrictEqual(search.next(seed).systemOptions, systemOptions);
+      assert.partialDeepStrictEqual(
+        (search.next(seed) ?? drawTest({ system: 'raft', systemOptions }, seed)).systemOptions,
+        systemOptions,
+      );
     }
   });
 
-  it('runs stored tests first, each once, and then new tests and a growing share of mutants', () => {
+  it('runs each stored test once, between new ones', () => {
     const stored = [specOf([]), { ...specOf([]), seed: 8 }];
     const search = new GuidedSearch({ system: 'raft' }, stored);
-    const tests = Array.from({ length: 1700 }, (_, i) => {
-      const spec = search.next(1000 + i);
-      search.learn(spec, [{ label: 'becomeLeader', context: 0, cost: i, ms: 200 }]);
-      return spec;
-    });
-    assert.deepEqual(new Set(tests.slice(0, 2)), new Set(stored));
-    assert.ok(!tests.slice(2).some((spec) => stored.includes(spec)));
-    const mutantsIn = (some) => some.filter(({ seed }) => seed === tests[0].seed).length;
-    const [early, late] = [mutantsIn(tests.slice(50, 250)), mutantsIn(tests.slice(-200))];
-    assert.ok(early > 8 && early < 50, `${early} of 200`);
-    assert.ok(late > 70 && late < 130, `${late} of 200`);
+    const seeds = Array.from({ length: 50 }, (_, i) => search.next(1000 + i).seed);
+    assert.deepEqual(
+      seeds.filter((seed) => seed < 1000).toSorted((a, b) => a - b),
+      [7, 8],
+    );
   });
 });

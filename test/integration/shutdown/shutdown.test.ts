@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { executableIn } from '#packages/core/executable';
 import { firingInWords } from '#reports/kit/fault-sentence';
 import { eventsInHistory } from '#reports/run/history-events';
+import { strategyOf } from '#src/batch/hunt/strategies';
 import { runTest } from '#src/run/run-test';
 import { buildSpec, type TestRequest } from '#src/run/spec/build-spec';
 import { lackHere } from '#src/run/spec/possible-faults';
@@ -129,6 +130,17 @@ for (const world of ['sim', 'real'] as const) {
       const point = { on: { before: 'fsync log', after: 'truncate log' }, target: 'trigger' };
       const schedule = [sigterm(), entry(0, { kind: 'power-loss' }, point)];
       return check('rewrites', schedule, 0, /^killed by another fault/);
+    });
+
+    it(`is part of the tests that a hunt generates${nightly}`, async () => {
+      const system = await loadSystemFile(fixture('store.yaml'));
+      const systemOptions = { mode: 'segfaults', program: join(store, 'server') };
+      const load = { workload: 'register', nodes: 1, rate: 20, time: 3 };
+      const subject = { system, systemOptions, nemesis: ['kill'], ...load };
+      const spec = Array.from({ length: 60 }, (_, i) =>
+        strategyOf(system, world).generate(subject, i + 1),
+      ).find(({ schedule }) => schedule[0]?.fault.graceMs > 1000);
+      assert.match((await runTest(spec, { store })).results.reasons.join(), /SIGSEGV/);
     });
 
     it('stops Maelstrom nodes that run on Node', () => {

@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { scriptOf } from '#packages/core/generator/script';
+import { independentStream } from '#packages/core/random/random';
+import { branchesFrom } from '#src/batch/hunt/guided/branch';
 import { SimWorker } from '#src/run/programs/worker';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
@@ -44,8 +46,18 @@ function startWorker(env = {}) {
   const worker = new SimWorker();
   process.env = given;
   const pid = childrenOf(process.pid).find((one) => !before.includes(one));
-  const run = (spec, usesCheckpoints = true, signal?: AbortSignal) =>
-    worker.run({ spec, stopsAtCrash: true, findsPoints: true, usesCheckpoints }, { signal });
+  const run = (spec, usesCheckpoints = true, signal?: AbortSignal, more = {}) =>
+    worker.run(
+      {
+        spec,
+        stopsAtCrash: true,
+        findsPoints: true,
+        findsFeatures: true,
+        usesCheckpoints,
+        ...more,
+      },
+      { signal },
+    );
   const named = (name: string) => treeOf(pid).filter((one) => statusOf(one).includes(name));
   return {
     pid,
@@ -60,8 +72,8 @@ function startWorker(env = {}) {
   };
 }
 
-const resultOf = ({ traceHash, spec, history, faults, probes, sightings, logs }) =>
-  ({ traceHash, spec, history, faults, probes, sightings, logs }) as const;
+const resultOf = ({ traceHash, spec, history, faults, probes, sightings, features, logs }) =>
+  ({ traceHash, spec, history, faults, probes, sightings, features, logs }) as const;
 
 describe('checkpoints', function () {
   // Beside the release checks, the gate runs this file up to twenty times slower.
@@ -106,6 +118,17 @@ describe('checkpoints', function () {
 
   it('continue with other faults, durations and seeds, and share no memory', () =>
     compareRelatives(base));
+
+  it("are saved by a search's first branch, for the others", async () => {
+    const spec = { ...base, seed: 31, schedule: [], time: 3, rate: 30 };
+    const feature = { ms: 2000, node: 'n1' };
+    const subject = { system: base.system, nemesis: ['kill', 'pause'] };
+    const [first, second] = branchesFrom(independentStream(1, 'test'), subject, { spec, feature });
+    await worker.run(first, true, undefined, { sharedUntilMs: feature.ms });
+    const branch = await worker.run(second);
+    assert.ok(branch.branchedAtNs - branch.originNs > 1.8e9);
+    assert.deepEqual(resultOf(branch), resultOf(await worker.run(second, false)));
+  });
 
   it('continue with other scripted operations', async () => {
     const { history } = await worker.run(base);

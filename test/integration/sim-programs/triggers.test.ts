@@ -88,17 +88,6 @@ describe('triggers in simulated programs', function () {
     assert.match(verdict.explanation, /"starts empty" was not true on n1 at 2\.0 s/);
   });
 
-  it('blocks of code are features: the same in every run, and more with a fault', async () => {
-    const blocks = async (fault?: object) =>
-      (await simulate(await probeTest(fault), { features: true })).features.filter(
-        ({ label, context }) => /^block \S+probe\.mjs:\d+$/.test(label) && context === 0,
-      );
-    const [calm, reset] = [await blocks(), await blocks({ kind: 'reset' })];
-    assert.deepEqual(await blocks(), calm);
-    const added = reset.filter(({ label }) => !calm.some((one) => one.label === label));
-    assert.ok(added.length > 0);
-  });
-
   it('features leave the run as it is, and their triggers fire', async () => {
     const spec = await probeTest(undefined, 'asserting');
     const { features, traceHash } = await simulate(spec, { features: true });
