@@ -13,7 +13,7 @@ export class Feedback<Result> {
     this.#learn = learn;
   }
 
-  /** A rejection is ignored, because whoever started the test gets the error. */
+  /** A rejection is ignored, because the caller also awaits the result. */
   add(result: Promise<Result | undefined>): void {
     this.#tests += 1;
     this.#unseen.push(result.catch(() => undefined));

@@ -63,9 +63,10 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
 /** The test with those of these checks that apply to it, in place of its own. */
 export function withOnlyChecks(
   subject: HuntSubject,
-  { finalChecks: _, ...spec }: TestSpec,
+  test: TestSpec,
   wanted: readonly FinalCheck[],
 ): TestSpec {
+  const { finalChecks: _, ...spec } = test;
   const chosen = wanted.filter((one) => applies(one, spec, kindsOf(subject, spec.world)));
   return chosen.length > 0 ? { ...spec, finalChecks: chosen } : spec;
 }

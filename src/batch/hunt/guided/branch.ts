@@ -69,7 +69,7 @@ function healedAt(random: Random, entry: ScheduleEntry, ms: number): ScheduleEnt
  */
 function spaceOf(subject: HuntSubject, spec: TestSpec): FaultSpace {
   const space = strategyOf(spec.system, 'sim').faultSpace(subject, spec);
-  const faults = space.faults.filter(({ onlyByName, spares }) => !onlyByName && !spares);
+  const faults = space.faults.filter((one) => !one.onlyByName && one.spares === undefined);
   return { ...space, faults, t: subject.electionTimeoutMs ?? space.t };
 }
 

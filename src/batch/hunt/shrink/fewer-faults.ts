@@ -78,7 +78,8 @@ function sequenceCuts(test: ScriptedTest, shownMs: number | undefined): Cut[] {
  * removed. These cuts keep its last few links, and count the elections from the first of them.
  */
 function successionCuts(test: ScriptedTest): Cut[] {
-  const countOf = ({ on }: ScheduleEntry): number => (on?.event === elected.event && on.count) || 0;
+  const countOf = ({ on }: ScheduleEntry): number =>
+    (on?.event === elected.event && on?.count) || 0;
   const last = Math.max(0, ...test.schedule.map(countOf));
   const { at: fromMs = 0 } = test.schedule.find((one) => countOf(one) === last) ?? {};
   const isLink = ({ at, sequence }: ScheduleEntry): boolean =>
