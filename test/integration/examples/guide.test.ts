@@ -23,8 +23,6 @@ describe('the guide', () => {
         markdown
           .replaceAll('$HOME/dissent', home)
           .replace(/^voter=n\d/m, `voter=${voter}`)
-          // The previous chapter has run all variations of the same repros.
-          .replace('.args(["replay"])', '.args(["replay", "--variations", "2"])')
           // The budget is in real time, and beside the other tests this gets a fraction of a core.
           .replace(/^dissent shrink .*/gm, '$& --time-budget 15m'),
       );
