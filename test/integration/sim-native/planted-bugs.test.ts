@@ -49,7 +49,7 @@ describe('planted protocol bugs @nightly', () => {
         ...limits,
       });
       assert.equal(failures.length, 1, `${bug} was missed`);
-      const { spec } = await readRepro(failures[0].repro);
+      const { spec } = readRepro(failures[0].repro);
       const control = { ...spec, systemOptions: { ...spec.systemOptions, bug: 'none' } };
       assert.notEqual((await runInMemory(control)).verdict.kind, 'failed', bug);
       used[bug] = Math.round(virtualSeconds);
