@@ -120,7 +120,7 @@ export class StrikeLog {
   #recorded(): World {
     const world = this.#world;
     const { links, clients, processes, clocks } = world;
-    const { terminate } = processes;
+    const shutDown = this.#shutDown.bind(this);
     const after = <T>(done: Promise<T>, record: () => void): Promise<T> =>
       done.then((seen) => {
         record();
@@ -160,10 +160,13 @@ export class StrikeLog {
       processes: {
         kill: (owner, node, unsynced) =>
           after(processes.kill(owner, node, unsynced), () => this.#begin(owner, 'killed', [node])),
-        terminate:
-          terminate &&
-          ((owner, node, graceMs) =>
-            this.#shutDown(owner, node, () => terminate(owner, node, graceMs))),
+        get terminate(): World['processes']['terminate'] {
+          const { terminate } = processes;
+          return (
+            terminate &&
+            ((owner, node, graceMs) => shutDown(owner, node, () => terminate(owner, node, graceMs)))
+          );
+        },
         pause: (owner, node) =>
           after(processes.pause(owner, node), () => this.#begin(owner, 'paused', [node])),
         release: (owner) =>
