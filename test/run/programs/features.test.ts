@@ -3,21 +3,21 @@ import fc from 'fast-check';
 import { ProgramFeatures } from '#src/run/programs/features';
 
 function featuresOf(lines: string[]) {
-  const features = new ProgramFeatures();
-  for (const [ms, text] of lines.entries())
-    features.add({ node: 'n1', source: 'log', text }, ms, ms);
+  const features = new ProgramFeatures({ isUp: () => true, isOpen: () => true });
+  for (const [ms, text] of lines.entries()) features.add({ node: 'n1', source: 'log', text }, ms);
   return features.found;
 }
 
 describe("the coverage features of a program's log", () => {
-  it('mask numbers and IDs, and include the preceding line as context', () => {
+  it('mask numbers and IDs, and include the state and the preceding line as context', () => {
     const found = featuresOf(['n1 leads term 4', 'vote 9f-c2', 'n3 leads term 17', 'vote 1']);
     assert.deepEqual(
       found.map(({ label, context, ms }) => [label, context !== 0, ms]),
       [
         ['log # leads term #', false, 0],
+        ...Array(3).fill(['log # leads term #', true, 0]),
         ['log vote #', false, 1],
-        ['log vote #', true, 1],
+        ...Array(4).fill(['log vote #', true, 1]),
         ['log # leads term #', true, 2],
       ],
     );
