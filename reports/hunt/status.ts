@@ -51,7 +51,7 @@ function describe(progress: HuntProgress): string {
     rateText(seconds > 0 ? runs / seconds : 0),
     // Real hunts have no virtual time.
     ...(virtualSeconds > 0 ? [`${duration(virtualSeconds * 1000)} of virtual time`] : []),
-    ...(progress.features === undefined ? [] : [plural(progress.features, 'state')]),
+    ...(progress.features ? [plural(progress.features, 'state')] : []),
     failures === 0 ? `no ${failure}` : plural(failures, failure),
     ...(known > 0 ? [`${known} known`] : []),
     ...(shrinking > 0 ? [`shrinking ${shrinking}${triedText(tried)}`] : []),

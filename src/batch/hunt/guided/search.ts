@@ -101,7 +101,8 @@ export class GuidedSearch {
   /** The single test of a seed. Undefined if it is the one that the seed generates. */
   next(seed: number): TestSpec | undefined {
     const random = independentStream(seed, 'guided');
-    const isStored = this.#pending.length > 0 && random.below(storedOneIn) === 0;
+    // The first test has run already, in the check of determinism.
+    const isStored = this.#tests > 0 && this.#pending.length > 0 && random.below(storedOneIn) === 0;
     this.#tests += 1;
     if (isStored) return this.#pending.splice(random.below(this.#pending.length), 1)[0];
     return this.#tuning && this.#tuned(seed, this.#tuning);
