@@ -31,8 +31,8 @@ export const Elf64_Sym = struct({
   st_name: u32, st_info: u8, st_other: u8, st_shndx: u16, st_value: i64, st_size: i64,
 });
 
-/** `r_info` is split into its halves. */
-export const Elf64_Rela = struct({ r_offset: i64, r_type: u32, r_sym: u32, r_addend: i64 });
+/** The upper half of `r_info` is the index of the symbol. */
+export const Elf64_Rela = struct({ r_offset: i64, r_info: i64, r_addend: i64 });
 
 export const Elf64_Dyn = struct({ d_tag: i64, d_un: i64 });
 

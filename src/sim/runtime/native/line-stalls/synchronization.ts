@@ -25,7 +25,7 @@ function targetsIn(elf: ElfFile, functions: readonly FunctionSymbol[]): Readonly
   const jumps = Elf64_Rela.decodeAll(read('.rela.plt')).sort((a, b) => a.r_offset - b.r_offset);
   const plt = elf.sections.get('.plt.sec') ?? elf.sections.get('.plt');
   for (const [i, one] of [...jumps, ...Elf64_Rela.decodeAll(read('.rela.dyn'))].entries()) {
-    const name = stringAt(names, symbols[one.r_sym]?.st_name ?? 0);
+    const name = stringAt(names, symbols[Math.floor(one.r_info / 2 ** 32)]?.st_name ?? 0);
     if (name === '' ? !targets.has(one.r_addend) : !isOperation(name)) continue;
     targets.add(one.r_offset);
     if (plt && i < jumps.length)
