@@ -66,7 +66,7 @@ describe('reports: campaign report in a browser', function () {
     const guidance = [{ features: 1500, loaded: 0, kept: 9, curve }];
     const page = await open(campaign({ hunts: [huntOf({ guidance })] }), 1200);
     const label = await page.locator('#features').getByRole('img').getAttribute('aria-label');
-    assert.match(label, /^Up to 1\s500 features in /);
+    assert.match(label, /^Up to 1\s500 states in /);
     const heights = await page.evaluate(
       "[...document.querySelectorAll('#features .system-0 path')].map((one) => one.getBBox().height)",
     );
