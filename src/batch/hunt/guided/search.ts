@@ -21,8 +21,8 @@ import { Corpus } from './corpus.ts';
 /** Before this many seeds, every state looks rare. */
 const warmUp = 20;
 /**
- * About a quarter of the CPU time. Branches find more stalls than generated tests do for the same
- * cost, and fewer safety violations.
+ * At most a quarter of the CPU time. Short branches expose stalls, but most safety violations need
+ * the longer schedules of generated tests.
  */
 const branchingOneIn = 8;
 /** A stored test finds nothing new unless the program has changed. */
