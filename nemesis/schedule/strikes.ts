@@ -23,6 +23,12 @@ export interface Strike {
   readonly outcome?: string;
 }
 
+const after = <T>(done: Promise<T>, record: () => void): Promise<T> =>
+  done.then((seen) => {
+    record();
+    return seen;
+  });
+
 interface Open extends Strike {
   endNs: number;
   outcome?: string;
@@ -121,11 +127,6 @@ export class StrikeLog {
     const world = this.#world;
     const { links, clients, processes, clocks } = world;
     const shutDown = this.#shutDown.bind(this);
-    const after = <T>(done: Promise<T>, record: () => void): Promise<T> =>
-      done.then((seen) => {
-        record();
-        return seen;
-      });
     return {
       get nodes() {
         return world.nodes;
