@@ -194,6 +194,7 @@ async function start(
     linkTraffic: () => bytesCarried(cluster.evidence),
     statuses: () => statuses(cluster),
     patternMatches: () => program.recorder.matches,
+    loggedProgress: () => new Map(program.recorder.progress),
     hasLog: withLog.length === nodes.length,
     proxy: cluster.proxy,
     ...(built?.version && { version: built.version.replace(/^v/, '') }),

@@ -24,6 +24,7 @@ export interface Stage {
     | 'requests'
     | 'marker'
     | 'hasLog'
+    | 'loggedProgress'
     | 'replicaEvidence'
     | 'startClients'
     | 'clientStartupMs'

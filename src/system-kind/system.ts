@@ -21,6 +21,7 @@ import type { Marker, NativeWorkload } from '#workloads/native';
 import type { WorkloadKind } from '#workloads/workload';
 import type { OnNodeReady } from '../cluster/machine.ts';
 import type { NetworkKind, NetworkOptions } from '../cluster/network/network.ts';
+import type { LoggedProgress } from './events/logged-progress.ts';
 import type { EventOffer, PatternMatches, Protocol } from './protocol.ts';
 import type { SimProgram } from './sim-program.ts';
 import type { Simulator } from './simulator.ts';
@@ -148,6 +149,8 @@ export interface RunningSystem extends Session {
   statuses(): Promise<readonly NodeStatus[]>;
   /** Whether every node reports its commit index, if only a running cluster can tell. */
   readonly hasLog?: boolean;
+  /** A copy of the present state. */
+  loggedProgress?(): LoggedProgress;
   /**
    * The nodes that have not been seen to exchange data with any other. If omitted, the nodes are
    * known to be connected.

@@ -177,6 +177,7 @@ export async function startAdapter(
     session: (workload) => openSession(target, launcher, { ...context, workload }),
     world,
     statuses,
+    loggedProgress: () => new Map(cluster.events.recorder.progress),
     hasLog: withLog.length === context.nodes.length,
     nodes: [...cluster.nodes.values()],
     linkTraffic: async () => ({ unit: 'byte', sent: simulation.network.sentBytes() }),

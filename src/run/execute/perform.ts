@@ -102,6 +102,7 @@ export async function perform(run: Performance): Promise<Performed> {
     onSamples &&
     startSampler(stage.system, stage.clock, onSamples, stage.sampleEveryMs, usage?.tick);
   const throttling = throttlingOf(run, usage);
+  const beforeFaults = stage.system.loggedProgress?.();
   const nemesis = startNemesis(run);
   const stopSentinel = run.sentinel?.keepWriting(stage);
   let interpreted: Interpreted;
@@ -139,7 +140,7 @@ export async function perform(run: Performance): Promise<Performed> {
     markMembers();
     if (!control.signal.aborted) {
       markPhase(recorder, stage.timeline.nowNs(), 'end');
-      probes = await probeRecovery(run, core, traffic, unread);
+      probes = await probeRecovery(run, core, traffic, { unread, beforeFaults });
       const value = stage.system.replicaEvidence && (await stage.system.replicaEvidence());
       if (value !== undefined) control.remark({ f: replicasRemark, value });
     }

@@ -5,6 +5,7 @@
 
 import type { LogEvent } from '#checkers/invariants/log-event';
 import { precedes } from '#checkers/invariants/rank';
+import { commitEvents } from '../../system-kind/events/logged-progress.ts';
 
 /** What the faults have left of the cluster. */
 export interface Topology {
@@ -22,8 +23,6 @@ const roles: Readonly<Record<string, Role>> = {
   becomeCandidate: 'candidate',
   becomeLeader: 'leader',
 };
-
-const commits: ReadonlySet<string> = new Set(['apply', 'chosen', 'commit', 'snapshotInstalled']);
 
 class NodeState {
   role: Role = 'follower';
@@ -58,7 +57,7 @@ export class ClusterState {
       own.hasLed = true;
       this.#leaderships += 1;
     }
-    if (commits.has(ev)) own.committed = Number(index) || own.committed;
+    if (commitEvents.has(ev)) own.committed = Number(index) || own.committed;
     if (own.committed <= this.#committed) return;
     this.#committed = own.committed;
     this.#leaderships = 0;

@@ -50,7 +50,7 @@ export function outageFaultOf(
 }
 
 /** Whether the faults may have used up the cluster's tolerance without its nodes showing that. */
-const isQuorumUncertain = (recovery: Recovery): boolean =>
+export const isQuorumUncertain = (recovery: Recovery): boolean =>
   hasUnfinishedChange(recovery) ||
   faultWindowsOf(recovery.evidence.history).some(
     ({ kind, outcome }) => kind === damage.kind && outcome.kind !== 'skipped',

@@ -4,6 +4,7 @@
  */
 
 import { canMakeProgress } from '#packages/core/roles';
+import type { LoggedProgress } from '../../system-kind/events/logged-progress.ts';
 import { systems } from '../../systems/index.ts';
 import { annotationsOf, firstStall } from '../analyze/rule-findings.ts';
 import type { TrafficMeter } from '../execute/link-traffic.ts';
@@ -49,6 +50,7 @@ export interface Recovery extends ProgressProber {
   /** Its probes grow with each record. */
   readonly evidence: Evidence;
   readonly own: WorkloadRequests;
+  readonly beforeFaults?: LoggedProgress | undefined;
   /** Dumps the nodes' threads, once, if the probes so far show a stall. */
   readonly dumpIfStalled: () => Promise<void> | undefined;
 }
@@ -163,10 +165,10 @@ export async function probeRecovery(
   run: Performance,
   nodes: readonly string[],
   traffic: TrafficMeter,
-  unread: readonly UnreadKeys[],
+  { unread, beforeFaults }: Pick<Recovery, 'beforeFaults'> & { unread: readonly UnreadKeys[] },
 ): Promise<readonly ProbeRecord[]> {
   const { spec, stage, control } = run;
-  const recovery = startRecovery(run, nodes);
+  const recovery = { ...startRecovery(run, nodes), beforeFaults };
   const { evidence } = recovery;
   const members = stage.system.world.nodes;
   const isExcused = evidence.traits.excuses(members.filter((node) => !nodes.includes(node)));

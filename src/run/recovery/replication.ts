@@ -1,16 +1,22 @@
 /**
  * Looks for a replica that no longer stores what the cluster commits. A design may leave one out
- * until it is needed, so that is no failure, but a reason to make the quorum depend on it.
+ * until it is needed. Unless the logs rule that out, the quorum is therefore made to depend on it.
  */
 
+import { precedes } from '#checkers/invariants/rank';
 import type { Miss } from '#packages/core/observation';
+import type { LoggedProgress } from '../../system-kind/events/logged-progress.ts';
 import { rolesOf } from '../spec/roles.ts';
+import { longestOutageMs, withRecoveryLimit } from './limit.ts';
 import { probeWrite, wait } from './node-probes.ts';
-import { probeOutages } from './outages.ts';
+import { isQuorumUncertain, probeOutages } from './outages.ts';
 import type { Recovery } from './recovery.ts';
 
 /** After each write, in election timeouts. A healed node may have to reconnect first. */
 const waits = [0.1, 0.4, 1.5, 4];
+
+/** Between the writes to an idle replica. */
+const longWait = 2;
 
 const nothingStored: Miss = {
   cause: 'no node was seen to store a write',
@@ -22,6 +28,48 @@ const nothingStored: Miss = {
 async function diskCounts({ run }: Recovery): Promise<(node: string) => number | undefined> {
   const { nodes = {} } = (await run.stage.system.usage?.()) ?? {};
   return (node) => nodes[node]?.fsyncs ?? nodes[node]?.diskBytes;
+}
+
+const commitsOf = (progress: LoggedProgress | undefined, node: string): number =>
+  progress?.get(node)?.commits ?? 0;
+
+/** A Paxos acceptor may ignore a leader with a lower ballot, and need not tell it. */
+export function hasHigherPromise(
+  progress: LoggedProgress | undefined,
+  node: string,
+  others: readonly string[],
+): boolean {
+  const promiseOf = (one: string): string => progress?.get(one)?.promised ?? '';
+  return others.some((other) => precedes(promiseOf(other), promiseOf(node)));
+}
+
+/**
+ * Writes through the node, which may catch up only on demand, until it stores or commits something.
+ * Resolves with whether to go on.
+ */
+async function probeIdleReplica(
+  recovery: Recovery,
+  node: string,
+  active: readonly string[],
+): Promise<boolean> {
+  const { core, run, evidence } = recovery;
+  const { system } = run.stage;
+  const patient = withRecoveryLimit(recovery, longestOutageMs(evidence.history));
+  const [logged, stored] = [system.loggedProgress?.(), await diskCounts(recovery)];
+  const hasCommitted = (one: string): boolean =>
+    commitsOf(system.loggedProgress?.(), one) > commitsOf(logged, one);
+  const fromNs = core.clock.nowNs();
+  let writes = 0;
+  for (; core.clock.nowNs() - fromNs < patient.patience.recoveryTimeoutMs * 1e6; writes += 1) {
+    if (hasHigherPromise(system.loggedProgress?.(), node, active)) return true;
+    if (core.signal.aborted || !(await probeWrite(patient, 'healed', node))) return false;
+    await wait(recovery, longWait);
+    if (hasCommitted(node) || (await diskCounts(recovery))(node) !== stored(node)) return true;
+  }
+  // Perhaps only the proposer logs a commit, or the lines are sampled.
+  if (active.filter(hasCommitted).length < 2) return true;
+  recovery.record({ kind: 'idle-replica', node, writes, fromNs, untilNs: core.clock.nowNs() });
+  return false;
 }
 
 /** Resolves with whether to go on, or with why it had nothing to check. */
@@ -41,5 +89,15 @@ export async function probeReplication(recovery: Recovery): Promise<boolean | Mi
     if (active.length === replicas.length) return true;
     before = after;
   }
-  return active.length === 0 ? nothingStored : probeOutages(recovery, 'pauses');
+  if (active.length === 0) return nothingStored;
+  const allLearn = rolesOf(run.spec).voters.every(
+    (one) => commitsOf(recovery.beforeFaults, one) > 0,
+  );
+  // An outage may cause an election, which repairs most replicas that are stuck.
+  if (allLearn && !isQuorumUncertain(recovery)) {
+    for (const node of replicas.filter((one) => !active.includes(one))) {
+      if (!(await probeIdleReplica(recovery, node, active))) return false;
+    }
+  }
+  return probeOutages(recovery, 'pauses');
 }

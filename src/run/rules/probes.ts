@@ -103,6 +103,8 @@ export const probeSchema = z.discriminatedUnion('kind', [
     owing: nodes,
     ...interval,
   }),
+  /** A replica that neither stored nor committed anything during these acknowledged writes. */
+  z.object({ kind: z.literal('idle-replica'), node: z.string(), writes: z.number(), ...interval }),
   /** The voters as each member reported them, when they agreed or the time was up. */
   z.object({ kind: z.literal('members'), views: z.record(z.string(), nodes), ...interval }),
   /** The leader before and after a period without requests. */

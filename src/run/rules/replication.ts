@@ -18,7 +18,8 @@ export const distinctViews = (views: RecordOf<'members'>['views']): string[] =>
 
 export const nodesEndAlike: Rule = {
   name: 'nodes-end-alike',
-  requires: 'The replicas converge on one commit index and one membership, if they report them.',
+  requires:
+    'The replicas converge on one commit index and one membership, if they report them. If all logged commits before the faults, none stops both storing and committing.',
   assumes:
     "Followers learn their leader's commit index without requests. A new leader may need a write first.",
   otherwise: 'liveness failure',
@@ -28,6 +29,11 @@ export const nodesEndAlike: Rule = {
       const explanation = `${behind.join(', ')} did not reach the highest commit index`;
       return behind.length === 0 ? [] : { explanation, fromNs, untilNs };
     }),
+    ...recordsOf(probes, 'idle-replica').map(({ node, writes, fromNs, untilNs }) => ({
+      explanation: `${node} neither stored nor applied any of ${writes} writes that were acknowledged`,
+      fromNs,
+      untilNs,
+    })),
     ...recordsOf(probes, 'members').flatMap(({ views, fromNs, untilNs }) => {
       const distinct = distinctViews(views);
       const explanation = `the members kept reporting different voters: ${distinct.join('; ')}`;

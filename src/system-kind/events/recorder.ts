@@ -8,6 +8,7 @@ import { type Mapped, showsLeaders, yieldOf } from '../messages/mapping.ts';
 import type { MessageSink } from '../messages/message.ts';
 import { MessageReader } from '../messages/reader.ts';
 import type { PatternMatches } from '../protocol.ts';
+import { type NodeProgress, noteProgress } from './logged-progress.ts';
 import { eventsIn, hasPattern, invariantsOf, type Pattern } from './patterns.ts';
 import { Splices } from './splices.ts';
 
@@ -51,6 +52,7 @@ export class EventRecorder {
   readonly logsLeaders: boolean;
   /** By event. */
   readonly matches = new Map<string, PatternMatches>();
+  readonly progress = new Map<string, NodeProgress>();
   readonly #options: RecorderOptions;
   readonly #traces = new Map<string, TraceWriter>();
   readonly #starts = new Map<string, number>();
@@ -119,6 +121,7 @@ export class EventRecorder {
       const { ev, ballot, group } = event;
       const { count = 0, first = { node, ...event } } = this.matches.get(ev) ?? {};
       this.matches.set(ev, { count: count + 1, first });
+      noteProgress(this.progress, node, event);
       if (ballot !== undefined) this.#lastBallots.set(`${node} ${group}`, ballot);
       const role = ev === roleEvents.leader ? this.#elect(node, event, count + 1) : undefined;
       if (ev === roleEvents.follower || ev === roleEvents.candidate) {

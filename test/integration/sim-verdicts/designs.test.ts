@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { huntSummary } from '#reports/hunt/console';
 import { drawTest } from '#src/batch/hunt/strategies';
+import { hasHigherPromise } from '#src/run/recovery/replication';
 import { runInMemory } from '#src/run/run-in-memory';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -161,6 +162,33 @@ describe('designs of Raft and Paxos', function () {
 
     it('accepts a replica that is left out until it is needed', async () => {
       assert.equal((await observed('paxos+thrifty+volatile-decisions')).counts.outages, 3);
+    });
+
+    it('finds a replica that has stopped applying, without a commit index', async () => {
+      const raft = 'raft+logs+no-index+no-op+pre-vote+eager-commit';
+      assert.match(
+        await verdictOf(design(`${raft}+bug:stops-reconnecting`), checked),
+        /^liveness: nodes-end-alike: .*n3 neither stored nor applied any of \d+ /,
+      );
+      const long = { ...checked, schedule: [kill('n3', 100, 28_000)], time: 28.5, rate: 1 };
+      const { counts } = await observed(`${raft}+backoff`, { ...long, recoveryTimeoutMs: 5000 });
+      assert.ok(counts['writes watched'] > 10, JSON.stringify(counts));
+    });
+
+    it('accepts a replica that learns without storing, or only on demand', async () => {
+      for (const more of ['multi+leader+no-index', 'short-decisions']) {
+        const { counts } = await observed(`paxos+logs+thrifty+volatile-decisions+${more}`);
+        assert.equal(counts.outages, 3, more);
+      }
+    });
+
+    it('excuses only an acceptor whose promise is higher than that of the others', () => {
+      const promises = Object.entries({ n1: '(9,n1)', n2: '(9,n1)', n3: '(10,n3)', n4: '(8,n4)' });
+      const progress = new Map(promises.map(([node, promised]) => [node, { promised }]));
+      const excused = ['n2', 'n3', 'n4', 'n5'].filter((one) =>
+        hasHigherPromise(progress, one, ['n1']),
+      );
+      assert.deepEqual(excused, ['n3']);
     });
 
     it('claims nothing for a store without a disk', async () => {
