@@ -46,7 +46,7 @@ describe('election tests', () => {
         [{ system: 'maelstrom', systemOptions: { bin: './node' } }, []],
       ]) {
         const tests = electionTests(subject, world);
-        const share = world === 'sim' ? 1 / 2 : 1 / 3;
+        const share = world === 'sim' ? 2 / 3 : 1 / 3;
         assert.ok(Math.abs(tests.length / 120 - share) < 0.09, `${tests.length} of 120`);
         for (const spec of tests) refuseUnobservable(spec);
         const entries = entriesOf(tests);
@@ -92,8 +92,31 @@ describe('election tests', () => {
       electionTests({ system: 'opaque', electionTimeoutMs }, 'sim', 30).map(
         ({ schedule }) => new Set(schedule.flatMap(({ sequence }) => sequence ?? [])).size,
       );
-    assert.ok(Math.min(...sequencesAt(1000)) > 1);
+    assert.ok(Math.max(...sequencesAt(1000)) > 2);
     assert.equal(Math.max(...sequencesAt(10_000)), 1);
+  });
+
+  it('have only random faults in some short tests, each with a subset of the kinds', () => {
+    const isRandom = ({ sequence }) => sequence === 'random-faults';
+    const all = electionTests({ system: 'elect', electionTimeoutMs: 500 });
+    const tests = all.filter(({ schedule }) => schedule.some(isRandom));
+    assert.ok(tests.length > all.length / 5 && tests.length < all.length / 2);
+    for (const { schedule, time, finalChecks } of tests) {
+      assert.ok(time <= 8 && schedule.slice(1).every(isRandom));
+      assert.match(finalChecks.join(), /^replication(,failover)?$/);
+    }
+    const restarts = tests.map(
+      ({ schedule }) => schedule.filter(({ fault }) => fault.kind === 'kill').length,
+    );
+    assert.ok(Math.min(...restarts) === 0 && Math.max(...restarts) > 8, String(restarts));
+  });
+
+  it('keep two voters through random membership changes', () => {
+    const removals = entriesOf(testsOf({ system: 'etcd' }, 'sim', 300)).filter(
+      ({ sequence, fault }) => sequence === 'random-operations' && fault.change === 'remove',
+    );
+    assert.ok(removals.length > 5);
+    assert.ok(removals.every(({ fault }) => fault.overlap && fault.minMembers === 2));
   });
 
   it('vary the contention on the keys of Maelstrom nodes', () => {

@@ -13,9 +13,7 @@ import {
   between,
   crash,
   type Generate,
-  holding,
   isolate,
-  logUniform,
   type Placement,
   type Slot,
 } from './sequence.ts';
@@ -239,22 +237,6 @@ export const unannouncedCommit: Generate = (random, placement) => {
       ? []
       : restart(random, placement, { ...afterwards(handover, 3 * hopMs), target: 'followers' })),
   ];
-};
-
-/**
- * Each round holds the messages on a random half of the one-way links. Candidates then reach only
- * some voters, and responses arrive in a later term than their requests.
- */
-export const heldLinks: Generate = (random, { anchor, nodes, t }) => {
-  const links = nodes.flatMap((from) => nodes.flatMap((to) => (to === from ? [] : [[from, to]])));
-  let { at } = anchor;
-  return Array.from({ length: between(random, 5, 8) }, () => {
-    const count = between(random, links.length / 3, (2 * links.length) / 3);
-    const fault = holding(shuffle(random, links).slice(0, count));
-    const slot = { at, for: logUniform(random, t / 2, 3 * t), fault, target: 'all' };
-    at += slot.for;
-    return slot;
-  });
 };
 
 /**

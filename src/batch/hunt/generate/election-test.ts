@@ -17,7 +17,7 @@ import { interference } from './interference.ts';
 import { type Chain, chain } from './layouts.ts';
 import { hasLightClients, traitsOf } from './magnitudes.ts';
 import { between, crashKinds } from './sequence.ts';
-import { chooseSequence } from './sequences.ts';
+import { chooseSequence, fits, type SequenceName } from './sequences.ts';
 import {
   allows,
   diskTriggers,
@@ -74,19 +74,37 @@ const sources = [
   ['election', 1],
 ] as const;
 
-/**
- * The end of a sequence can only be estimated, so the next one comes late or disturbs it. A test
- * with nothing but successive leaders has neither loss.
- */
-const succession = { oneIn: 3, duration: 32 };
+/** A sequence that fills a test. */
+interface Solo {
+  readonly sequence: SequenceName;
+  readonly durations: readonly number[];
+  readonly hasInterference?: true;
+}
+
+const solos = {
+  // The end of a sequence can only be estimated, so in a chain the next comes late or disturbs it.
+  succession: { sequence: 'successive-leaders', durations: [32], hasInterference: true },
+  // Short, because only the last faults can leave a node stuck.
+  faults: { sequence: 'random-faults', durations: [7, 10, 16] },
+  operations: { sequence: 'random-operations', durations: [8, 16] },
+} satisfies Record<string, Solo>;
+
+/** Undefined for a chain of sequences. */
+const chooseSolo = (random: Random, space: FaultSpace, hasOperations: boolean): Solo | undefined =>
+  weighted<Solo | undefined>(random, [
+    [undefined, 4],
+    [solos.succession, !hasOperations && seesElections(space) ? 3 : 0],
+    [solos.faults, !hasOperations && fits(solos.faults.sequence, space) ? 4 : 0],
+    [solos.operations, hasOperations && fits(solos.operations.sequence, space) ? 3 : 0],
+  ]);
 
 type Window = readonly [fromMs: number, untilMs: number];
 
-function oneSuccession(random: Random, space: FaultSpace, [fromMs, endMs]: Window): Chain {
-  const sequence = 'successive-leaders';
+function placeSolo(random: Random, space: FaultSpace, [fromMs, endMs]: Window, solo: Solo): Chain {
+  const { sequence, hasInterference } = solo;
   const anchor = { at: fromMs, target: 'leader' };
   const slots = place(sequence, random, { ...space, anchor, endMs, isAlone: true });
-  return { slots, spans: [{ sequence, fromMs, untilMs: endMs }], endMs };
+  return { slots, spans: hasInterference ? [{ sequence, fromMs, untilMs: endMs }] : [], endMs };
 }
 
 function scheduleOf(
@@ -103,11 +121,8 @@ function scheduleOf(
   );
   const space = { ...given, hopMs, faults };
   const isShort = allows(given, 'maintenance') || hasOperations;
-  const isSuccession =
-    !hasOperations && seesElections(space) && random.below(succession.oneIn) === 0;
-  const duration = isSuccession
-    ? succession.duration
-    : pick(random, isShort ? durations.short : durations.usual);
+  const solo = chooseSolo(random, space, hasOperations);
+  const duration = pick(random, solo?.durations ?? (isShort ? durations.short : durations.usual));
   const untilMs = fixedMs ?? Math.min(duration * space.t, maxDurationMs);
   const window = [between(random, space.t, 2 * space.t), untilMs] as const;
   // Shrinking tells consecutive sequences apart by their names.
@@ -116,8 +131,8 @@ function scheduleOf(
     if (source !== 'interrupted-operation') return chooseSequence(random, source, space, previous);
     return source === previous ? chooseSequence(random, 'operation', space) : source;
   };
-  const placed = isSuccession
-    ? oneSuccession(random, space, window)
+  const placed = solo
+    ? placeSolo(random, space, window, solo)
     : chain(random, space, window, next, pauses);
   const overlapping = placed.spans.flatMap((span) => interference(random, space, span));
   const endMs = fixedMs ?? placed.endMs;

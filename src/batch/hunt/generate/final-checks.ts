@@ -71,6 +71,10 @@ export function withOnlyChecks(
   return chosen.length > 0 ? { ...spec, finalChecks: chosen } : spec;
 }
 
+/** Such a test is shorter than most checks. */
+const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
+  schedule.some(({ sequence }) => sequence === 'random-faults' || sequence === 'random-operations');
+
 export const withFinalChecks =
   (generate: Strategy['generate']): Strategy['generate'] =>
   (subject, seed) => {
@@ -79,8 +83,9 @@ export const withFinalChecks =
     const [check] = ranges.find(([, from, to]) => point >= from && point < to) ?? [];
     const random = independentStream(seed, 'final-checks');
     const { finalChecks: shares = {}, isBrief } = foci[(spec.focus ?? 'anything') as FocusName];
-    const chosen = finalChecks
-      .filter((one) => random.below(100) < 100 * (shares[one] ?? 0) || one === check)
-      .filter((one) => !isBrief || one === 'failover');
+    const due = (isBrief || hasRandomFaults(spec)) && check !== 'failover' ? undefined : check;
+    const chosen = finalChecks.filter(
+      (one) => random.below(100) < 100 * (shares[one] ?? 0) || one === due,
+    );
     return withOnlyChecks(subject, spec, chosen);
   };

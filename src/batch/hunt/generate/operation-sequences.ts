@@ -30,7 +30,7 @@ const maintenance: FaultSpec = { kind: 'maintenance' };
 const membership = (change: string): FaultSpec => ({ kind: 'membership', change });
 
 /** The ways in which a voter can leave. */
-function departures({ changes }: FaultSpace): readonly Operation[] {
+export function departures({ changes }: FaultSpace): readonly Required<Operation>[] {
   const removal = {
     fault: membership('remove'),
     undo: membership(changes?.canRejoin ? 'restore' : 'add'),
@@ -159,17 +159,21 @@ export const missedChange: Generate = (random, placement) => {
 export const formerVoter: Generate = (random, placement) => {
   const { anchor, t } = placement;
   const { fault, undo } = pick(random, departures(placement));
+  // Of two voters, neither can lead without the other.
+  const isReplaced = placement.nodes.length < 4;
+  const leavesAt = anchor.at + (isReplaced ? 2 * t : 0);
   const cut = {
-    at: anchor.at + between(random, t, 3 * t),
-    for: between(random, 2 * t, 4 * t),
+    at: leavesAt + between(random, t, 3 * t),
+    for: between(random, 3 * t, 6 * t),
     fault: { ...anyCut(random), withFormerVoters: random.below(3) > 0 },
     target: 'leader',
   };
   return [
-    ...request(anchor.at, fault, anyRole(random)),
-    ...(random.below(2) === 0 ? request(anchor.at + t, maintenance, 'all') : []),
+    ...(isReplaced ? request(anchor.at, membership('add'), 'one') : []),
+    ...request(leavesAt, fault, anyRole(random)),
+    ...(random.below(2) === 0 ? request(leavesAt + t, maintenance, 'all') : []),
     cut,
-    ...request(endOf([cut]) + between(random, -t, t), undo, 'one'),
+    ...(isReplaced ? [] : request(endOf([cut]) + between(random, -t, t), undo, 'one')),
   ];
 };
 

@@ -8,6 +8,7 @@ import { weighted } from '#packages/core/random/weighted';
 import * as election from './election-sequences.ts';
 import * as exposure from './exposures.ts';
 import * as operation from './operation-sequences.ts';
+import { randomFaults, randomOperations } from './random-faults.ts';
 import * as reaction from './reactions.ts';
 import * as recovery from './recovery-sequences.ts';
 import type { FaultSequence } from './sequence.ts';
@@ -32,11 +33,12 @@ const table = {
   'split-vote': { family: 'election', generate: election.splitVote, needs: [canCrash], weight: 2 },
   'second-vote': { family: 'election', generate: election.secondVote, needs: [canCrash, election.seesElections] },
   'shifting-quorums': { family: 'election', generate: election.shiftingQuorums, weight: 2 },
-  'held-links': { family: 'election', generate: election.heldLinks, weight: 2 },
   'late-votes': { family: 'election', generate: election.lateVotes },
   'unannounced-commit': { family: 'election', generate: election.unannouncedCommit, weight: 2 },
   'interrupted-operation': { family: 'election', generate: election.interruptedOperation, needs: [hasOperations], weight: 2 },
+  'random-faults': { family: 'election', generate: randomFaults, weight: 0 },
 
+  'random-operations': { family: 'operation', generate: randomOperations, needs: [has('membership'), canIsolate], weight: 0 },
   'operation-in-outage': { family: 'operation', generate: operation.operationInOutage, needs: [hasOperations, canIsolate], weight: 2 },
   'overlapping-operations': { family: 'operation', generate: operation.overlappingOperations, needs: [hasOperations], weight: 3 },
   'crash-in-operation': { family: 'operation', generate: operation.crashInOperation, needs: [hasOperations, canCrash], weight: 2 },
