@@ -105,15 +105,14 @@ function trendOf({ features, curve }: NonNullable<HuntSummary['guidance']>[numbe
   return `, ${grouped(added)} of them in the last quarter of the hunt: ${advice}`;
 }
 
-const guidanceLines = ({ guidance = [], runs, failures, asked }: HuntSummary): string[] =>
-  guidance.flatMap((one) => {
+const guidanceLines = ({ guidance = [], runs, failures }: HuntSummary): string[] =>
+  guidance.map((one) => {
     const { features, loaded, kept } = one;
     const hasTrend = runs >= seedsForTrend * guidance.length && failures.length === 0;
     const states =
       features === 0
         ? 'no state was observed: no passing test had an event, a log line or a disk write'
         : `${plural(features, 'state')} reached${hasTrend ? trendOf(one) : ''}`;
-    if (!asked?.guided) return hasTrend ? states : [];
     return `${states}; corpus: ${plural(loaded, 'test')} loaded, ${grouped(kept)} kept`;
   });
 

@@ -80,7 +80,6 @@ export interface HuntSummary {
   readonly source?: SourceCoverage | undefined;
   readonly signatures?: readonly SignatureRow[] | undefined;
   readonly seeds?: readonly SeedRow[] | undefined;
-  readonly asked?: { readonly guided?: boolean | undefined };
   /** Of a guided hunt, per shard. */
   readonly guidance?:
     | readonly {

@@ -84,7 +84,7 @@ export const withSearchOptions = (command: Command): Command =>
     )
     .option(
       '--guided',
-      'branch from rare states of a built-in algorithm too (simulated hunts of programs always do)',
+      'also branch from rare states, which favours stalls over safety violations (simulation only)',
     )
     .option(
       '--corpus <dir>',

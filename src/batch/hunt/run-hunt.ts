@@ -108,8 +108,6 @@ export interface HuntWorld extends FailureKeeper {
   crashPoints?(): readonly CrashPointCoverage[];
   /** The fault kinds that no test has, each with the reason. */
   readonly omittedFaults?: Readonly<Record<string, string>> | undefined;
-  /** Whether the request has `guided` or `corpus`. */
-  readonly isGuidanceAsked?: boolean;
   /** Only in a guided hunt. */
   readonly guide?: { readonly features: number; finish(): Promise<Guidance> } | undefined;
 }
@@ -205,7 +203,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     const { system, seed, shard, runs, protocol } = options;
     const asked = {
       ...askedOf(options, fixedPartsOf(options)),
-      ...(where.isGuidanceAsked && { guided: true }),
+      ...(where.guide && { guided: true }),
       ...(options.coverage && { coverage: true }),
     };
     this.identity = { ...worldField(where.world), system, seed, shard, asked };

@@ -35,10 +35,7 @@ import { unexplainedKeptMax, withReplay } from './unexplained.ts';
 export interface SimulatedSettings {
   /** Worker threads. Default: one per core. */
   readonly workers: number;
-  /**
-   * Whether a hunt of a built-in algorithm also branches from rare states. That of a program always
-   * does.
-   */
+  /** Whether the hunt also branches from rare states. */
   readonly guided?: boolean | undefined;
   /**
    * The folder in which a hunt finds the tests and crash points of earlier hunts, and stores its
@@ -59,9 +56,6 @@ const seedsPerJob = (before: number): number => Math.min(256, 4 + Math.floor(bef
 /** Small jobs give the search its feedback sooner. */
 const guidedSeedsPerJob = (before: number): number => Math.min(16, seedsPerJob(before));
 
-const asksForGuidance = ({ guided, corpus }: SimulatedSettings): boolean =>
-  guided === true || corpus !== undefined;
-
 /** Rejects with Undecided unless the test of `firstSeed` can be simulated, and repeats. */
 export async function openSimulated(
   subject: HuntSubject,
@@ -75,7 +69,7 @@ export async function openSimulated(
   const points = crashPointSearchOf(subject, 'sim', options);
   const knownFailures = knownFailuresOf([subject.system], options.known);
   const findsPoints = points !== undefined;
-  const features = asksForGuidance(options) || strategyOf(subject.system, 'sim').isCostly;
+  const features = options.guided === true || options.corpus !== undefined;
   const runner = new SimulatedTests(
     subject,
     { findsPoints, features, coversLines, knownFailures },
@@ -84,7 +78,7 @@ export async function openSimulated(
   const run = (tests: readonly Origin[]) => runTimed(runner, subject, tests, deferredTimeout);
   const guide = features ? guideOf(subject, options, run) : undefined;
   if (firstSeed !== undefined) await runner.verify(firstSeed);
-  const usualSize = asksForGuidance(options) ? guidedSeedsPerJob : seedsPerJob;
+  const usualSize = features ? guidedSeedsPerJob : seedsPerJob;
   // A test of a Go or native server takes seconds, which the rest of a job would add to the time
   // budget and to a failure's report.
   const runsSingly = findsPoints || isGo(subject) || subject.isNative === true;
@@ -110,7 +104,6 @@ export async function openSimulated(
     seedsPerJob: runsSingly ? () => 1 : usualSize,
     firstSeed: runsSingly ? firstSeed : undefined,
     guide,
-    isGuidanceAsked: asksForGuidance(options),
     crashPoints: () => points?.coverage() ?? [],
     async attempt(seeds) {
       const attempts = await (searched(seeds) ?? generated(seeds));

@@ -1,7 +1,7 @@
 /**
  * Short branches from the moment at which a test reached a state. The simulation is deterministic
  * and draws by identity, so a branch repeats the run up to that moment, provided that the earlier
- * schedule entries keep their indices. It then adds a fault or two and heals everything, before any
+ * schedule entries keep their indices. It then adds a few faults and heals everything, before any
  * later fault can repair what is stuck.
  */
 
@@ -11,7 +11,7 @@ import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Feature } from '../../../sim/feature.ts';
-import { compose, inTimeOrder } from '../generate/compose.ts';
+import { compose, inTimeOrder, place } from '../generate/compose.ts';
 import { chooseInterference } from '../generate/interference.ts';
 import { reactionAt } from '../generate/layouts.ts';
 import {
@@ -24,6 +24,7 @@ import {
   logUniform,
   type Slot,
 } from '../generate/sequence.ts';
+import { fits } from '../generate/sequences.ts';
 import type { FaultSpace } from '../generate/space.ts';
 import { strategyOf } from '../strategies.ts';
 import type { HuntSubject } from '../subject.ts';
@@ -37,7 +38,7 @@ const branchesPerState = 4;
 /**
  * In election timeouts. The branches of a state end together, or they could share no checkpoint.
  */
-const lengths = [0.5, 1.5, 3, 5];
+const lengths = [1, 2, 4, 6];
 
 function anchorAt({ ms, node, on }: Feature, { nodes }: FaultSpace): Anchor {
   if (on !== undefined) return { at: Math.max(0, ms - armingMs), on, target: triggerTarget };
@@ -83,13 +84,12 @@ export function branchesFrom(
   const endMs = 1000 * time;
   const before = spec.schedule.filter(({ at }) => at <= feature.ms);
   return Array.from({ length: branchesPerState }, () => {
-    const later = {
-      at: feature.ms + logUniform(random, space.t / 20, 4 * space.t),
-      target: pick(random, ['leader', anchorAt({ ...feature, on: undefined }, space).target]),
-    };
-    const slots = [anchorAt(feature, space), later]
-      .slice(0, pick(random, [1, 1, 2]))
-      .flatMap((anchor) => faultsAt(random, anchor, space))
+    const rest = { ...space, anchor: { at: feature.ms + armingMs, target: 'one' }, endMs };
+    const goesOn = fits('random-faults', space) && random.below(3) > 0;
+    const slots = [
+      ...faultsAt(random, anchorAt(feature, space), space),
+      ...(goesOn ? place('random-faults', random, rest) : []),
+    ]
       .filter((slot) => !isDiskError(slot))
       .map((slot) => ({ ...slot, sequence: 'branch' }));
     const schedule = [

@@ -96,10 +96,14 @@ describe('the guide of a hunt', () => {
         [70, before],
         [100, 900],
       ];
-      return huntNotes({ ...noCounts, runs, guidance: [{ features: 900, curve }] }).join();
+      return huntNotes({
+        ...noCounts,
+        runs,
+        guidance: [{ features: 900, loaded: 0, kept: 5, curve }],
+      }).join();
     };
-    assert.match(notesOf(800), /^900 states reached, 100 of them .*a longer one would reach more$/);
+    assert.match(notesOf(800), /^900 states reached, 100 of them .*a longer one would reach more;/);
     assert.match(notesOf(895), /5 of them .*levelled off/);
-    assert.equal(notesOf(895, 3), '');
+    assert.match(notesOf(895, 3), /^900 states reached;/);
   });
 });
