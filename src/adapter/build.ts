@@ -43,7 +43,9 @@ async function run(line: string, file: string): Promise<void> {
   if (stopped.signal.aborted) throw new Interrupted('interrupted during the build');
   if (!failed) return;
   const how = signal ?? code ?? `exit code ${exitCode}`;
-  throw new BuildFailure(`${file}: the build failed with ${how}, so no test was run: ${line}`);
+  throw new BuildFailure(
+    `${file}: the build failed with ${how}, so no test was run: ${line}\nnext: fix the error above or the adapter's \`build\`; --skip-build tests an existing program`,
+  );
 }
 
 /** The build's output goes to stderr. Rejects with BuildFailure or Interrupted. */

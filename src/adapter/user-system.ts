@@ -27,6 +27,7 @@ import { adapterError } from './mistakes.ts';
 import type { UserView } from './program.ts';
 import { type UserProgram, userProgram } from './program.ts';
 import { formCluster, untilAllJoined, untilAllRespond, untilLinksAreUsed } from './ready.ts';
+import { startAdvice } from './start-advice.ts';
 import type { Options, System } from './system.ts';
 
 /** Ends the error of a cluster that did not form behind proxies. */
@@ -79,6 +80,9 @@ const explainStartFailure =
     if (!isMissing && !(error.cause instanceof NodeNotReady)) throw error;
     const advice = commandAdvice(program, nodes);
     if (advice !== undefined) throw adapterError(file, `${error.message}\n${advice}`, error);
+    const remedy = startAdvice(error.message);
+    if (remedy !== undefined && install === undefined)
+      throw adapterError(file, `${error.message}\nnext: ${remedy}`, error);
     const listening =
       '\nnext: see whether it listens at the hosts in `listen`, not at 127.0.0.1, where others do not reach it';
     const installing = install === undefined ? '' : `\nnext: ${install}`;

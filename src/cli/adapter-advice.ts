@@ -1,5 +1,6 @@
 /** The next step after `dissent adapter` has failed. */
 
+import { BadInput, Undecided } from '#packages/core/errors';
 import type { AdapterCheck } from '../run/doctor/adapter-check.ts';
 
 /** Undefined if no check failed, or if the first that did names its own. */
@@ -10,4 +11,15 @@ export function nextStep(checks: readonly AdapterCheck[]): string | undefined {
   return problem.includes('did not serve any client')
     ? "next: if only the leader serves, list the followers' response in client.refused. If a leader can fail with the same response, set `leaderOnly: all` instead, with `leads`: any request that only the leader serves, such as a read"
     : "next: start with the first failed check, and compare its responses and the nodes' logs with the adapter; see docs/troubleshooting.md";
+}
+
+/** For an error that ended the checks early, unless it names its own step or the allowed values. */
+export function withNextStep(error: unknown): unknown {
+  if (
+    (error instanceof BadInput || error instanceof Undecided) &&
+    !/next: |allowed/.test(error.message)
+  )
+    error.message +=
+      "\nnext: compare this and the nodes' logs with the adapter; see docs/troubleshooting.md";
+  return error;
 }

@@ -23,7 +23,7 @@ import { isExcluded } from '../run/spec/possible-faults.ts';
 import { systemNamed } from '../run/spec/system-files.ts';
 import { worldKindOf } from '../run/spec/worlds.ts';
 import { adapterOf, type RunningSystem, type SystemKind, systems } from '../systems/index.ts';
-import { nextStep } from './adapter-advice.ts';
+import { nextStep, withNextStep } from './adapter-advice.ts';
 import { newCommand } from './command.ts';
 import { jsonObject, number } from './options.ts';
 import { applyDeclaredWorld, enterProject } from './project.ts';
@@ -155,6 +155,8 @@ async function run(
     if (next !== undefined) shell.line(withPages(next));
     keepsLogs = flags.out !== undefined || outcome.exitCode === exitCodes.violation;
     return outcome;
+  } catch (error) {
+    throw withNextStep(error);
   } finally {
     const logs = join(folder, 'nodes');
     if (keepsLogs && existsSync(logs)) shell.line(`The logs of the nodes are in ${logs}`);

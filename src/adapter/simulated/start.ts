@@ -20,6 +20,7 @@ import { refuseLeftoverData } from '../leftover-data.ts';
 import { callAdapter } from '../program.ts';
 import { noLoggedLeader, untilAllJoined } from '../ready.ts';
 import { type AdapterSession, keyValueSession, nativeSession, type Target } from '../session.ts';
+import { startAdvice } from '../start-advice.ts';
 import type { System } from '../system.ts';
 import { simulatedLauncher } from './client-launcher.ts';
 import { AdapterCluster } from './cluster.ts';
@@ -57,7 +58,7 @@ async function form(system: System, file: string, cluster: AdapterCluster): Prom
 }
 
 const nativeGo =
-  'a library does not work as WebAssembly; simulate the native program: replace `go` by `build: go build -o build/server PACKAGE`, and begin `command` with build/server';
+  'a library does not work as WebAssembly; simulate the native program: write `go: { package: PACKAGE, runtime: native }`';
 
 async function startFailure(
   error: unknown,
@@ -83,7 +84,9 @@ async function startFailure(
   if (hasExited) await delay(listenGraceMs);
   const elsewhere =
     advice === undefined ? await cluster.program.listenAdvice(hasExited) : undefined;
-  const next = elsewhere ?? `next: ${advice ?? 'check that it starts with --world real'}`;
+  const next =
+    elsewhere ??
+    `next: ${advice ?? startAdvice(failure) ?? 'check that it starts with --world real'}`;
   const calls = (hasExited ? [shown] : nodes).flatMap(({ machine }) => [
     ...machine.unsupportedCalls.values(),
   ]);
