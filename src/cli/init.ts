@@ -139,9 +139,13 @@ function textOf(head: readonly string[], { protocol, path }: Answers, project?: 
       `--protocol ${protocol} is not known; allowed: ${Object.keys(clients).join(', ')}`,
     );
   }
+  // Under a module that replicates, ROLE calls every node a master.
+  const redisLeads = project?.server.protocol
+    ? "# leads: { send: [INFO, everything], has: 'role:leader' }     # so that faults can aim at the leader"
+    : 'leads: { send: [ROLE], has: master }';
   const leads =
     protocol === 'redis'
-      ? 'leads: { send: [ROLE], has: master }'
+      ? redisLeads
       : `# leads: { GET: /status, has: '"leader":"{node}"' }     # so that faults can aim at the leader`;
   return [
     "# `dissent adapter` validates this file. See docs/write-a-system.md in Dissent's manual.",
@@ -223,7 +227,7 @@ function printProject({ manifest, server, others, isUnknown }: Project): void {
   const found =
     server.source === undefined
       ? withPages('no program; to test a library, see docs/libraries.md')
-      : `the server ${server.source}${choice}`;
+      : `the server ${server.name ?? server.source}${choice}`;
   console.log(plain(`found ${manifest} and ${found}`));
   if (
     server.words[0] === 'python3' &&
@@ -277,7 +281,8 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
   const project = projectFor(given, flags);
   const isTalking =
     process.stdin.isTTY && flags.command === undefined && !project && !flags.example;
-  const answers = isTalking ? await asked(flags) : { ...usual, ...flags };
+  const protocol = project?.server.protocol ?? usual.protocol;
+  const answers = isTalking ? await asked(flags) : { ...usual, protocol, ...flags };
   const isExample = answers.command === '' && !project;
   const file =
     given ?? (project ? projectFile : isExample ? exampleAdapter : `${answers.name}.yaml`);

@@ -5,9 +5,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
+import { BadInput } from '#packages/core/errors';
 import { buildToolAdvice } from '#src/adapter/build-tools';
+import { startAdvice } from '#src/adapter/start-advice';
 import { wordsOf } from '#src/adapter/template';
-import { nextStep } from '#src/cli/adapter-advice';
+import { nextStep, withNextStep } from '#src/cli/adapter-advice';
 import { inspectProject } from '#src/cli/draft/inspect';
 import { projectLines } from '#src/cli/draft/text';
 import { clientTemplate } from '#src/cli/init-client';
@@ -146,16 +148,29 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
   [
     'a uv workspace',
     uvWorkspace,
-    { build: 'uv sync --inexact --package kv', program: `.venv/bin/python ${callsMain}` },
+    {
+      build: 'uv sync --inexact --compile-bytecode --package kv',
+      program: `.venv/bin/python ${callsMain}`,
+    },
   ],
   [
     'its member',
     uvWorkspace,
     {
-      build: 'uv sync --inexact --project ../.. --package kv',
+      build: 'uv sync --inexact --compile-bytecode --project ../.. --package kv',
       program: `../../.venv/bin/python ${callsMain}`,
     },
     'packages/kv',
+  ],
+  [
+    'a server whose dependencies are an extra',
+    {
+      'pyproject.toml':
+        '[project]\ndependencies = ["httpx"]\n[project.optional-dependencies]\ntest = ["httpx"]\nweb = ["Flask>=3"]\nall = ["flask"]\n',
+      'uv.lock': '',
+      'main.py': 'import httpx\nfrom flask import Flask\n',
+    },
+    { build: 'uv sync --inexact --compile-bytecode --extra web' },
   ],
   [
     "Poetry's source folder",
@@ -176,7 +191,7 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
       name: 'kv',
       build: 'gradle -q -I "$PWD"/dissent.gradle -p app dissent',
       program:
-        "java -XX:TieredStopAtLevel=1 -cp 'app/build/dissent/classes:app/build/dissent/*' a.ServerKt",
+        "app/build/dissent/java -XX:TieredStopAtLevel=1 -cp 'app/build/dissent/classes:app/build/dissent/*' a.ServerKt",
     },
   ],
   [
@@ -188,6 +203,47 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
       'third_party/x/CMakeLists.txt': 'add_executable(kv_server a.cc)',
     },
     { name: 'ledger', program: 'build/dissent/bin/ld', others: 1 },
+  ],
+  [
+    'a Redis module with unit tests',
+    {
+      'CMakeLists.txt':
+        'add_library(kv MODULE kv.c)\nset_target_properties(kv PROPERTIES PREFIX "" VERSION 1)\nadd_library(util SHARED util.c)\nadd_executable(main kv.c tests/main.c)',
+      'kv.c': 'int RedisModule_OnLoad(RedisModuleCtx *ctx) {}',
+      'util.c': '',
+    },
+    {
+      command:
+        'redis-server --bind {client.host} --port {client.port} --protected-mode no --dir {dir} --loadmodule {home}/build/dissent/bin/kv.so',
+      others: 0,
+    },
+  ],
+  [
+    'an ASGI application from a factory',
+    {
+      'requirements.txt': 'fastapi',
+      'src/kv/main.py': 'from src.kv.web import build_app\napp = build_app()\n',
+      'cli.py': 'app = typer.Typer()\n',
+    },
+    {
+      command: 'python3 -m uvicorn src.kv.main:app --host {client.host} --port {client.port}',
+      env: { PYTHONPATH: '{home}' },
+      peerPorts: ['client'],
+      others: 0,
+    },
+  ],
+  [
+    'a Flask application',
+    { 'requirements.txt': '', 'kv/web.py': 'app = Flask(__name__)\n' },
+    {
+      command: 'python3 -m flask --app web:app run --host {client.host} --port {client.port}',
+      env: { PYTHONPATH: '{home}/kv' },
+    },
+  ],
+  [
+    'one that runs itself',
+    { 'requirements.txt': '', 'main.py': 'app = Flask(__name__)\napp.run()\n' },
+    { program: 'python3 main.py', peerPorts: undefined },
   ],
   [
     'a TypeScript package',
@@ -319,6 +375,18 @@ describe('a failed adapter check', () => {
     assert.match(step('n2, n3 did not serve any client within 9 s'), /leaderOnly/);
     assert.match(step('wrong'), /^next: /);
     assert.deepEqual([step(), step('wrong\nnext: this')], [undefined, undefined]);
+    for (const message of ['wrong', 'wrong\nnext: this'])
+      assert.match(withNextStep(new BadInput(message)).message, /^wrong\nnext: .*$/);
+  });
+
+  it('names the remedy for what a node printed before it exited', () => {
+    const advice = (log: string) => startAdvice(`n1 exited: exit code 1\n    ${log}`);
+    assert.match(advice("ModuleNotFoundError: No module named 'grpc'"), /dependencies/);
+    assert.match(advice('java.lang.UnsupportedClassVersionError: a/Main'), /JDK/);
+    assert.match(advice('java.lang.NoClassDefFoundError: a/Log'), /class path/);
+    assert.match(advice('Usage of kv:'), /arguments/);
+    assert.match(startAdvice('seen: it exited with code 0'), /foreground/);
+    assert.equal(advice('disk usage: 100 %'), undefined);
   });
 });
 

@@ -5,10 +5,19 @@ import { shellWord } from '#packages/core/shell-word';
 import { javaCommand, mainClasses } from './jvm.ts';
 import { type Candidate, has, output, sourceText, type Toolchain, type Tree } from './toolchain.ts';
 
-/** An init script, since only some plugins have a task that collects the class path. */
-const script = `allprojects { p -> p.plugins.withId("java") { p.tasks.register("dissent", Sync) {
+/**
+ * An init script, since only some plugins have a task that collects the class path. It also links
+ * to the JDK of the build: with a toolchain or JAVA_HOME, the one on the PATH may be too old.
+ */
+const script = `import java.nio.file.Files
+allprojects { p -> p.plugins.withId("java") { p.tasks.register("dissent", Sync) {
   into p.file("${output}"); duplicatesStrategy = "exclude"
   from(p.sourceSets.main.output) { into "classes" }; from p.configurations.runtimeClasspath
+  def compiler = p.tasks.compileJava.hasProperty("javaCompiler") ? p.tasks.compileJava.javaCompiler.orNull : null
+  def jdk = compiler?.metadata?.installationPath?.asFile?.path ?: System.getProperty("java.home")
+  def link = p.file("${output}/java")
+  inputs.property("jdk", jdk)
+  doLast { link.delete(); Files.createSymbolicLink(link.toPath(), new File(jdk, "bin/java").toPath()) }
 } } }
 `;
 
@@ -25,10 +34,14 @@ function moduleOf(tree: Tree, folder: string): string {
 }
 
 const programOf = (tool: string, module: string, mainClass: string): Omit<Candidate, 'source'> => ({
-  words: javaCommand([join(module, output, 'classes'), join(module, output, '*')], mainClass),
+  words: javaCommand(
+    [join(module, output, 'classes'), join(module, output, '*')],
+    mainClass,
+    join(module, output, 'java'),
+  ),
   build: `${tool} -q -I "$PWD"/${scriptFile}${module === '.' ? '' : ` -p ${shellWord(module)}`} dissent`,
   files: {
-    [scriptFile]: `// Copies the class path to ${output}, for Dissent's \`build\`.\n${script}`,
+    [scriptFile]: `// Copies the class path to ${output} and links its \`java\` there, for Dissent's \`build\`.\n${script}`,
   },
 });
 

@@ -3,13 +3,11 @@
 import { basename } from 'node:path';
 import { sourceText, type Tree } from './toolchain.ts';
 
-export const javaCommand = (classPath: readonly string[], mainClass: string): readonly string[] => [
-  'java',
-  '-XX:TieredStopAtLevel=1',
-  '-cp',
-  classPath.join(':'),
-  mainClass,
-];
+export const javaCommand = (
+  classPath: readonly string[],
+  mainClass: string,
+  java = 'java',
+): readonly string[] => [java, '-XX:TieredStopAtLevel=1', '-cp', classPath.join(':'), mainClass];
 
 function classWithMain(file: string, text: string): string | undefined {
   if (file.endsWith('.java'))

@@ -31,14 +31,33 @@ function uvRootOf(folder: string): string | undefined {
   return workspace ?? (existsSync(join(folder, 'uv.lock')) ? folder : undefined);
 }
 
+/** For each import that only extras provide, the first of them: others may conflict with it. */
+function extrasFor(fields: Table, program: string): readonly string[] {
+  const extras = Object.entries(tableAt(fields, 'project', 'optional-dependencies'));
+  const needed = [...program.matchAll(/^(?:import|from) (\w+)/gm)].flatMap(([, module]) => {
+    const provides = (requirements: unknown): boolean =>
+      listOf(requirements).some(
+        (one) => /^[\w-]*/.exec(String(one))?.[0].toLowerCase().replaceAll('-', '_') === module,
+      );
+    if (provides(tableAt(fields, 'project')['dependencies'])) return [];
+    return extras.find(([, requirements]) => provides(requirements))?.[0] ?? [];
+  });
+  return [...new Set(needed)];
+}
+
 /** Poetry would otherwise use an environment in its cache, whose path differs between machines. */
 const poetryInstall =
-  '(test -d .venv || python3 -m venv .venv) && VIRTUAL_ENV="$PWD"/.venv poetry install --no-root';
+  '(test -d .venv || python3 -m venv .venv) && VIRTUAL_ENV="$PWD"/.venv poetry install --no-root --compile';
 
-/** `project`: the folder of a manifest, relative to the root. */
+/**
+ * `project`: the folder of a manifest, relative to the root. `program`: the text of the entry
+ * point. Unlike pip, uv and Poetry write bytecode only on request. Without it, each simulated node
+ * compiles all its imports in every test.
+ */
 export function environmentOf(
   tree: Tree,
   project: string,
+  program: string,
 ): { interpreter: string; build?: string } {
   const folder = resolve(tree.root, project);
   const uvRoot = uvRootOf(folder);
@@ -46,16 +65,17 @@ export function environmentOf(
     const place = relative(tree.root, uvRoot);
     const { name } = tableAt(manifestIn(folder), 'project');
     const words = [
-      ['uv', 'sync', '--inexact'],
+      ['uv', 'sync', '--inexact', '--compile-bytecode'],
       place === '' ? [] : ['--project', place],
       uvRoot !== folder && typeof name === 'string' ? ['--package', name] : [],
+      extrasFor(manifestIn(folder), program).flatMap((extra) => ['--extra', extra]),
     ];
     return {
       interpreter: join(place, '.venv/bin/python'),
       build: words.flat().map(shellWord).join(' '),
     };
   }
-  if (project !== '.') return environmentOf(tree, '.');
+  if (project !== '.') return environmentOf(tree, '.', program);
   const existing = ['.venv', 'venv'].find((one) => has(tree, `${one}/pyvenv.cfg`));
   const usesPoetry =
     has(tree, 'poetry.lock') || (!existing && 'poetry' in tableAt(manifestIn(folder), 'tool'));

@@ -1,7 +1,8 @@
 /** The entry points and scripts of a Python project. */
 
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { environmentOf, manifest, manifestIn } from './python-environment.ts';
+import { webServerFor } from './python-web.ts';
 import {
   type Candidate,
   has,
@@ -41,7 +42,11 @@ function sourceFolders(fields: Table): readonly string[] {
 
 /** `base`: the folder of its top-level package. */
 function launched(tree: Tree, source: string, base: string, args: readonly string[]): Candidate {
-  const { interpreter, build } = environmentOf(tree, projectOf(tree, dirname(source)));
+  const { interpreter, build } = environmentOf(
+    tree,
+    projectOf(tree, dirname(source)),
+    sourceText(tree, source),
+  );
   return {
     source,
     words: [interpreter, ...args],
@@ -55,14 +60,28 @@ function launched(tree: Tree, source: string, base: string, args: readonly strin
 const baseOf = (tree: Tree, folder: string): string =>
   folder !== '.' && has(tree, join(folder, '__init__.py')) ? baseOf(tree, dirname(folder)) : folder;
 
+const moduleOf = (source: string, base: string): string =>
+  relative(base, source)
+    .replace(/(?:\/__main__)?\.py$/, '')
+    .replaceAll('/', '.');
+
+function webApplication(tree: Tree, source: string, dependencies: string): Candidate | undefined {
+  const text = sourceText(tree, source);
+  const [top = ''] = source.split('/');
+  // A package needs no __init__.py.
+  const importsFromRoot = text.includes(`from ${top}.`) || /^from \./m.test(text);
+  const packageBase = baseOf(tree, dirname(source));
+  const base = packageBase === dirname(source) && importsFromRoot ? '.' : packageBase;
+  const server = webServerFor(moduleOf(source, base), text, dependencies);
+  return server && { ...launched(tree, source, base, server.words), args: server.args };
+}
+
 /** A module of a package needs `-m` for its relative imports. */
 function scriptAt(tree: Tree, source: string): Candidate {
   const base = baseOf(tree, dirname(source));
   if (base === dirname(source))
     return launched(tree, source, has(tree, 'src') ? 'src' : '.', [source]);
-  const path = base === '.' ? source : source.slice(base.length + 1);
-  const module = path.replace(/(?:\/__main__)?\.py$/, '').replaceAll('/', '.');
-  return launched(tree, source, base, ['-m', module]);
+  return launched(tree, source, base, ['-m', moduleOf(source, base)]);
 }
 
 /** `reference`: such as `kv.server:main`. */
@@ -99,12 +118,13 @@ function setupEntryPoints(tree: Tree): readonly Candidate[] {
 }
 
 const isScript = (tree: Tree, file: string): boolean =>
-  /^(?!setup\.py|test).*(?<!_test)\.py$/.test(basename(file)) &&
-  (/^(?:__main__|main|run(?:_\w+)?)\.py$/.test(basename(file)) ||
-    /^if\b.*['"]__main__['"]|^\w.*(?:sys\.argv|parse_args\()/m.test(sourceText(tree, file)));
+  /^(?:__main__|main|run(?:_\w+)?)\.py$/.test(basename(file)) ||
+  /^if\b.*['"]__main__['"]|^\w.*(?:sys\.argv|parse_args\()/m.test(sourceText(tree, file));
+
+const manifests = [manifest, 'setup.py', 'requirements.txt'];
 
 export const python: Toolchain = {
-  manifests: [manifest, 'setup.py', 'requirements.txt'],
+  manifests,
   placeholder: { words: ['python3', 'server.py'] },
   inspect(tree) {
     const project = metadataOf(has(tree, manifest) ? readToml(join(tree.root, manifest)) : {});
@@ -112,9 +132,18 @@ export const python: Toolchain = {
       .filter((file) => basename(file) === manifest)
       .flatMap((file) => entryPoints(tree, dirname(file)))
       .concat(setupEntryPoints(tree));
+    const dependencies = tree.files
+      .filter((file) => manifests.includes(basename(file)))
+      .map((file) => sourceText(tree, file))
+      .join('\n');
     const scripts = tree.files
-      .filter((file) => isScript(tree, file) && !declared.some(({ source }) => source === file))
-      .map((file) => scriptAt(tree, file));
+      .filter((file) => /^(?!setup\.py|test).*(?<!_test)\.py$/.test(basename(file)))
+      .filter((file) => !declared.some(({ source }) => source === file))
+      .flatMap(
+        (file) =>
+          webApplication(tree, file, dependencies) ??
+          (isScript(tree, file) ? scriptAt(tree, file) : []),
+      );
     return { name: project['name'], candidates: [...declared, ...scripts] };
   },
 };

@@ -17,8 +17,8 @@ function otherPrograms({ others, server }: Project): readonly string[] {
   if (others.length === 0) return [];
   const lines = others
     .slice(0, othersMax)
-    .flatMap(({ go, build, words }) => [
-      go === undefined ? `- command: ${lineOf(words)}` : `- go: ${go}`,
+    .flatMap(({ go, build, words, args = '' }) => [
+      go === undefined ? `- command: ${lineOf(words)} ${args}`.trimEnd() : `- go: ${go}`,
       ...(build === server.build ? [] : [`  build: ${build}`]),
     ]);
   const more = others.length > othersMax ? [`and ${others.length - othersMax} more`] : [];
@@ -38,7 +38,7 @@ const protoLines = ({ protos = [] }: Project): readonly string[] =>
       ];
 
 export const clusterList =
-  "lists: { cluster: { each: '{number}={host}:{port}' } }     # {cluster}: all nodes in one word, with commas";
+  "lists: { cluster: { each: '{number}={host}:{port}' } }     # {cluster}: all nodes in one word, with commas; or add `of: others`";
 
 export interface Choices {
   readonly name?: string;
@@ -48,11 +48,12 @@ export interface Choices {
 }
 
 export function projectLines(project: Project, given: Choices): readonly string[] {
-  const { words, go, env, build, source } = project.server;
-  const { command = `${lineOf(words)} {number} {dir} {client} {peer} {peers}` } = given;
+  const { words, go, env, build, source, name, args } = project.server;
+  const { command = `${lineOf(words)} ${args ?? '{number} {dir} {client} {peer} {peers}'}` } =
+    given;
   const builds = [build, given.clientBuild].filter((one) => one !== undefined);
   const todo = [
-    `# TODO: ${source ? `the arguments that ${plain(source)} takes` : 'your server and its arguments'}.`,
+    `# TODO: ${source ? `the arguments or \`env\` that ${plain(name ?? source)} takes` : 'your server and its arguments'}.`,
     '# {node} is n1, {number} 1, {dir} the data directory; {client} and {peer} are HOST:PORT to listen at',
     '# (also {client.host}, {client.port}); {peers} repeats `peers` for each other node.',
   ];
@@ -76,6 +77,7 @@ export function projectLines(project: Project, given: Choices): readonly string[
       ? [fields({ peers: given.peers ?? '{number}={host}:{port}' })]
       : []),
     command.includes('{cluster}') ? clusterList : `# ${clusterList}`,
+    `${args && given.command === undefined ? '' : '# '}peerPorts: [client]     # if clients and peers use the same port`,
     '# join: --join {first.client}     # for the first start of all nodes but n1; appended, or in place of {join}',
     "# config: { node.conf: 'id = {number}' }     # files to write into {dir}",
     '# form: { POST: /init }     # requests that form the cluster',

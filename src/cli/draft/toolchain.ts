@@ -19,6 +19,10 @@ export interface Candidate {
   readonly source: string;
   /** The start of its command. */
   readonly words: readonly string[];
+  /** The rest of it, with placeholders, if a known server hosts the program on the client port. */
+  readonly args?: string;
+  /** The clients' protocol, if it is known. */
+  readonly protocol?: 'redis';
   readonly build?: string | undefined;
   /** Further files that `build` needs, by name. */
   readonly files?: Readonly<Record<string, string>>;
