@@ -1,23 +1,15 @@
 /** The worker that reads the stacks of running processes through /proc, without stopping them. */
 
-import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, readSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readlinkSync, readSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import { procFile } from '../../cluster/usage/process-meter.ts';
+import { readMappings } from '../../sim/runtime/native/memory/proc-maps.ts';
 import { nodeThreads, type Reading, readTarget } from '../../sim/runtime/threads/read.ts';
 import { TargetMemory } from '../../sim/runtime/threads/target.ts';
 import type { NodePids } from './real.ts';
 
-function regionsOf(pid: number) {
-  const maps = readFileSync(`/proc/${pid}/maps`, 'utf8');
-  return [...maps.matchAll(/^(\w+)-(\w+) \S+ (\w+) \S+ \d+ +(\/.*)/gm)].map(
-    ([, start, end, offset, path = '']) => ({
-      start: Number(`0x${start}`),
-      end: Number(`0x${end}`),
-      offset: Number(`0x${offset}`),
-      path,
-    }),
-  );
-}
+const regionsOf = (pid: number) =>
+  readMappings(pid).flatMap(({ path, ...rest }) => (path === undefined ? [] : { ...rest, path }));
 
 /**
  * Linux does not show the frame pointer, so a stack may end at the first function that needs it.

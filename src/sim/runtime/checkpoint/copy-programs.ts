@@ -3,39 +3,21 @@
  * between round trips.
  */
 
-import { closeSync, constants, fstatSync, readFileSync, readSync, writeSync } from 'node:fs';
+import { closeSync, constants, fstatSync, readSync, writeSync } from 'node:fs';
 import { command } from '#packages/syscall-shim/protocol';
 import { dataRanges, hasLauncher, launcher } from '../native/launcher.ts';
 import { MAP } from '../native/memory/address-space.ts';
+import { type RealMapping, readMappings } from '../native/memory/proc-maps.ts';
 import { createMemoryFile, sharedFiles } from '../native/memory/shared-files.ts';
 import { PROT, pageBytes, pageCeil } from '../native/platform.ts';
 import { type Channel, chunkBytes, descriptorPath } from '../native/shim/channel.ts';
 import { realProcesses } from '../native/shim/real-processes.ts';
 import { call, checked, O_CLOEXEC } from './linux.ts';
 
-interface Area {
-  readonly start: number;
-  readonly size: number;
-  readonly offset: number;
-  /** As `fileIdOf`. */
-  readonly fileId: string;
-  /** As `VmFlags` in proc_pid_smaps(5). */
-  readonly flags: readonly string[];
-}
+type Area = RealMapping & { readonly size: number };
 
-const areaPattern = /^(\w+)-(\w+) \S+ (\w+) (\w+):(\w+) (\d+).*?^VmFlags: ([^\n]*)/gms;
-const fromHex = (digits = ''): number => Number.parseInt(digits, 16);
-
-function areasOf({ realPid }: Channel): Area[] {
-  const matches = readFileSync(`/proc/${realPid}/smaps`, 'latin1').matchAll(areaPattern);
-  return [...matches].map(([, start, end, offset, major, minor, inode, flags = '']) => ({
-    start: fromHex(start),
-    size: fromHex(end) - fromHex(start),
-    offset: fromHex(offset),
-    fileId: [fromHex(major), fromHex(minor), inode].join(),
-    flags: flags.split(' '),
-  }));
-}
+const areasOf = ({ realPid }: Channel): Area[] =>
+  readMappings(realPid, 'smaps').map((one) => ({ ...one, size: one.end - one.start }));
 
 function fileIdOf(fd: number): string {
   const { dev, ino } = fstatSync(fd, { bigint: true });

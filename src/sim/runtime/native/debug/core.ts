@@ -7,9 +7,10 @@ import { chars, i32, i64, struct, u8, u16, u32 } from '#packages/struct-layout/s
 import { heartbeat } from '../../kernel/turns.ts';
 import { abi } from '../arch/abi.ts';
 import type { Guest } from '../guest.ts';
+import type { RealMapping } from '../memory/proc-maps.ts';
 import { pageBytes, pageCeil } from '../platform.ts';
 import { words } from '../words.ts';
-import { mappingsOf, type RealMapping, readBytesMax, readMemory } from './memory.ts';
+import { mappingsOf, readBytesMax, readMemory } from './memory.ts';
 import { currentTid, registersOf } from './registers.ts';
 
 const [ET_CORE, ELFDATA2LSB, EV_CURRENT, PT_LOAD, PT_NOTE] = [4, 1, 1, 1, 4];

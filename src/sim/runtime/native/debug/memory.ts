@@ -1,34 +1,17 @@
 /** The memory of a suspended guest, as a debugger sees it. */
 
-import { readFileSync } from 'node:fs';
 import { address, command } from '#packages/syscall-shim/protocol';
 import { abi } from '../arch/abi.ts';
 import type { Guest } from '../guest.ts';
+import { type RealMapping, readMappings } from '../memory/proc-maps.ts';
 import { pageBytes, pageFloor } from '../platform.ts';
 
-export interface RealMapping {
-  readonly start: number;
-  readonly end: number;
-  /** As in `r-xp`. */
-  readonly permissions: string;
-  readonly offset: number;
-  /** On the host. Undefined for private anonymous memory. */
-  readonly path: string | undefined;
-}
-
 /** The readable ones. `AddressSpace` lacks their permissions: `mprotect` stays in the shim. */
-export function mappingsOf({ channel }: Guest): RealMapping[] {
-  const text = readFileSync(`/proc/${channel.realPid}/maps`, 'utf8');
-  return [...text.matchAll(/^(\w+)-(\w+) (r...) (\w+) \S+ \d+ *(\/.*)?/gm)]
-    .map(([, start, end, permissions = '', offset, path]) => ({
-      start: Number(`0x${start}`),
-      end: Number(`0x${end}`),
-      permissions,
-      offset: Number(`0x${offset}`),
-      path,
-    }))
-    .filter(({ start }) => start < address.shim || start === address.vdso);
-}
+export const mappingsOf = ({ channel }: Guest): RealMapping[] =>
+  readMappings(channel.realPid).filter(
+    ({ start, permissions }) =>
+      permissions.startsWith('r') && (start < address.shim || start === address.vdso),
+  );
 
 function readPrefix(guest: Guest, at: number, size: number): Buffer {
   const { channel } = guest;
