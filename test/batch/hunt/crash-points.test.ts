@@ -53,6 +53,15 @@ describe('the crash point search', () => {
     assert.ok(coverage.every(({ covered }) => covered.includes('kill')));
   });
 
+  it('follows every second crash with one at each other point, unless restarts are costly', async () => {
+    const pointsOf = ({ schedule }) => new Set(schedule.flatMap(({ on }) => on?.before ?? []));
+    const isChain = (test) => pointsOf(test).size === files.length;
+    const { derived } = await searched(30);
+    assert.deepEqual(derived.slice(0, 4).map(isChain), [true, false, true, false]);
+    const costly = await searched(30, { of: { ...subject, hasCostlyStart: true } });
+    assert.deepEqual(costly.derived.slice(0, 2).map(isChain), [false, false]);
+  });
+
   it('derives the same tests with any number of workers', async () => {
     assert.deepEqual((await searched(30, { workers: 5 })).derived, (await searched(30)).derived);
   });
@@ -165,6 +174,12 @@ describe('the order of crash points', () => {
     const catalog = new Catalog(['kill']);
     for (const sighting of [rare, rare, { ...common, count: 100 }]) catalog.add(sighting, recovery);
     assert.equal(catalog.take(stream(1, 'aim')).point.name, common.name);
+  });
+
+  it('begins with a power loss after a rename that no fsync follows', () => {
+    const catalog = new Catalog(['kill', 'power-loss']);
+    catalog.add({ ...rare, on: { after: 'rename wal', before: 'write wal' } }, recovery);
+    assert.equal(catalog.take(stream(1, 'aim')).kind, 'power-loss');
   });
 
   it('prefers any other route to an election test', () => {

@@ -4,7 +4,9 @@
  */
 
 import assert from 'node:assert/strict';
-import { armedLate } from '#src/batch/hunt/crash-points/derive';
+import { stream } from '#packages/core/random/random';
+import { armedLate, deriveChain } from '#src/batch/hunt/crash-points/derive';
+import { adapterFaultSpace } from '#src/batch/hunt/generate/swarm';
 import { runReal } from '#src/batch/hunt/run-real';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { buildSpec, loadSystemFile } from '#src/index';
@@ -80,6 +82,25 @@ describe('crash points', function () {
     const late = armedLate(early, route, 40);
     assert.ok(late.schedule[0].at > early.schedule[0].at);
     assert.equal((await runSimulated(late)).traceHash, (await runSimulated(early)).traceHash);
+  });
+
+  it('a chain interrupts one recovery after another', async () => {
+    const spec = testOf('none', [first]);
+    const { sightings } = await runSimulated(spec, { findsPoints: true });
+    const aims = sightings.map((point) => ({ point, kind: 'kill' }));
+    const aim = aims.findLast(({ point }) => point.on.before === emptied.before);
+    const others = aims.filter(({ point }) => point.name.endsWith('in recovery'));
+    const space = adapterFaultSpace(subjectWith('none'), spec, ['kill']);
+    const chain = deriveChain(stream(1, 'chain'), {
+      aim,
+      route: { ...aim.point, spec },
+      others,
+      space,
+    });
+    const { verdict, faults } = await runSimulated(chain);
+    const injected = faults.filter(({ outcome }) => outcome.kind === 'installed');
+    assert.equal(verdict.kind, 'passed');
+    assert.ok(new Set(injected.map(({ startNs }) => startNs)).size >= 6);
   });
 
   it('one fsync fails, and a node that exits because of it is restarted', async () => {

@@ -46,6 +46,9 @@ const maxRoutes = 4;
  */
 const logOneIn = 6;
 
+/** The triggers of a chain. Each one that fires may cost a restart. */
+const chainSize = { calls: 24, all: 48 };
+
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
 const triesOf = ({ tries }: CrashPoint): number => sum(Object.values(tries));
 
@@ -61,23 +64,26 @@ function totalsBy(
   return ({ on }: CrashPoint): number => totals.get(keyOf(on)) ?? 0;
 }
 
-const hasReturned = ({ name, routes }: CrashPoint): boolean =>
-  Object.values(phases).some((phase) => name.endsWith(phase)) &&
-  routes.some(({ spec }) => spec.nodes > 2);
+export const followsReturn = ({ name }: CrashPoint): boolean =>
+  Object.values(phases).some((phase) => name.endsWith(phase));
+
+const hasReturned = (point: CrashPoint): boolean =>
+  followsReturn(point) && point.routes.some(({ spec }) => spec.nodes > 2);
 
 const next = (on: Trigger) => on.before ?? on.log;
 const previous = (on: Trigger) => on.after ?? on.log;
 
 /**
  * A kill before an fsync leaves the same files as one after it. A power loss discards most just
- * before an fsync, and that is also the call whose failure is most often mishandled. The other
- * combinations come later.
+ * before an fsync, and that is also the call whose failure is most often mishandled. It can also
+ * undo a rename that no fsync follows. The other combinations come later.
  */
-function postponement({ name, on: { before } }: CrashPoint, kind: string): number {
+function postponement({ name, on: { before, after } }: CrashPoint, kind: string): number {
   // Restarts of all nodes already show the state that a node recovers by itself.
   if (kind === promotion) return name.endsWith(phases.catchUp) ? 0 : 4;
   if (before === undefined) return 0;
-  return (before.startsWith('fsync ') === (kind === 'kill') ? 3 : 0) + (kind === 'disk' ? 1 : 0);
+  const isUnsynced = before.startsWith('fsync ') || after?.startsWith('rename ') === true;
+  return (isUnsynced === (kind === 'kill') ? 3 : 0) + (kind === 'disk' ? 1 : 0);
 }
 
 /** Election tests are long and have hardly any data to lose, but reach many rare points. */
@@ -108,6 +114,8 @@ export class Catalog {
   readonly #kinds: readonly string[];
   /** By point: how many tests of this hunt have reached it. */
   readonly #tests = new Map<string, number>();
+  /** By fault kind and point: how many chains of this hunt have included it. */
+  readonly #chains = new Map<string, number>();
 
   /** Selects the sightings of a test that another test can reach. */
   readonly reachable: (sightings: readonly Sighting[]) => readonly Sighting[];
@@ -172,6 +180,33 @@ export class Catalog {
         !point.covered.includes(kind) &&
         point.routes.some((route) => route.spec === spec),
     );
+  }
+
+  /**
+   * The crashes that follow `first` in a chain, with distinct triggers. They are of its kind,
+   * because one crash serves all triggers that fire in the same step. They get no exposure, so they
+   * do not count as tries.
+   */
+  takeChain(first: Aim, random: Random): readonly Aim[] {
+    const keyOf = ({ kind, point }: Aim): string => `${kind} ${point.name}`;
+    const countOf = (aim: Aim): number => this.#chains.get(keyOf(aim)) ?? 0;
+    const rankOf = (aim: Aim): number =>
+      countOf(aim) + (aim.point.covered.includes(aim.kind) ? 2 : 0);
+    const ranked = this.#ranked(random, [first.kind])
+      .filter(({ point }) => point !== first.point)
+      .toSorted(
+        (a, b) =>
+          rankOf(a) - rankOf(b) || Number(followsReturn(b.point)) - Number(followsReturn(a.point)),
+      );
+    const distinct = [
+      ...Map.groupBy(ranked, ({ point }) => JSON.stringify(point.on)).values(),
+    ].flatMap((same) => same.slice(0, 1));
+    const chain = [
+      ...distinct.filter(({ point }) => point.on.before).slice(0, chainSize.calls),
+      ...distinct.filter(({ point }) => point.on.log),
+    ].slice(0, chainSize.all);
+    for (const aim of chain) this.#chains.set(keyOf(aim), countOf(aim) + 1);
+    return chain;
   }
 
   /**

@@ -20,7 +20,7 @@ import {
 } from '../generate/sequence.ts';
 import { chooseSequence, fits } from '../generate/sequences.ts';
 import type { FaultSpace } from '../generate/space.ts';
-import { type Aim, promotion, type Route } from './catalog.ts';
+import { type Aim, followsReturn, promotion, type Route } from './catalog.ts';
 
 export interface Derivation {
   readonly aim: Aim;
@@ -56,8 +56,14 @@ function failedCall(random: Random, anchor: Anchor, space: FaultSpace): readonly
   ];
 }
 
+const anchorOf = ({ point }: Aim, { sinceMs }: Route): Anchor => ({
+  at: sinceMs + armingMs,
+  on: point.on,
+  target: triggerTarget,
+});
+
 function aimedSlots(random: Random, { aim, route, space }: Derivation): readonly Slot[] {
-  const anchor = { at: route.sinceMs + armingMs, on: aim.point.on, target: triggerTarget };
+  const anchor = anchorOf(aim, route);
   if (aim.kind === 'disk') return failedCall(random, anchor, space);
   if (aim.kind === promotion && fits('lead-after-catch-up', space)) {
     return place('lead-after-catch-up', random, { ...space, anchor });
@@ -104,7 +110,37 @@ export function deriveTest(random: Random, derivation: Derivation): TestSpec {
       ),
       sequence: 'crash-point',
     }));
-  const schedule = [...prefixOf(route, t), ...compose([...slots, ...further], space, endMs)];
+  return testWith([...slots, ...further], derivation, endMs);
+}
+
+/**
+ * Many crashes in one test, each for the cost of a restart. The victim stays down until it has
+ * fallen behind. After each further crash it begins to recover and to catch up again, and gets one
+ * point further. The points of normal operation come last, because crashes of a leader stop the
+ * writes.
+ */
+export function deriveChain(random: Random, derivation: Derivation): TestSpec {
+  const { aim, route, others, space, time } = derivation;
+  const { t, nodes } = space;
+  const awayMs = nodes.length > 2 ? 3 * t : t / 10;
+  const backMs = Math.ceil(route.ms + awayMs);
+  const further = others.map((other) => {
+    const { on } = other.point;
+    const anchor = followsReturn(other.point)
+      ? { at: backMs - 1, on: { ...on, node: route.node } }
+      : { at: backMs + between(random, 2 * t, 3 * t), on };
+    return crashAt({ ...anchor, target: triggerTarget }, crashOf(random, other));
+  });
+  const slots = [{ ...anchorOf(aim, route), for: awayMs, fault: crashOf(random, aim) }, ...further];
+  return testWith(
+    slots.map((slot) => ({ ...slot, sequence: 'crash-chain' })),
+    derivation,
+    time === undefined ? backMs + 6 * t : time * 1000,
+  );
+}
+
+function testWith(slots: readonly Slot[], { route, space }: Derivation, endMs: number): TestSpec {
+  const schedule = [...prefixOf(route, space.t), ...compose(slots, space, endMs)];
   // Final checks would cost more than this test, but the spare node of one affects the whole run.
   const { finalChecks, ...plain } = route.spec;
   const spec = finalChecks?.includes('reconfiguration') ? route.spec : plain;

@@ -14,11 +14,12 @@ import type { CrashPointCoverage } from '../../formats/hunt-coverage.ts';
 import { Feedback } from '../feedback.ts';
 import { declaredSpace } from '../generate/declared.ts';
 import { isElectionLayout } from '../generate/focus.ts';
+import type { ProbedSubject } from '../generate/shared-start.ts';
 import { adapterFaultSpace, focusFor, kindsOf, roundOf } from '../generate/swarm.ts';
 import { newSymptoms } from '../known/match.ts';
 import type { HuntSubject } from '../subject.ts';
-import { Catalog, cheapest } from './catalog.ts';
-import { armedLate, deriveTest } from './derive.ts';
+import { type Aim, Catalog, cheapest } from './catalog.ts';
+import { armedLate, deriveChain, deriveTest } from './derive.ts';
 import { PointStore } from './store.ts';
 
 /** What the search needs to know of a finished test. */
@@ -30,6 +31,8 @@ export interface Observed {
 
 /** Tests that only observe, unless points are stored. */
 const warmUp = 6;
+/** The other crashes get an exposure, without which peers may repair their damage. */
+const chainOneIn = 2;
 const saveEveryMs = 60_000;
 /** A test with more entries at crash points has too much of a history to extend. */
 const maxAimedEntries = 8;
@@ -62,7 +65,7 @@ async function runDerived<T extends Observed | undefined>(
 }
 
 export class CrashPointSearch {
-  readonly #subject: HuntSubject;
+  readonly #subject: ProbedSubject;
   readonly #world: TestSpec['world'];
   readonly #kinds: readonly string[];
   readonly #catalog: Catalog;
@@ -74,6 +77,7 @@ export class CrashPointSearch {
     this.#learn(...one),
   );
   #tests: number;
+  #crashes = 0;
   #savedMs = performance.now();
 
   constructor(subject: HuntSubject, world: TestSpec['world'], store?: PointStore) {
@@ -139,11 +143,21 @@ export class CrashPointSearch {
     if (aim === undefined) return undefined;
     const route = cheapest(shuffle(random, aim.point.routes).slice(0, 3));
     const space = adapterFaultSpace(this.#subject, route.spec, this.#kinds);
-    const others = this.#catalog
-      .along(route.spec, random)
-      .filter(({ point }) => point !== aim.point);
-    const spec = deriveTest(random, { aim, route, others, space, time: this.#subject.time });
+    const isChain = this.#startsChain(aim);
+    const others = isChain
+      ? this.#catalog.takeChain(aim, random)
+      : this.#catalog.along(route.spec, random).filter(({ point }) => point !== aim.point);
+    const derive = isChain ? deriveChain : deriveTest;
+    const spec = derive(random, { aim, route, others, space, time: this.#subject.time });
     return { spec, late: armedLate(spec, route, space.t) };
+  }
+
+  /** Only where restarts are cheap. */
+  #startsChain({ kind }: Aim): boolean {
+    const isCostly = this.#subject.hasCostlyStart || worldKindOf({ world: this.#world }).hasHosts;
+    if (isCostly || !['kill', 'power-loss'].includes(kind)) return false;
+    this.#crashes += 1;
+    return this.#crashes % chainOneIn === 1;
   }
 
   async #catchUp(): Promise<void> {
