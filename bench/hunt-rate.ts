@@ -15,6 +15,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { aligned } from '#reports/kit/aligned';
 import type { HuntResult } from '#src/batch/formats/hunt-result';
+import { adapterOf } from '#src/systems/index';
 import { subjects } from './sim-cost/subjects.ts';
 import { withCpuTime } from './tree-cpu.ts';
 
@@ -42,7 +43,9 @@ async function measure(root: string, name: string) {
       ...`--world sim ${flags}`.split(' '),
       out.path,
     ]);
-  if (subject === undefined) await run('test', '--nemesis none --time 0.1 --out');
+  const shipped = adapterOf(system);
+  if (subject === undefined && (shipped === undefined || shipped.go))
+    await run('test', '--nemesis none --time 0.1 --out');
   const budget = values.runs ? `--runs ${values.runs}` : `--time-budget ${values.seconds}`;
   const limits = `${budget} --seed ${values.seed} --known published --failures 1000 --shrink-budget 0.001`;
   const { stdout, stderr, cpuSeconds } = await run('hunt', `--json --workers 1 ${limits} --out`);
@@ -56,16 +59,26 @@ async function measure(root: string, name: string) {
   const points = crashPoints.flatMap(({ covered }) => covered).length;
   return {
     rate,
+    pointRate: points / cpuSeconds,
     text: `${rate.toFixed(1)} (${runs} in ${cpuSeconds.toFixed(0)} s, ${failures.length} failed, ${points} crash points)`,
   };
 }
 
 const rows = [
-  ['tests per CPU minute', 'this checkout', ...(values.against ? [values.against, 'ratio'] : [])],
+  [
+    'tests per CPU minute',
+    'this checkout',
+    ...(values.against ? [values.against, 'ratio', 'of crash points'] : []),
+  ],
 ];
 for (const system of values.systems.split(',')) {
   const own = await measure(join(import.meta.dirname, '..'), system);
   const other = values.against ? await measure(values.against, system) : undefined;
-  rows.push([system, own.text, ...(other ? [other.text, (own.rate / other.rate).toFixed(2)] : [])]);
+  const compared = other && [
+    other.text,
+    (own.rate / other.rate).toFixed(2),
+    other.pointRate > 0 ? (own.pointRate / other.pointRate).toFixed(2) : '-',
+  ];
+  rows.push([system, own.text, ...(compared ?? [])]);
 }
 console.log(aligned(rows).join('\n'));

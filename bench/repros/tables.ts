@@ -36,6 +36,13 @@ function printHunts(rows: readonly Row[]): void {
     });
     if (ratios.length > 0) console.log(`median ratio until ${until}: ${text(median(ratios), 2)}`);
   }
+  const shrinking = rows.flatMap(({ current, other }) =>
+    current?.faults === undefined || other?.faults === undefined
+      ? []
+      : (current.ended - current.searched) / (other.ended - other.searched),
+  );
+  if (shrinking.length > 0)
+    console.log(`median ratio from found to ended: ${text(median(shrinking), 2)}`);
 }
 
 function printReplays(verified: readonly Verified[]): void {
