@@ -7,7 +7,12 @@ import type { Attempt, Origin } from './attempt.ts';
 import { isHarnessError, unfinished } from './harness-errors.ts';
 import { newSymptoms } from './known/match.ts';
 import { originOf, type Repro, reproOf } from './repro/repro.ts';
-import { inconclusive, runSimulated, type SimulatedOptions } from './run-simulated.ts';
+import {
+  distrustCheckpoints,
+  inconclusive,
+  runSimulated,
+  type SimulatedOptions,
+} from './run-simulated.ts';
 import type { Run } from './runner.ts';
 import { drawTest, strategyOf } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
@@ -24,8 +29,6 @@ export type AttemptOptions = Pick<
  * after some faults.
  */
 const verified = { first: 50, every: 200 };
-
-let usesCheckpoints = true;
 
 /** Built-in algorithms hash their events only on request. */
 async function unshrunkOf({ spec, outcome }: Run, seed: number): Promise<Repro> {
@@ -44,7 +47,9 @@ async function runVerified(
   isNative: boolean,
   seed: number,
 ): Promise<SimulatedOutcome> {
-  const outcome = await runSimulated(spec, { ...options, usesCheckpoints }).catch(inconclusive);
+  const outcome = await runSimulated(spec, { ...options, usesCheckpoints: true }).catch(
+    inconclusive,
+  );
   const { traceHash } = outcome;
   const isBranch = outcome.branchedAtNs !== undefined;
   const isDue = (isBranch || isNative) && seed % verified.every === verified.first;
@@ -54,10 +59,7 @@ async function runVerified(
   const again = await runSimulated(spec, { ...options, isVerified: true });
   if (again.traceHash === traceHash) return outcome;
   if (!isBranch) throw notDeterministic(spec, 'Two further runs were identical.');
-  usesCheckpoints = false;
-  process.stderr.write(
-    `warning: a branch for seed ${seed} differs from its run from the start, so its worker continues without checkpoints\n`,
-  );
+  distrustCheckpoints(seed);
   return again;
 }
 

@@ -4,7 +4,7 @@ import { Undecided } from '#packages/core/errors';
 import type { FoundBy } from '../../run/analyze/verdict.ts';
 import type { SimulatedRun } from '../../run/execute/simulated-run.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
-import { noteExecution } from '../../run/programs/run-program.ts';
+import { notDeterministic, noteExecution } from '../../run/programs/run-program.ts';
 import { finishedRun, runInMemory } from '../../run/run-in-memory.ts';
 import { finishTest, simulateIntoFolder } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -37,6 +37,7 @@ export interface SimulatedOptions {
   /** Programs: whether the run may branch from an earlier one of this thread. */
   readonly usesCheckpoints?: boolean;
   /** Programs: as in `ProgramJob`. */
+  readonly skipsFinalPhase?: boolean;
   readonly sharedUntilMs?: number | undefined;
   /** Built-in algorithms: called with every message, disk operation and process change. */
   readonly witness?: (event: SimEvent) => void;
@@ -49,6 +50,16 @@ export interface SimulatedOptions {
    * numbered `course`.
    */
   readonly turn?: { readonly ms: number; readonly course: number };
+}
+
+let trustsCheckpoints = true;
+
+/** For this thread, after a run that two runs from the start have not repeated. */
+export function distrustCheckpoints(seed: number): void {
+  trustsCheckpoints = false;
+  process.stderr.write(
+    `warning: a run of seed ${seed} differs from its repetitions from the start, so its worker continues without checkpoints\n`,
+  );
 }
 
 /**
@@ -131,7 +142,8 @@ async function outcomeOf(
     features: options.features,
     coversLines: options.coversLines,
     findsPoints: options.findsPoints,
-    usesCheckpoints: options.usesCheckpoints,
+    usesCheckpoints: options.usesCheckpoints && trustsCheckpoints,
+    skipsFinalPhase: options.skipsFinalPhase,
     sharedUntilMs: options.sharedUntilMs,
     hash: options.hash === true,
     isVerified: options.isVerified === true,
@@ -171,11 +183,17 @@ export function inconclusive(error: unknown): SimulatedOutcome {
 
 /**
  * Runs the test of a repro: with every check and a trace hash, and verified to repeat. The hash of
- * an `earlier` run saves one of the two runs.
+ * an `earlier` run, which failed, saves one of the two runs. If that was another execution, only a
+ * failure from the start counts.
  */
-export function recordSimulated(spec: TestSpec, earlier?: string): Promise<SimulatedOutcome> {
+export async function recordSimulated(spec: TestSpec, earlier?: string): Promise<SimulatedOutcome> {
   if (earlier !== undefined) noteExecution(spec, earlier);
-  return runSimulated(spec, { hash: true, isVerified: true });
+  const outcome = await runSimulated(spec, { hash: true, isVerified: true });
+  if (earlier === undefined || outcome.traceHash === earlier) return outcome;
+  if (outcome.verdict.kind !== 'failed')
+    throw notDeterministic(spec, 'One failed, and the other did not.');
+  distrustCheckpoints(spec.seed);
+  return outcome;
 }
 
 /** In the order in which they decide a verdict. */

@@ -62,16 +62,18 @@ export function saveSimulated(
   const explain = (repro: Repro, command: string) =>
     workers.call('failurePage', repro, command, true).catch(ignoreInterruption);
   let explained: { readonly command: string; readonly page: FailurePage | undefined } | undefined;
+  let recorded: Repro | undefined;
   return saveFailure(join(out, `${spec.system}-${seed}`), {
     original,
     async verify(command) {
       if (shrinkBudgetMs > 0) return;
+      if (outcome?.branchedAtNs !== undefined) recorded = await shrinkInWorker(0);
       // Without shrinking, the run for the report verifies the failure.
-      explained = { command, page: await explain(original, command) };
+      explained = { command, page: await explain(recorded ?? original, command) };
       if (explained.page?.headline === undefined) await shrinkInWorker(0);
     },
     async shrink(onSmaller) {
-      if (shrinkBudgetMs === 0) return original;
+      if (shrinkBudgetMs === 0) return recorded ?? original;
       // A run of a built-in algorithm takes hardly longer than passing it to another thread.
       if (shown === undefined) return shrinkInWorker(shrinkBudgetMs);
       return shrinkProgram({ spec, outcome: shown }, original, workers, limits, {

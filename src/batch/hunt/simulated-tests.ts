@@ -70,9 +70,7 @@ export class SimulatedTests {
     const isFresh = workers.count === 1 && !startsAnew(subject);
     const [[first], again] = await Promise.all([
       workers.call('runAttempts', subject, [{ seed }], this.#options),
-      isProgram
-        ? workers.call('traceHashOf', spec, { findsPoints: this.#options.findsPoints, isFresh })
-        : undefined,
+      isProgram ? workers.call('traceHashOf', spec, { ...this.#options, isFresh }) : undefined,
     ]);
     if (first?.harnessError || first?.traceHash === again) return first;
     // Runs with event logs can tell where they differ.

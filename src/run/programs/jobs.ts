@@ -14,6 +14,8 @@ export interface ProgramJob {
   readonly spec: TestSpec;
   /** Ends the run when a node crashes, as hunts do. */
   readonly stopsAtCrash: boolean;
+  /** Aborts the run once its final phase has begun. */
+  readonly skipsFinalPhase?: boolean | undefined;
   /** Keeps the event log. Has no effect on the run. */
   readonly logsEvents?: boolean;
   /** Collects `features`. Has no effect on the run. */

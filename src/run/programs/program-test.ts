@@ -293,7 +293,11 @@ export class ProgramTest {
       system: { ...system, world },
       timeline,
       clock: timeline,
-      chooseCore: () => world.nodes.filter((node) => !isGone(node)),
+      chooseCore: () => {
+        if (this.#job.skipsFinalPhase)
+          setTimeout(() => this.#cutOff(new Interrupted('the final phase is skipped')), 1);
+        return world.nodes.filter((node) => !isGone(node));
+      },
       isLost: (node) =>
         sim?.shortFinalPhase === true &&
         system.nodes.some(({ id, isDown, end }) => id === node && isDown && end?.isForGood),

@@ -25,17 +25,31 @@ export async function simulateProgram(
     coversLines: options.coversLines,
     findsPoints,
     usesCheckpoints: options.usesCheckpoints && !isVerified && !files,
+    skipsFinalPhase: options.skipsFinalPhase,
     sharedUntilMs: options.sharedUntilMs,
   };
   return (isVerified ? runProgramTwice : runProgram)(job, options);
 }
 
-/** Of a hunt's test. `isFresh`: it runs in a new process, which then ends. */
+/**
+ * Of a hunt's first test. `isFresh`: it runs in a new process, which then ends. Otherwise it saves
+ * a shared start for the next tests. It is never a branch, because a worker's first job saves
+ * nothing.
+ */
 export async function traceHashOf(
   spec: TestSpec,
-  { isFresh, findsPoints }: Pick<SimulateOptions, 'findsPoints'> & { readonly isFresh: boolean },
+  {
+    isFresh,
+    findsPoints,
+    features,
+  }: Pick<SimulateOptions, 'findsPoints' | 'features'> & { readonly isFresh: boolean },
 ): Promise<string> {
-  const job = { spec: migrated(spec), stopsAtCrash: true, findsPoints };
+  const saving = spec.startSeed !== undefined && {
+    usesCheckpoints: true,
+    findsFeatures: features,
+    sharedUntilMs: 0,
+  };
+  const job = { spec: migrated(spec), stopsAtCrash: true, findsPoints, ...saving };
   return (await (isFresh ? runFresh : runProgram)(job, {})).traceHash;
 }
 

@@ -1,6 +1,8 @@
 /** A branch is compared with the run of the same test from the start. */
 
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -86,6 +88,12 @@ describe('checkpoints', function () {
     needCompiler(this);
     cwd = fs.mkdtempSync(join(tmpdir(), 'dissent-checkpoints-'));
     fs.cpSync(join(import.meta.dirname, 'systems/mappings.yaml'), join(cwd, 'mappings.yaml'));
+    const format = 'test -e registers || dd if=/dev/zero of=filler bs=1 count=12000; exec';
+    const adapter = fs.readFileSync(join(cwd, 'mappings.yaml'), 'utf8');
+    fs.writeFileSync(
+      join(cwd, 'slow.yaml'),
+      adapter.replace('mappings', 'slow').replace('exec', format),
+    );
     await compile('systems/mappings.c', cwd);
     const system = await loadSystemFile(join(cwd, 'mappings.yaml'));
     const schedule = [
@@ -202,12 +210,6 @@ describe('checkpoints', function () {
   });
 
   it('give a hunt with a costly start a repro that replays from the start', async () => {
-    const format = 'test -e registers || dd if=/dev/zero of=filler bs=1 count=12000; exec';
-    const adapter = fs.readFileSync(join(cwd, 'mappings.yaml'), 'utf8');
-    fs.writeFileSync(
-      join(cwd, 'slow.yaml'),
-      adapter.replace('mappings', 'slow').replace('exec', format),
-    );
     const system = await loadSystemFile(join(cwd, 'slow.yaml'));
     // The server never syncs.
     const subject = { system, nodes: 1, workload: 'register', time: 2, nemesis: ['power-loss'] };
@@ -221,6 +223,32 @@ describe('checkpoints', function () {
     const repro = readRepro(failures[0].repro);
     assert.equal(repro.spec.startSeed, 0);
     assert.equal((await replayRepro(repro)).kind, 'same');
+  });
+
+  it('end with a hunt after Ctrl-C or kill -9, and the hunt resumes @nightly', async () => {
+    const TMPDIR = fs.mkdtempSync(join(cwd, 'tmp-'));
+    const env = { ...process.env, TMPDIR, DISSENT_TEST_CHECKPOINT_MS: '5000' };
+    const bin = join(import.meta.dirname, '../../../bin/dissent.js');
+    const start = (args) =>
+      spawn(process.execPath, [bin, ...args], { cwd, env, detached: true, stdio: 'ignore' });
+    const flags = '--nodes 1 --workload register --time 2 --nemesis pause --runs 8 --workers 1';
+    let args = `hunt slow.yaml --world sim ${flags} --out resumed`.split(' ');
+    for (const signal of ['SIGINT', 'SIGKILL']) {
+      const child = start(args);
+      let processes = [];
+      while (!processes.some((pid) => statusOf(pid).includes('dissent-branch'))) {
+        assert.equal(child.exitCode, null);
+        await delay(20);
+        processes = treeOf(child.pid);
+      }
+      // A terminal signals the whole process group.
+      process.kill(signal === 'SIGINT' ? -Number(child.pid) : child.pid, signal);
+      while (processes.some(statusOf)) await delay(10);
+      assert.deepEqual(fs.globSync('dissent*', { cwd: TMPDIR }), []);
+      args = ['resume', ...fs.globSync('resumed/slow/2*', { cwd })];
+    }
+    assert.deepEqual(await once(start(args), 'exit'), [0, null]);
+    assert.equal(JSON.parse(fs.readFileSync(join(cwd, args[1], 'results.json'), 'utf8')).runs, 8);
   });
 
   it('report a busy loop in a branch as any run does', async () => {

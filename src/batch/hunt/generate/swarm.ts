@@ -173,7 +173,8 @@ export function generateAdapterTest(
   );
   const workload = drawWorkload(subject, random('workload'), focus.workload);
   const load = profile.load(subject, nodes, focus, random('load'));
-  const limits = focus.limits ?? pick(random('limits'), ['lowest', undefined, undefined] as const);
+  const limits =
+    focus.limits ?? pick(random('limits', startSeed), ['lowest', undefined, undefined] as const);
   const draft = buildTest(subject, seed, {
     name: `hunt-${subject.system}`,
     systemOptions: variedOptions(subject, space, random('options', startSeed), limits),

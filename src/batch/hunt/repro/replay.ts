@@ -141,7 +141,8 @@ export async function runStored(
   else if (!differences?.length && outcome.verdict.kind !== 'failed' && !signal?.aborted) {
     // No input is known to explain why the failure is gone, so check that the program is
     // deterministic.
-    await recordSimulated(repro.spec, traceHash);
+    noteExecution(repro.spec, traceHash);
+    await recordSimulated(repro.spec);
   }
   return { outcome, differences, folder };
 }

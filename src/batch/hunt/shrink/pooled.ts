@@ -25,8 +25,8 @@ export const pooledCandidates = (
   workers: Workers,
   knownFailures: readonly KnownFailure[],
 ): Candidates<SimulatedOutcome> => ({
-  ...candidatesOf(failed.spec.system, failed.outcome, by, (checks) => {
-    const ahead = pooledRunner(workers, { by: checks, knownFailures });
+  ...candidatesOf(failed.spec.system, failed.outcome, by, (options) => {
+    const ahead = pooledRunner(workers, { ...options, knownFailures });
     return (spec, _signal, upcoming) => ahead.run(spec, upcoming);
   }),
   record: (spec, traceHash) => workers.call('recordSimulated', spec, traceHash),

@@ -86,12 +86,12 @@ export const runCandidate = (
     { ...options, usesCheckpoints: true },
   ).catch(skipSeedFailure);
 
-/** `runnerOf` gets the detectors that can show the failure. */
+/** `runnerOf` gets the detectors and the phases that can show the failure. */
 export function candidatesOf(
   system: string,
   failed: SimulatedOutcome,
   by: FoundBy,
-  runnerOf: (by: readonly FoundBy[]) => Candidates<SimulatedOutcome>['run'],
+  runnerOf: (options: SimulatedOptions) => Candidates<SimulatedOutcome>['run'],
 ): Candidates<SimulatedOutcome> {
   const { isCostly } = strategyOf(system, 'sim');
   const endsTheRun = by === 'invariant' || by === 'crash';
@@ -102,7 +102,7 @@ export function candidatesOf(
   // Without the checkers a run would end at its first crash, which may be another one.
   const crashes = symptomsIn(failed.verdict).filter((one) => one.by === 'crash');
   const checks = checksUpTo(by === 'crash' && crashes.length > 1 ? 'checker' : by);
-  const run = runnerOf(checks);
+  const run = runnerOf({ by: checks, skipsFinalPhase: staysEarly });
   return {
     runsPerCandidate: 1,
     ...(isCostly && { hints: hintsOf(by) }),
@@ -157,7 +157,7 @@ export async function shrinkTest(
     spec.system,
     outcome,
     verdict.by,
-    (by) => (test) => runCandidate(test, { by, knownFailures }),
+    (options) => (test) => runCandidate(test, { ...options, knownFailures }),
   );
   const failed = { spec, outcome };
   const leftMs = startedMs + budgetMs - performance.now();

@@ -2,7 +2,7 @@
  * Reduces a failing test to the few faults and operations that matter. fast-check proposes what to
  * remove, and the caller says whether the rest still fails in the same way.
  *
- *     end earlier, drop final checks and large values
+ *     drop final checks, end earlier, drop large values
  *     remove fault sequences and faults under the whole workload, with many seeds
  *     remove chunks of faults and operations, so that later candidates run faster
  *     bisect the sites at which a Go server's goroutines stall
@@ -131,8 +131,9 @@ class Shrinker {
   }
 
   async run(): Promise<void> {
+    await this.#removeFinalChecks();
     if (this.#hints?.shownMs === undefined) await this.#endSooner();
-    await this.#reduceCost();
+    await this.#reduceValues();
     await this.#cutFaults();
     await this.#cutWorkload();
     // A failure that needs neither yields nor stalls survives more steps without them. One that
@@ -160,7 +161,7 @@ class Shrinker {
     return this.#options.hintsFor?.(this.best);
   }
 
-  /** First, since all later candidates then run in less time. */
+  /** Early, since all later candidates then run in less time. */
   async #endSooner(): Promise<void> {
     const { time } = this.best;
     const { shownMs, seeds, isCostly } = this.#options;
@@ -183,10 +184,13 @@ class Shrinker {
     }
   }
 
-  /** Final checks and large values make every later candidate slow, and few failures need them. */
-  async #reduceCost(): Promise<void> {
+  /** They can cost more than the rest of a run, and few failures need them. */
+  async #removeFinalChecks(): Promise<void> {
     const { finalChecks = [] } = this.best;
     await leaveOutChunks(finalChecks, (kept) => this.#keeps({ ...this.best, finalChecks: kept }));
+  }
+
+  async #reduceValues(): Promise<void> {
     while (await this.#keepsAny(withSmallerValues(this.best), 1));
   }
 

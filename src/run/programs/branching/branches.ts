@@ -29,9 +29,10 @@ interface Task {
 
 /**
  * The CPU time that a checkpoint must save, by its kind of point. Forking for it, or for a branch,
- * costs about 100 ms. A debugger leaves most of its checkpoints unused.
+ * costs about 100 ms, and the page faults afterwards as much again. A debugger leaves most of its
+ * checkpoints unused.
  */
-const leastSavedMs = { start: 600, workload: 300, event: 1000 };
+const leastSavedMs = { start: 600, workload: 600, event: 1000 };
 
 /**
  * Of a workload. What V8 optimizes in a branch is lost with it, so the rest runs slower than in a
