@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { analyze, buildSpec, loadSystemFile, runTest } from 'dissent';
 import { judge, simulate } from 'dissent/sim';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 const surface = readFileSync('test/released/surface.txt', 'utf8');
 
@@ -10,6 +11,7 @@ const unreleased = (name: string, result: object) =>
   Object.keys(result).filter((key) => !new RegExp(` ${name}\\(\\) ${key}\\??$`, 'm').test(surface));
 
 describe('public results', () => {
+  useWarmWorker();
   const store = mkdtempSync(`${tmpdir()}/dissent-public-`);
   after(() => rmSync(store, { recursive: true }));
   const small = { world: 'sim', nodes: 3, time: 0.5, rate: 20 } as const;

@@ -36,6 +36,7 @@ function shareProcess(owner: DisposableStack): void {
     warm = undefined;
   }
   async function runWarm(args: Parameters<SimWorker['run']>): ReturnType<SimWorker['run']> {
+    if (warm?.cwd !== process.cwd()) discard();
     warm ??= new SimWorker({ isShortLived: true });
     let result: Awaited<ReturnType<SimWorker['run']>>;
     try {

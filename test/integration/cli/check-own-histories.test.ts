@@ -12,6 +12,7 @@ import type { ModelOptions } from '#src/check/models';
 import * as maelstromWorkloads from '#src/maelstrom/workloads/all';
 import { diagnoseTest } from '#src/run/doctor/diagnosis';
 import { skip } from '#test/support/skip';
+import { useWarmWorker } from '#test/support/warm-worker';
 import * as workloads from '#workloads/all';
 
 const stale = { mayBeStale: true };
@@ -36,6 +37,7 @@ const programs: Readonly<Record<string, string>> = {
 };
 
 describe('checking the histories of runs', () => {
+  useWarmWorker();
   let store = '';
   before(() => {
     store = mkdtempSync(join(tmpdir(), 'dissent-own-histories-'));

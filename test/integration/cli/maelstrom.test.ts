@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { TestSpec } from '#src/run/spec/spec';
+import { dissentInProcess } from '#test/support/command';
 
 describe('dissent maelstrom', function () {
   this.timeout(120_000);
@@ -89,7 +90,7 @@ describe('dissent maelstrom', function () {
 
   it('exits with 254 and a reason for invalid arguments', async () => {
     const refused = async (command: string, message: RegExp): Promise<void> => {
-      const { exitCode, stderr } = await maelstrom(command);
+      const { exitCode, stderr } = await dissentInProcess(['maelstrom', ...command.split(' ')]);
       assert.equal(exitCode, 254);
       assert.match(stderr, message);
     };

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildSpec, loadSystemFile, runTest } from '#src/index';
 import { readRecorded } from '#src/run/folder/recorded';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 async function addNode(world, systemOptions) {
   await using store = await mkdtempDisposable(join(tmpdir(), 'dissent-joins-'));
@@ -19,6 +20,7 @@ async function addNode(world, systemOptions) {
 
 describe('a new node that exits while it joins', function () {
   this.timeout(120_000);
+  useWarmWorker();
 
   for (const world of ['real', 'sim']) {
     it(`is started again until it has joined: ${world}`, async () => {

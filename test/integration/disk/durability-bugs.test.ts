@@ -4,8 +4,9 @@
  */
 
 import assert from 'node:assert/strict';
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { buildSpec, loadSystemFile, runTest } from '#src/index';
+import { useWarmWorker } from '#test/support/warm-worker';
 import { temporaryFolder } from '../../safety/support/counting-cluster.ts';
 import { needsMounts } from '../../safety/support/disk-user.ts';
 
@@ -52,6 +53,7 @@ const bugs = [
 
 describe('durability bugs', function () {
   this.timeout(240_000);
+  useWarmWorker();
   let base: Awaited<ReturnType<typeof temporaryFolder>>;
   before(async () => {
     base = await temporaryFolder();
@@ -68,7 +70,8 @@ describe('durability bugs', function () {
       cas: { POST: '/{key}', body: '{"from":{from},"to":{to}}', no: 409 },
     };
     const command = `node store.mjs ${engine} ${variant} {dir} {client.host} {client.port}`;
-    writeFileSync(systemFile, JSON.stringify({ name: system, command, client }));
+    if (!existsSync(systemFile))
+      writeFileSync(systemFile, JSON.stringify({ name: system, command, client }));
     await loadSystemFile(systemFile);
     const load = { workload: 'set-full', nodes: 1, rate: 20, time: 6 };
     const spec = buildSpec({ ...load, system, systemFile, world, schedule, diskProfile }, 1);

@@ -4,21 +4,22 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execaNode } from 'execa';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { lackHere } from '#src/run/spec/possible-faults';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { nativeProblem } from '#src/sim/runtime/native/launcher';
+import { dissentInProcess } from '#test/support/command';
+import { useWarmWorker } from '#test/support/warm-worker';
 import { skip } from '../../support/skip.ts';
 
 const fixture = (name: string): string => join(import.meta.dirname, 'fixtures', name);
-const bin = join(import.meta.dirname, '../../../bin/dissent.js');
 const diverged = 'invariant: I5 state-machine-safety';
 
 for (const world of ['sim', 'real'] as const) {
   describe(`node logs (${world})`, function () {
     this.timeout(300_000);
+    useWarmWorker();
     let store = '';
     before(function () {
       store = mkdtempSync(join(tmpdir(), 'dissent-logs-'));
@@ -35,8 +36,7 @@ for (const world of ['sim', 'real'] as const) {
       const signatures = results.failures?.map(({ signature }) => signature) ?? [];
       return { ...results, signatures, log: readFileSync(join(folder, 'nodes/n1/log'), 'utf8') };
     }
-    const cli = (...args: string[]) =>
-      execaNode(bin, args, { cwd: store, reject: false, all: true });
+    const cli = (...args: string[]) => dissentInProcess(args);
     const withBug = (bug: string) => [
       fixture('ledger.yaml'),
       '--world',
@@ -115,12 +115,13 @@ for (const world of ['sim', 'real'] as const) {
     });
 
     it('a hunt keeps the test in which a server sent a senseless response', async () => {
-      const limits = '--runs 1 --workers 1 --workload register --nemesis none'.split(' ');
+      const limits =
+        '--runs 1 --nodes 1 --time 1 --workers 1 --workload register --nemesis none'.split(' ');
       const { all, exitCode } = await cli('hunt', ...withBug('wrong-response'), ...limits);
       assert.equal(exitCode, 2, all);
       const [, folder] = /the server may be wrong.*dissent replay (\S+)/.exec(all) ?? [];
       assert.ok(folder, all);
-      const replayed = await cli('replay', folder);
+      const replayed = await cli('replay', folder, '--out', store);
       assert.equal(replayed.exitCode, 2, replayed.all);
       assert.match(replayed.all, /200: ok/);
     });

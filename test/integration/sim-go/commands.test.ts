@@ -4,10 +4,13 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { dissentInProcess } from '#test/support/command';
+import { useWarmWorker } from '#test/support/warm-worker';
 import { dissent, needGo, programs } from './support.ts';
 
 describe('commands on a Go server', function () {
   this.timeout(600_000);
+  useWarmWorker();
   let store = '';
   before(function () {
     needGo(this);
@@ -15,10 +18,10 @@ describe('commands on a Go server', function () {
   });
   after(() => store !== '' && rmSync(store, { recursive: true, force: true }));
 
-  function run(command: string, bug: string, flags: string, env = {}) {
+  function run(command: string, bug: string, flags: string, start = dissentInProcess) {
     const system = [join(programs, 'kv.yaml'), '--system-options', JSON.stringify({ bug })];
     const words = `--world sim --workload register ${flags}`.split(' ');
-    return dissent([command, ...system, ...words, '--out', store], env);
+    return start([command, ...system, ...words, '--out', store]);
   }
 
   const powerLoss = '--nodes 2 --time 3 --rate 30 --seed 1 --schedule';
@@ -47,7 +50,7 @@ describe('commands on a Go server', function () {
     const fault = { kind: 'kill', graceMs: 300 };
     writeFileSync(file, JSON.stringify([{ at: 500, for: 50, fault, target: 'all' }]));
     const flags = `--world sim --nodes 3 --time 2 --rate 10 --seed 1 --schedule ${file} --out ${store}`;
-    const { exitCode, stdout, stderr } = await dissent([
+    const { exitCode, stdout, stderr } = await dissentInProcess([
       'test',
       join(programs, 'signals.yaml'),
       ...flags.split(' '),
@@ -83,7 +86,7 @@ describe('commands on a Go server', function () {
 
   it('shrinks a panic to one operation without yields or stalls, which replays in both worlds @nightly', async () => {
     const flags = '--runs 1 --seed 2 --workers 1 --recovery-timeout 1000 --json';
-    const hunted = await run('hunt', 'panic', flags);
+    const hunted = await run('hunt', 'panic', flags, dissent);
     assert.equal(hunted.exitCode, 1, hunted.stderr);
     const [{ repro: file, explanation }] = JSON.parse(hunted.stdout).failures;
     assert.match(
@@ -120,7 +123,9 @@ describe('commands on a Go server', function () {
   ] as const) {
     it(`stops a busy loop, and says where: ${bug}${bug === 'loop' ? '' : ' @nightly'}`, async () => {
       const flags = '--nodes 1 --time 1 --seed 1 --nemesis none';
-      const { exitCode, stderr } = await run('test', bug, flags, { DISSENT_SIM_BUSY_SECONDS: '2' });
+      const { exitCode, stderr } = await run('test', bug, flags, (args) =>
+        dissent(args, { DISSENT_SIM_BUSY_SECONDS: '2' }),
+      );
       assert.equal(exitCode, 2, stderr);
       assert.match(stderr, /n1 is in a busy loop/);
       assert.match(stderr, place);

@@ -15,7 +15,9 @@ import { readTest } from '#src/run/folder/folder';
 import { readTimedLines } from '#src/run/folder/log-lines';
 import { sentinelKey } from '#src/run/rules/old-data';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { dissentInProcess } from '#test/support/command';
 import { skip } from '#test/support/skip';
+import { useWarmWorker } from '#test/support/warm-worker';
 import { probeFile } from './support.ts';
 
 const fixtures = join(import.meta.dirname, 'fixtures');
@@ -28,13 +30,15 @@ const lineOf = (text: string): number =>
 
 describe('commands on simulated programs', function () {
   this.timeout(300_000);
+  useWarmWorker();
   let store = '';
   before(() => {
     store = mkdtempSync(join(tmpdir(), 'dissent-simulated-'));
   });
   after(() => rmSync(store, { recursive: true, force: true }));
 
-  const dissent = (command: string, env = {}) =>
+  const dissent = (command: string) => dissentInProcess([...command.split(' '), '--out', store]);
+  const spawned = (command: string, env = {}) =>
     execa(process.execPath, ['bin/dissent.js', ...command.split(' '), '--out', store], {
       reject: false,
       timeout: 280_000,
@@ -76,7 +80,7 @@ describe('commands on simulated programs', function () {
     });
 
     it('replays with the same trace hash, also when a debugger stops at a breakpoint', async () => {
-      const replaying = dissent(`replay ${failure.repro} --inspect 0 --json`);
+      const replaying = spawned(`replay ${failure.repro} --inspect 0 --json`);
       const url = await new Promise<string>((found) => {
         let text = '';
         replaying.stderr.on('data', (chunk) => {
@@ -138,7 +142,7 @@ describe('commands on simulated programs', function () {
   });
 
   it('a hunt of a program that escapes is inconclusive', async () => {
-    const { stderr, exitCode } = await dissent(`${probe('hunt', 'spawn')} --runs 2`);
+    const { stderr, exitCode } = await spawned(`${probe('hunt', 'spawn')} --runs 2 --workers 1`);
     assert.equal(exitCode, 2, stderr);
     assert.match(
       stderr,
@@ -157,7 +161,7 @@ describe('commands on simulated programs', function () {
   });
 
   it('a busy loop is stopped and named', async () => {
-    const { stderr, exitCode } = await dissent(`${probe('test', 'spin')} ${small}`, {
+    const { stderr, exitCode } = await spawned(`${probe('test', 'spin')} ${small}`, {
       DISSENT_SIM_BUSY_SECONDS: '2',
     });
     assert.equal(exitCode, 2, stderr);
@@ -171,7 +175,7 @@ describe('commands on simulated programs', function () {
     writeFileSync(preload, "Object.defineProperty(process, 'arch', { value: 'riscv64' });");
     const yaml = readFileSync('examples/systems/kv.yaml', 'utf8');
     writeFileSync(join(store, 'other.yaml'), yaml.replace('node kv-server.js', 'sh kv.sh'));
-    const { stderr, exitCode } = await dissent(
+    const { stderr, exitCode } = await spawned(
       `test ${join(store, 'other.yaml')} --world sim ${small}`,
       {
         NODE_OPTIONS: `--require "${preload}"`,
@@ -232,7 +236,7 @@ describe('commands on simulated programs', function () {
     const bin = join(store, 'talker.mjs');
     const echo = JSON.stringify(resolve('examples/maelstrom/echo.js'));
     writeFileSync(bin, `import ${echo};\nconsole.error('starting');\n`);
-    const { stdout, stderr } = await dissent(
+    const { stdout, stderr } = await spawned(
       `maelstrom test -w echo --bin ${bin} --world sim --node-count 1 --time-limit 1 --log-stderr --log-net-send --log-net-recv`,
     );
     for (const direction of ['send', 'recv']) {

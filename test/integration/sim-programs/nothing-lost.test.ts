@@ -5,17 +5,26 @@ import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } fr
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
+import { dissentInProcess } from '#test/support/command';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 describe('nothing is lost', function () {
   this.timeout(600_000);
+  useWarmWorker();
+  const root = process.cwd();
   let cwd = '';
   beforeEach(() => {
     cwd = mkdtempSync(join(tmpdir(), 'dissent-lost-'));
     cpSync('test/run/fixtures/storm', cwd, { recursive: true });
+    process.chdir(cwd);
   });
-  afterEach(() => rmSync(cwd, { recursive: true }));
+  afterEach(() => {
+    process.chdir(root);
+    rmSync(cwd, { recursive: true });
+  });
+  const inProcess = (words: string) => dissentInProcess(words.split(' '));
   const dissent = (words: string, env = {}) =>
-    execa(process.execPath, [resolve('bin/dissent.js'), ...words.split(' ')], {
+    execa(process.execPath, [join(root, 'bin/dissent.js'), ...words.split(' ')], {
       cwd,
       env,
       reject: false,
@@ -55,16 +64,16 @@ describe('nothing is lost', function () {
   });
 
   it('when a fixed bug is replayed, or its report is rendered again', async () => {
-    const { stdout } = await dissent(`${hunt('lossy')} --runs 20 --shrink-budget 0 --json`);
+    const { stdout } = await inProcess(`${hunt('lossy')} --runs 20 --shrink-budget 0 --json`);
     const [{ repro, page }] = JSON.parse(stdout).failures;
     const stored = () => [globSync('store/**', { cwd }), readFileSync(resolve(cwd, page), 'utf8')];
     const before = JSON.stringify(stored());
     const program = join(cwd, 'node.mjs');
     writeFileSync(program, readFileSync(program, 'utf8').replace("mode !== 'lossy'", 'true'));
-    const replayed = await dissent(`replay ${repro} --variations 0 --out elsewhere`);
+    const replayed = await inProcess(`replay ${repro} --variations 0 --out elsewhere`);
     assert.equal(replayed.exitCode, 0, replayed.stdout);
     assert.match(replayed.stdout, /^report: \S*elsewhere\S+repro\.html$/m);
-    assert.equal((await dissent(`report ${repro}`)).exitCode, 0);
+    assert.equal((await inProcess(`report ${repro}`)).exitCode, 0);
     assert.ok(JSON.stringify(stored()) === before);
   });
 

@@ -6,21 +6,30 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { execa } from 'execa';
+import { dissentInProcess } from '#test/support/command';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 describe('dissent shrink', function () {
   this.timeout(600_000);
+  useWarmWorker();
+  const root = process.cwd();
   let top = '';
   const file = 'project/repros/lost.repro.json';
   const read = (path = file) => readFileSync(join(top, path), 'utf8');
   const stored = () => JSON.parse(read());
-  const start = (words: string, cwd = top) =>
-    execa(process.execPath, [resolve('bin/dissent.js'), ...words.split(' ')], {
-      cwd,
+  const start = (words: string) =>
+    execa(process.execPath, [join(root, 'bin/dissent.js'), ...words.split(' ')], {
       reject: false,
       all: true,
     });
-  async function expect(words: string, code: number, pattern: RegExp): Promise<void> {
-    const { exitCode, all } = await start(words);
+  const inProcess = (words: string) => dissentInProcess(words.split(' '));
+  async function expect(
+    words: string,
+    code: number,
+    pattern: RegExp,
+    run = inProcess,
+  ): Promise<void> {
+    const { exitCode, all } = await run(words);
     assert.equal(exitCode, code, all);
     assert.match(all, pattern);
   }
@@ -29,13 +38,17 @@ describe('dissent shrink', function () {
     top = mkdtempSync(join(tmpdir(), 'dissent-shrink-'));
     const project = join(top, 'project');
     cpSync('test/run/fixtures/storm', project, { recursive: true });
-    const { stdout } = await start(
+    process.chdir(project);
+    const { stdout } = await inProcess(
       'hunt storm.yaml --world sim --workers 1 --nodes 3 --nemesis none --workload register --time 2 --rate 50 --system-options {"mode":"lossy"} --runs 20 --shrink-budget 0 --json',
-      project,
     );
+    process.chdir(top);
     cpSync(resolve(project, JSON.parse(stdout).failures[0].repro), join(top, file));
   });
-  after(() => rmSync(top, { recursive: true }));
+  after(() => {
+    process.chdir(root);
+    rmSync(top, { recursive: true });
+  });
 
   it('keeps the smallest test so far when it is interrupted', async () => {
     const { operations } = stored();
@@ -52,7 +65,7 @@ describe('dissent shrink', function () {
 
   it('continues, calibrates, and keeps the paths and the origin of the repro', async () => {
     const before = stored();
-    await expect(`shrink ${file} --workers 2`, 0, /calibrated: 8 of \d+ variations failed/);
+    await expect(`shrink ${file} --workers 2`, 0, /calibrated: 8 of \d+ variations failed/, start);
     const { operations, spec, origin } = stored();
     assert.ok(operations < before.operations);
     assert.equal(spec.systemFile, 'storm.yaml');

@@ -1,0 +1,98 @@
+/** The command line: one file per command, exit codes in one place. */
+
+import { inspect } from 'node:util';
+import { type Command, CommanderError } from 'commander';
+import { maskText } from '#packages/core/credentials';
+import {
+  BadInput,
+  exitCodes,
+  HarnessFailure,
+  Interrupted,
+  messageOf,
+  Undecided,
+} from '#packages/core/errors';
+import { dissentVersion, documentText } from '#packages/core/format';
+import { plainLines, printableLines } from '#reports/kit/text';
+import { withPages } from '../batch/example-file.ts';
+import { ShortHelpCommand } from './command.ts';
+import { commandsFor } from './commands.ts';
+import { commandGroups, grouped } from './help-groups.ts';
+import { placeResults } from './results-folder.ts';
+
+async function programFor(args: readonly string[]): Promise<Command> {
+  const program = new ShortHelpCommand('dissent')
+    .description('Fault injection and consistency checking for replicated systems.')
+    .version(dissentVersion)
+    .configureHelp({ ...grouped('Commands:', commandGroups), subcommandTerm: (one) => one.name() })
+    .helpCommand('help [command]', 'Show all options of a command')
+    .addHelpText(
+      'after',
+      '\nExit codes: 0 valid, 1 violation, 2 inconclusive, 3 liveness failure,\n            130 interrupted, 254 bad input, 255 harness failure.' +
+        '\nManual: docs/README.md in the package.' +
+        '\nExample: dissent test raft --nemesis partition,kill,pause --time 30 --seed 7',
+    )
+    .showHelpAfterError('(see dissent --help)');
+
+  for (const command of await commandsFor(args)) program.addCommand(command);
+
+  program.hook('preSubcommand', async (_, command) => {
+    if (command.name() !== 'test') return;
+    await (await import('./test.ts')).adaptToSystem(command, program.args[1]);
+  });
+
+  program.hook('preAction', (_, command) => {
+    for (let one: Command | null = command; one !== null; one = one.parent) placeResults(one);
+  });
+
+  // Usage errors must be thrown, so that they get their own exit code.
+  for (const command of [program, ...program.commands]) command.exitOverride();
+  return program;
+}
+
+const printable = (text: string): string => printableLines(text).join('\n');
+
+/** Also prints the error, unless commander has. */
+function exitCodeOf(error: unknown): number {
+  if (error instanceof CommanderError) {
+    return error.exitCode === 0 ? exitCodes.valid : exitCodes.badInput;
+  }
+  if (error instanceof BadInput) {
+    console.error(withPages(printable(`dissent: ${error.message}`)));
+    return exitCodes.badInput;
+  }
+  if (error instanceof Undecided) {
+    console.error(printable(`dissent: inconclusive: ${error.message}`));
+    return exitCodes.unknown;
+  }
+  if (error instanceof HarnessFailure) {
+    console.error(withPages(printable(`dissent: the harness failed: ${error.message}`)));
+    return exitCodes.harnessFailure;
+  }
+  if (error instanceof Interrupted) {
+    console.error(plainLines(`dissent: ${error.message}`));
+    return exitCodes.interrupted;
+  }
+  console.error(
+    `dissent: unexpected error, this is a bug in Dissent: ${plainLines(inspect(error))}`,
+  );
+  return exitCodes.harnessFailure;
+}
+
+/** Sets `process.exitCode`. */
+export async function runCommandLine(): Promise<void> {
+  const args = process.argv.slice(2);
+  const program = await programFor(args);
+  try {
+    await program.parseAsync(args, { from: 'user' });
+  } catch (error) {
+    if (error instanceof BadInput) error.message = maskText(error.message);
+    const exitCode = exitCodeOf(error);
+    process.exitCode = exitCode;
+    // `--json` always prints a document: here, the reason why there is no verdict.
+    if (exitCode !== exitCodes.valid && args.includes('--json')) {
+      const message = messageOf(error);
+      const document = { valid: 'unknown', exitCode, reasons: [message], error: message };
+      process.stdout.write(plainLines(documentText(document)));
+    }
+  }
+}
