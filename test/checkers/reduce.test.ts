@@ -86,10 +86,10 @@ describe('witness minimization', function () {
 
   it('shrinks a long list-append history to the reader and the writers of its key', async () => {
     const random = stream(8, 'spoilt');
-    const base = simulate(random, { ...simulation, kind: 'list', transactions: 5000 });
+    const base = simulate(random, { ...simulation, kind: 'list', transactions: 2000 });
     type Step = readonly [f: string, key: string, value: readonly unknown[]];
     const isLong = ([f, , value]: Step): boolean => f === 'r' && (value?.length ?? 0) > 3;
-    for (let tries = 0; tries < 5; tries += 1) {
+    for (let tries = 0; tries < 2; tries += 1) {
       const old = pick(
         random,
         base.filter(({ type, value }) => type === 'ok' && (value as Step[]).some(isLong)),

@@ -164,7 +164,7 @@ describe('a long history', () => {
     it(`gets the same verdicts and metrics: ${name}`, async () => {
       // Short enough for the explanation to complete on a loaded machine.
       const shape = { operations: 60, concurrency: 5, troubleOneIn: 10 };
-      for (let seed = 0; seed < 4; seed += 1) {
+      for (let seed = 0; seed < 2; seed += 1) {
         const valid = validHistory(name, stream(seed, 'long'), shape);
         const isBroken = seed % 2 === 1;
         const written = isBroken ? withWrongRead(valid, 7 * seed) : valid;

@@ -44,7 +44,8 @@ const graceMs = 120_000;
 /** The largest ratio of wall-clock time to CPU time that a loaded machine is allowed. */
 const busyFactor = 20;
 
-async function runSearch(id: string, request: SearchRequest): Promise<Finding> {
+/** Unlike `hunted`, this does not check that the test passes without the mutant. */
+export async function runSearch(id: string, request: SearchRequest): Promise<Finding> {
   const timeoutMs = Math.round(busyFactor * request.seconds * 1000 + graceMs);
   const lines = await runWithMutant(
     id,

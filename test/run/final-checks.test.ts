@@ -10,7 +10,7 @@ import { stalls } from '#src/run/analyze/rule-findings';
 import { simulate } from '#src/run/execute/simulate';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { systems } from '#src/systems/index';
-import { hunted } from '../mutants/children.ts';
+import { runSearch } from '../mutants/children.ts';
 
 const allChecks = [
   'reconfiguration',
@@ -238,7 +238,8 @@ describe('the final checks of a simulated test', () => {
     const plain = specOf('raft', ['under-load'], wholeSeed);
     const spec = { ...plain, systemOptions: { ...plain.systemOptions, pieceSize: 10 } };
     const request = { system: 'raft', seed: 1, runs: 1, seconds: 60, by: ['liveness'], spec };
-    assert.equal((await hunted({ id: 'BD07' }, request)).name, 'follower-catches-up');
+    assert.equal((await runSimulated(spec)).verdict.kind, 'passed');
+    assert.equal((await runSearch('BD07', request)).name, 'follower-catches-up');
   });
 
   for (const [kind, name] of [

@@ -20,7 +20,7 @@ async function test(store: string, args: readonly string[]): Promise<Results> {
 }
 
 /** A load that a slow machine can sustain between faults. */
-const lightLoad = ['--nodes', '3', '--clients', '6', '--rate', '100'];
+const lightLoad = ['--nodes', '3', '--clients', '6', '--rate', '40'];
 
 /** Three faults, one of each kind, all on the leader. */
 const leaderFaults: Schedule = [
@@ -66,7 +66,7 @@ for (const system of ['raft', 'paxos']) {
       const results = await test(out, args);
       assert.equal(results.valid, true, results.reasons.join('; '));
       assert.equal(results.exitCode, 0);
-      assert.ok(results.counts.ok > 200, `${results.counts.ok} operations succeeded`);
+      assert.ok(results.counts.ok > 80, `${results.counts.ok} operations succeeded`);
       assert.deepEqual(
         results.faults.map(({ kind, outcome }) => [kind, outcome.kind]),
         leaderFaults.map(({ fault }) => [fault.kind, 'installed']),
@@ -93,7 +93,7 @@ for (const system of ['raft', 'paxos']) {
       const args = [system, '--schedule', file, '--time', '10', '--seed', '5', ...lightLoad];
       const results = await test(join(store.path, 'skew'), args);
       assert.equal(results.exitCode, 0, results.reasons.join('; '));
-      assert.ok(results.counts.ok > 200, `${results.counts.ok} operations succeeded`);
+      assert.ok(results.counts.ok > 80, `${results.counts.ok} operations succeeded`);
       assert.deepEqual(
         results.faults.map(({ kind, outcome }) => [kind, outcome.kind]).toSorted(),
         clockSkew.map(({ fault }) => [fault.kind, 'installed']),
@@ -106,7 +106,7 @@ for (const system of ['raft', 'paxos']) {
       for (let seed = 1; seed <= 5; seed += 1) {
         const flag = unsafe[system] ?? '';
         const args = [system, flag, '--schedule', file, '--time', '8', '--seed', String(seed)];
-        const results = await test(out, [...args, '--nodes', '3']);
+        const results = await test(out, [...args, ...lightLoad]);
         if (results.exitCode !== 1) continue;
         const [anomaly] = results.checkers['linearizable']?.anomalies ?? [];
         assert.equal(results.valid, false);

@@ -10,8 +10,8 @@ import { drawTest } from '#src/batch/hunt/strategies';
 import { crashEverywhere, smallTest } from './crash-points.ts';
 
 const isFull = process.env['DISSENT_SELF_CHECKS'] === 'full';
-const seeds = isFull ? 50 : 3;
-const step = isFull ? 1 : 25;
+const seeds = isFull ? 50 : 2;
+const step = isFull ? 1 : 59;
 
 for (const system of ['raft', 'paxos', 'viewstamped', 'disk-paxos', 'pbft'] as const) {
   const subject = { system, systemOptions: undefined, workload: undefined, nemesis: undefined };

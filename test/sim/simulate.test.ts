@@ -66,7 +66,7 @@ describe('sim: runs', () => {
 
   for (const system of ['raft', 'paxos']) {
     it(`${system} passes under partitions, kills and pauses, and writes a reproducible run folder`, async () => {
-      const spec = specOf({ system, nodes: 5, clients: 5, rate: 100, time: 9, nemesis });
+      const spec = specOf({ system, nodes: 5, clients: 5, rate: 25, time: 9, nemesis });
       const { folder, results } = await runTest(spec, { store });
       assert.equal(results.valid, true, results.reasons.join('\n'));
       assert.equal(results.world, 'sim');

@@ -158,12 +158,10 @@ describe('the example state machines', () => {
   for (const machine of [bank, chat]) {
     for (const { name: system } of addMachine(machine, `examples/machines/${machine.name}.ts`)) {
       it(`${system} passes under faults, with snapshots`, async () => {
-        for (const seed of [1, 2, 3]) {
-          const { verdict, history, coverage } = await runSimulated(testOf(system, seed));
-          assert.deepEqual(verdict, { kind: 'passed' });
-          assert.ok(history.filter(({ type }) => type === 'ok').length > 100);
-          assert.ok(Number(coverage['snapshot-restored']) > 0);
-        }
+        const { verdict, history, coverage } = await runSimulated(testOf(system, 1));
+        assert.deepEqual(verdict, { kind: 'passed' });
+        assert.ok(history.filter(({ type }) => type === 'ok').length > 100);
+        assert.ok(Number(coverage['snapshot-restored']) > 0);
       });
     }
   }

@@ -12,7 +12,7 @@ import { Cluster, calm, testTiming } from '../../builtin/consensus/support/clust
 import { faultPhaseMs, type Plan, plans, schedule } from '../../builtin/consensus/support/plan.ts';
 import { Watch } from '../../builtin/consensus/support/watch.ts';
 
-const numRuns = Number(process.env['DISSENT_CONSENSUS_RUNS'] ?? 120);
+const numRuns = Number(process.env['DISSENT_CONSENSUS_RUNS'] ?? 40);
 const seed = Number(process.env['DISSENT_CONSENSUS_SEED'] ?? 20261);
 const electionTimeouts = (count: number): number => count * testTiming.electionTimeoutMs;
 

@@ -7,6 +7,7 @@ import type { ComparedMetric } from '#packages/core/metrics/compare';
 import { episodeMetrics, wholeRun } from '#packages/core/metrics/episodes';
 import type { Comparison } from '#src/batch/compare/comparison';
 import { accountsWrites } from '#src/cluster/usage/write-accounting';
+import { dissentInProcess } from '#test/support/command';
 import { until } from '../../safety/support/counting-cluster.ts';
 import { type Refusal, refuses } from '../../safety/support/refused.ts';
 import { dissent, latest, processesWith, readJson, temporaryStore } from '../../safety/support.ts';
@@ -55,11 +56,11 @@ describe('dissent compare', function () {
     const small = ['--world', 'sim', '--time', '2', '--nodes', '3', '--out', out];
     const runs: string[] = [];
     for (const system of ['raft', 'raft']) {
-      await dissent(['test', system, ...small]);
+      await dissentInProcess(['test', system, ...small]);
       runs.push(realpathSync(latest(out)));
     }
-    await dissent(['compare', runs[0] ?? '', 'latest', '--out', out]);
-    const { exitCode, stderr } = await dissent(['replay', latest(out), '--out', out]);
+    await dissentInProcess(['compare', runs[0] ?? '', 'latest', '--out', out]);
+    const { exitCode, stderr } = await dissentInProcess(['replay', latest(out), '--out', out]);
     assert.equal(exitCode, 254);
     assert.ok(String(stderr).includes(`npx dissent compare ${runs.join(' ')}\``), String(stderr));
   });
@@ -177,7 +178,22 @@ describe('dissent compare', function () {
 
   it('stops on Ctrl-C and reports partial results', async () => {
     const out = join(store.path, 'stopped');
-    const flags = ['--rounds', '9', '--time', '3', '--seed', '1', '--out', out];
+    const flags = [
+      '--rounds',
+      '9',
+      '--time',
+      '1',
+      '--nodes',
+      '1',
+      '--rate',
+      '20',
+      '--nemesis',
+      'none',
+      '--seed',
+      '1',
+      '--out',
+      out,
+    ];
     const run = dissent(['compare', 'raft', 'paxos', ...flags]);
     const second = join(latest(out), 'runs', 'round-1-paxos');
     await until('the second round', async () => existsSync(second), 120_000);

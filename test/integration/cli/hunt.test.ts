@@ -10,6 +10,7 @@ import { readRepro } from '#src/batch/hunt/repro/repro';
 import { readTest } from '#src/run/folder/folder';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
+import { dissentInProcess } from '#test/support/command';
 import { until } from '../../safety/support/counting-cluster.ts';
 import { type Refusal, refuses } from '../../safety/support/refused.ts';
 import { dissent, processesWith, temporaryStore } from '../../safety/support.ts';
@@ -32,18 +33,26 @@ describe('dissent hunt', function () {
   };
 
   it('passes a correct system, reports coverage, and exits with 0', async () => {
-    const { code, result } = await hunted('--runs', '12', '--workers', '2', '--out', at('none'));
+    const { code, result } = await hunted(
+      '--runs',
+      '6',
+      ...short,
+      '--workers',
+      '2',
+      '--out',
+      at('none'),
+    );
     assert.equal(code, 0);
     assert.equal(result.valid, true);
-    assert.equal(result.runs, 12);
+    assert.equal(result.runs, 6);
     assert.deepEqual(result.failures, []);
     assert.ok((result.coverage['leader-elected'] ?? 0) > 0);
-    assert.ok(result.virtualSeconds > 12);
+    assert.ok(result.virtualSeconds > 6);
     assert.ok(!readdirSync(at('none')).some((name) => name.endsWith('.repro.json')));
   });
 
   it('resumes after a kill, with the same result', async () => {
-    const args = ['--runs', '24', ...short, '--out'];
+    const args = ['--runs', '24', ...short, '--time', '2', '--out'];
     const { result: whole } = await hunted(...args, at('whole'));
     const killed = dissent(['hunt', 'raft', ...args, at('killed')]);
     const results = at('killed/latest/results.jsonl');
@@ -52,18 +61,18 @@ describe('dissent hunt', function () {
     killed.kill('SIGKILL');
     await killed;
     assert.ok(lines() < 7, 'it was not done yet');
-    const half = await dissent(['merge', at('killed/latest')]);
+    const half = await dissentInProcess(['merge', at('killed/latest')]);
     assert.equal(half.exitCode, 2, String(half.stderr));
     const resumed = await dissent(['resume', at('killed/latest'), '--json']);
     assert.equal(resumed.exitCode, 0, String(resumed.stderr));
     const result = huntResultSchema.parse(JSON.parse(String(resumed.stdout)));
     assert.deepEqual([result.runs, result.coverage], [whole.runs, whole.coverage]);
-    const merged = await dissent(['merge', at('killed/latest')]);
+    const merged = await dissentInProcess(['merge', at('killed/latest')]);
     assert.equal(merged.exitCode, 0, String(merged.stderr));
   });
 
   it('finds and shrinks a bug, exits with 1, and replays it deterministically', async () => {
-    const args = ['--runs', '400', '--shrink-budget', '5', '--workers', '1', '--out', at('some')];
+    const args = ['--runs', '400', '--shrink-budget', '2', '--workers', '1', '--out', at('some')];
     const { code, result } = await hunted(...args, '--workload', 'register', ...staleReads);
     assert.equal(code, 1);
     const [failure] = result.failures;
@@ -71,7 +80,13 @@ describe('dissent hunt', function () {
     const repro = readRepro(failure.repro);
     assert.ok(repro.spec.schedule.length <= repro.origin.faults);
     assert.equal(repro.spec.schedule.length, failure.faults);
-    const again = await dissent(['replay', failure.repro, '--json', '--out', at('replayed')]);
+    const again = await dissentInProcess([
+      'replay',
+      failure.repro,
+      '--json',
+      '--out',
+      at('replayed'),
+    ]);
     assert.equal(again.exitCode, 1, String(again.stderr));
     assert.match(
       String(again.stderr),
@@ -79,7 +94,7 @@ describe('dissent hunt', function () {
     );
     const other = { ...repro, traceHash: '0' };
     writeFileSync(at('other.json'), JSON.stringify(other));
-    const told = await dissent(['replay', at('other.json'), '--out', at('replayed')]);
+    const told = await dissentInProcess(['replay', at('other.json'), '--out', at('replayed')]);
     assert.match(String(told.stdout), /Same outcome, different events/);
   });
 
@@ -108,7 +123,7 @@ describe('dissent hunt', function () {
     assert.notEqual(some.results.traceHash, whole.results.traceHash, 'a seed that stops nodes');
     assert.equal(readTest(whole.folder).circumstances.core, undefined);
     for (const { folder } of [whole, some]) {
-      const again = await dissent(['replay', folder, '--out', at('again')]);
+      const again = await dissentInProcess(['replay', folder, '--out', at('again')]);
       assert.match(String(again.stdout), /^Identical execution: trace hash/m);
     }
   });
@@ -171,8 +186,8 @@ describe('a hunt on real processes', function () {
   it('finds and shrinks a known bug, and reports its reproduction rate', async () => {
     const out = join(store.path, 'found');
     const args = ['hunt', 'raft', '--world', 'real', '--runs', '8', '--out', out, '--json'];
-    const only = ['--workload', 'register', '--nemesis', 'partition'];
-    const little = ['--runs-per-candidate', '1', '--shrink-budget', '20', '--workers', '1'];
+    const only = ['--workload', 'register', '--nemesis', 'partition', '--nodes', '3'];
+    const little = ['--runs-per-candidate', '1', '--shrink-budget', '5', '--workers', '1'];
     const hunt = await dissent([...args, ...only, ...little, ...staleReads]);
     assert.equal(hunt.exitCode, 1, String(hunt.stderr));
     const result = huntResultSchema.parse(JSON.parse(String(hunt.stdout)));

@@ -39,6 +39,10 @@ describe('the lifecycle of a run', function () {
     'raft',
     '--nemesis',
     'pause',
+    '--nodes',
+    '3',
+    '--rate',
+    '60',
     '--time',
     '30',
     '--seed',
@@ -52,7 +56,7 @@ describe('the lifecycle of a run', function () {
     const run = dissent(pausedThroughout(store));
     await waitForOperations(store, 150);
     await delay(2500);
-    assert.ok(processesWith(store).length >= 5, 'nodes are running');
+    assert.ok(processesWith(store).length >= 4, 'nodes are running');
     run.kill('SIGKILL');
     await run;
     await assertNoProcesses(store);

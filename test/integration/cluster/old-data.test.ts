@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
-import { hunted } from '../../mutants/children.ts';
+import { runSearch } from '../../mutants/children.ts';
 
 const folder = new URL('../../run/fixtures/old-data/', import.meta.url);
 
@@ -27,7 +27,7 @@ describe('nodes release old data', function () {
         by: ['liveness'],
         spec,
       };
-      const finding = await hunted({ id: name.split('-')[0] }, request);
+      const finding = await runSearch(name.split('-')[0], request);
       assert.equal(finding.name, 'old-data-is-released');
     });
   }

@@ -1,4 +1,4 @@
-/** The commands and the program in the README work as written. */
+/** The commands and the program in the README work, at a smaller size. */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -11,6 +11,12 @@ const page = readFileSync('README.md', 'utf8');
 const commands = [...page.matchAll(/^npx dissent (.*?)(?: +#.*)?$/gm)].map(([, line = '']) => line);
 const block = (language: string) =>
   [...page.matchAll(/^```(\w*)\n(.*?)^```/gms)].find((match) => match[1] === language)?.[2] ?? '';
+
+/** Later flags override the page's. `test/safety` runs these faults on real processes. */
+const smaller = {
+  test: ' --world sim --nodes 3 --rate 20',
+  hunt: ' --runs 2 --workers 1 --nodes 3 --rate 20',
+};
 
 describe('the README', function () {
   this.timeout(300_000);
@@ -32,7 +38,7 @@ describe('the README', function () {
       if (line.includes('postgres') && (await run('doctor postgres')).exitCode !== 0) {
         skip(this, 'needs PostgreSQL');
       }
-      const { exitCode, all } = await run(line);
+      const { exitCode, all } = await run(line + (smaller[line.split(' ')[0]] ?? ''));
       assert.equal(exitCode, 0, String(all));
     });
   }
@@ -40,7 +46,10 @@ describe('the README', function () {
   it('has a program that runs', async () => {
     mkdirSync(join(folder.path, 'node_modules'));
     symlinkSync(resolve('.'), join(folder.path, 'node_modules', 'dissent'));
-    writeFileSync(join(folder.path, 'example.mts'), block('ts'));
+    writeFileSync(
+      join(folder.path, 'example.mts'),
+      block('ts').replace('time:', "world: 'sim', rate: 20, time:"),
+    );
     const { stdout } = await execa(process.execPath, ['example.mts'], { cwd: folder.path });
     assert.equal(stdout, 'true');
   });
@@ -49,7 +58,7 @@ describe('the README', function () {
   it('npm start compares both algorithms under partitions, crashes and clock skew', async () => {
     const { start } = JSON.parse(readFileSync('package.json', 'utf8')).scripts;
     const line = start.replace('node bin/dissent.js ', '');
-    const { exitCode, stdout } = await run(`${line} --world sim --json`);
+    const { exitCode, stdout } = await run(`${line} --world sim --rounds 2 --rate 20 --json`);
     assert.equal(exitCode, 0, String(stdout));
     const { systems, table } = JSON.parse(String(stdout));
     assert.deepEqual(systems, ['raft', 'paxos']);

@@ -28,10 +28,16 @@ function follow(page: string, server?: string): void {
       return skip(this, `no ${server}`);
     const [client = 0, peer = 0] = await freePorts(2);
     const folder = installed();
-    const PATH = `${join(folder, 'node_modules', '.bin')}:${process.env['PATH']}`;
+    const PATH = `${join(folder, 'node_modules', '.bin')}:${resolve('test/integration/compatibility/bin')}:${process.env['PATH']}`;
     reader = new Reader(folder, { ...process.env, PATH });
     await reader.follow(page, (commands) =>
-      commands.replaceAll('8001', `${client}`).replaceAll('9001', `${peer}`),
+      commands
+        .replaceAll('8001', `${client}`)
+        .replaceAll('9001', `${peer}`)
+        // `npm test` repeats the preceding command.
+        .replace(/^(npm pkg set scripts.test=.*)'$/m, "$1 --world sim --rate 20'")
+        .replace(/^npx dissent test \.\/notes.*/gm, '$& --rate 60')
+        .replace(/^npx dissent hunt \.\/notes.*/m, '$& --workers 1 --shrink-budget 0'),
     );
   });
 }

@@ -86,22 +86,24 @@ const filesOf = (folder: string): ReadonlyMap<string, number> =>
 /** Every installed file, with its content hash. */
 function installedIn(app: string): ReadonlyMap<string, string> {
   const modules = join(app, 'node_modules');
-  // npm's hidden lock file records where each package came from, so it differs.
-  const files = [...filesOf(modules).keys()].filter((file) => file !== '.package-lock.json');
+  // npm's hidden lock file records where each package came from, and esbuild's script replaces its
+  // command.
+  const differing = ['.package-lock.json', 'esbuild/bin/esbuild'];
+  const files = [...filesOf(modules).keys()].filter((file) => !differing.includes(file));
   return new Map(files.map((file) => [file, hash('sha1', readFileSync(join(modules, file)))]));
 }
 
 describe('the package', function () {
   this.timeout(900_000);
   let folder = '';
-  /** From a tarball. */
+  /** From a tarball, without install scripts. */
   let app = '';
   let appFromGit = '';
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'dissent-package-'));
     const clone = cloneSources(folder);
     appFromGit = install(join(folder, 'from-git'), gitUrl(clone));
-    app = install(join(folder, 'from-tarball'), pack(clone));
+    app = install(join(folder, 'from-tarball'), pack(clone), '--ignore-scripts');
     writeFiles(app);
   });
   after(() => {
@@ -141,16 +143,6 @@ describe('the package', function () {
     }
   });
 
-  it('simulates a program of the user after an install without scripts', () => {
-    const [tarball = ''] = globSync(join(folder, 'packed', 'dissent-*.tgz'));
-    const bare = install(join(folder, 'no-scripts'), tarball, '--ignore-scripts');
-    mustRun(bare, 'npx', '--offline', 'dissent', 'init');
-    const args =
-      'test ./kv.yaml --world sim --nodes 3 --nemesis partition --time 5 --rate 20 --seed 1 --json';
-    const results = JSON.parse(mustRun(bare, 'npx', '--offline', 'dissent', ...args.split(' ')));
-    assert.deepEqual([results.valid, results.world], [true, 'sim']);
-  });
-
   it('names the required version on an older Node', function () {
     assert.deepEqual(manifestOf(join(app, 'node_modules/dissent')).engines, { node: '>=24' });
     const node = olderNode();
@@ -176,19 +168,24 @@ describe('the package', function () {
     return stdout;
   };
 
-  it('tests and compares real clusters, and replays a run', () => {
-    dissent(0, 'compare raft paxos --nemesis kill --nodes 3 --rounds 1 --time 3 --seed 1');
-    const results = JSON.parse(dissent(0, 'test paxos --nodes 3 --time 2 --seed 2 --json'));
+  it('compares systems, tests a real cluster, and replays its run', () => {
+    dissent(
+      0,
+      'compare raft paxos --world sim --nemesis kill --nodes 3 --rate 20 --rounds 1 --time 3 --seed 1',
+    );
+    const results = JSON.parse(
+      dissent(0, 'test paxos --nodes 3 --rate 40 --time 2 --seed 2 --json'),
+    );
     assert.equal(results.valid, true);
     assert.match(dissent(0, 'replay store/latest --world sim'), /Same outcome/);
   });
 
-  it('tests adapters in YAML, TypeScript and JavaScript', () => {
+  it('tests adapters in YAML and TypeScript, in both worlds, and loads JavaScript', () => {
     assert.match(dissent(0, 'init'), /next: npx dissent adapter .\/kv.yaml/);
     const text = readFileSync(join(app, 'kv.ts'), 'utf8');
     writeFileSync(join(app, 'plain.js'), stripTypeScriptTypes(text));
-    for (const file of ['./kv.yaml', './kv.ts', './plain.js']) {
-      dissent(0, `test ${file} --nodes 3 --clients 3 --rate 20 --time 3 --seed 1`);
+    for (const words of ['./kv.yaml --world sim', './kv.ts', './plain.js --dry-run']) {
+      dissent(0, `test ${words} --nodes 1 --clients 3 --rate 40 --time 2 --seed 1`);
     }
   });
 
@@ -208,7 +205,10 @@ describe('the package', function () {
 
   it('finds a known bug in a hunt and replays it', () => {
     const bug = '{"reads":"local-leader","checkQuorum":false}';
-    dissent(1, `hunt raft --runs 1000 --workers 1 --shrink-budget 1 --system-options ${bug}`);
+    dissent(
+      1,
+      `hunt raft --runs 1000 --workers 1 --nodes 3 --workload register --nemesis partition --shrink-budget 0 --system-options ${bug}`,
+    );
     const [repro = ''] = globSync('store/hunt/*.repro.json', { cwd: app });
     assert.match(dissent(1, `replay ${repro}`), /trace hash/);
   });

@@ -108,7 +108,7 @@ describe('components registered by one export line', function () {
 
   it('appear in the results and the report of a run', async () => {
     const of = ['--workload', 'tickets', '--nemesis', 'stutter', '--world', 'sim'];
-    const when = ['--time', '20', '--seed', '1', '--out', join(folder, 'store')];
+    const when = ['--time', '20', '--rate', '10', '--seed', '1', '--out', join(folder, 'store')];
     const { exitCode, stderr } = await dissent('test', 'mirror', ...of, ...when);
     assert.equal(exitCode, 1, stderr);
     const run = join(folder, 'store', 'latest');

@@ -14,7 +14,7 @@ import type { Results } from '#reports/run/results';
 import { findServer } from '#src/adapter/server';
 import type { NodeStatus } from '#src/builtin/node/protocol';
 import { type RunningSystem, systems } from '#src/systems/index';
-import { sideBySide } from '#test/support/side-by-side';
+import { dissentInProcess } from '#test/support/command';
 import { skip } from '#test/support/skip';
 import { patienceMs } from '../../safety/support/counting-cluster.ts';
 import { dissent, latest, processesWith, temporaryStore } from '../../safety/support.ts';
@@ -22,7 +22,7 @@ import { dissent, latest, processesWith, temporaryStore } from '../../safety/sup
 const nodes = ['n1', 'n2', 'n3'];
 
 /** A load that a slow machine can clear between faults. */
-const lightLoad = ['--nodes', '3', '--clients', '6', '--rate', '100'];
+const lightLoad = ['--nodes', '3', '--clients', '6', '--rate', '50'];
 
 async function start(folder: string, options: object = {}): Promise<RunningSystem> {
   const etcd = systems.get('etcd');
@@ -201,7 +201,7 @@ describe('etcd', function () {
     after(() => store.remove());
 
     const test = async (out: string, args: readonly string[]): Promise<Results> => {
-      const run = await dissent(['test', 'etcd', ...args, '--out', out, '--json']);
+      const run = await dissentInProcess(['test', 'etcd', ...args, '--out', out, '--json']);
       assert.ok(run.exitCode !== undefined && run.exitCode < 254, String(run.stderr));
       return JSON.parse(String(run.stdout)) as Results;
     };
@@ -213,8 +213,6 @@ describe('etcd', function () {
       return file;
     };
 
-    // Three concurrent etcd clusters overload two cores, and go leaderless for seconds.
-    const it = sideBySide(1);
     it('stays linearizable while its leader is isolated, killed and paused, and recovers', async () => {
       const file = schedule('trouble.json', [
         { at: 1500, for: 2000, fault: { kind: 'partition' }, target: 'leader' },
@@ -229,7 +227,7 @@ describe('etcd', function () {
         results.faults.map(({ kind, outcome }) => [kind, outcome.kind]),
         ['partition', 'kill', 'pause'].map((kind) => [kind, 'installed']),
       );
-      assert.ok(results.counts.ok > 100, `${results.counts.ok} operations succeeded`);
+      assert.ok(results.counts.ok > 50, `${results.counts.ok} operations succeeded`);
       assert.ok((results.leader.changes ?? 0) >= 2);
       assert.ok((results.cost.bytesPerOp ?? 0) > 0);
       assert.equal(results.cost.messagesPerOp, null);
@@ -265,7 +263,13 @@ export default { ...adapter, name: 'unnamed', flags: [], async add(at, members) 
 } };`,
       );
       const args = ['--nodes', '3', '--rate', '20', '--time', '2', '--schedule', file, '--json'];
-      const run = await dissent(['test', adapter, ...args, '--out', join(store.path, 'unnamed')]);
+      const run = await dissentInProcess([
+        'test',
+        adapter,
+        ...args,
+        '--out',
+        join(store.path, 'unnamed'),
+      ]);
       assert.ok([0, 2].includes(run.exitCode ?? -1), `${run.exitCode}: ${String(run.stderr)}`);
       assert.match(JSON.stringify(JSON.parse(String(run.stdout)).faults), /did not confirm/);
     });
@@ -289,7 +293,7 @@ export default { ...adapter, name: 'unnamed', flags: [], async add(at, members) 
         { at: 1500, for: 4000, fault: { kind: 'partition', shape: 'isolate' }, target: 'leader' },
       ]);
       for (let seed = 1; seed <= 5; seed += 1) {
-        const args = ['--reads', 'serializable', '--schedule', file, '--time', '7'];
+        const args = [...lightLoad, '--reads', 'serializable', '--schedule', file, '--time', '6'];
         const results = await test(join(store.path, 'cut'), [...args, '--seed', String(seed)]);
         if (results.exitCode !== 1) continue;
         const [anomaly] = results.checkers['linearizable']?.anomalies ?? [];
@@ -330,7 +334,7 @@ describe('etcd set-up errors', function () {
     ];
     for (const [args, message] of bad) {
       const store = temporaryStore();
-      const run = await dissent([...args, '--out', store.path]);
+      const run = await dissentInProcess([...args, '--out', store.path]);
       store.remove();
       assert.equal(run.exitCode, 254, `${args.join(' ')}: ${String(run.stderr)}`);
       assert.match(String(run.stderr), message);

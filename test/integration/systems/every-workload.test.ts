@@ -1,4 +1,4 @@
-/** No false alarms: without faults, every shipped system passes every workload that it accepts. */
+/** No false alarms: without faults, every client of every shipped system passes. */
 
 import assert from 'node:assert/strict';
 import { diagnoseTest } from '#src/run/doctor/diagnosis';
@@ -20,6 +20,23 @@ const accepted = (system: SystemKind): readonly string[] =>
     .filter((workload) => canCheck(workload, declaredBy(system, {}), system))
     .map(({ name }) => name);
 
+/**
+ * One implementation emulates the other workloads on any key-value client. Redis, which starts
+ * fastest, runs all that it accepts; these cover numbers, lists, transactions and locks elsewhere.
+ */
+const emulated = ['register', 'set', 'rw-register', 'bank', 'store', 'lock'];
+
+/** Raft stands for the replicated logs, which share a state machine. NATS has its own `append`. */
+const runsAll = ['raft', 'caspaxos', 'single-decree', 'redis', 'nats'];
+
+const chosen = (system: SystemKind): readonly string[] =>
+  accepted(system).filter(
+    (name) =>
+      runsAll.includes(system.name) ||
+      emulated.includes(name) ||
+      system.nativeWorkloads?.includes(name),
+  );
+
 const requestOf = (system: string, workload: string): TestRequest => ({
   system,
   workload,
@@ -39,7 +56,7 @@ for (const system of shipped) {
   describe(`${system.name} without faults`, function () {
     this.timeout(600_000);
     const store = temporaryStore();
-    const workloads = accepted(system);
+    const workloads = chosen(system);
     after(() => store.remove());
 
     before(async function () {

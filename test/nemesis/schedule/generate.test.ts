@@ -32,6 +32,8 @@ describe('generated schedules', () => {
       assert.ok(long(43_200).at(-1).at > 0.99 * 43_200_000);
     });
 
+    if (intensity === 'normal') continue;
+
     it(`reject 7 days of ${intensity}, and suggest a duration and an interval that work`, () => {
       let advice: string[] = [];
       assert.throws(

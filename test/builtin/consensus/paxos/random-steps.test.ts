@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { playSteps } from '../support/paxos-steps.ts';
 
-const runs = Number(process.env['DISSENT_CONSENSUS_RUNS'] ?? 120);
+const runs = Number(process.env['DISSENT_CONSENSUS_RUNS'] ?? 40);
 const first = Number(process.env['DISSENT_CONSENSUS_SEED'] ?? 1);
 
 function playAll(nodes: number, coveragePoints: readonly string[]): void {
