@@ -9,18 +9,6 @@ import { unpacked } from './unpacked.ts';
 
 const chapters = ['connect', 'declare', 'hunt', 'debug', 'verify', 'ci'];
 
-/**
- * Shrinking, calibration and the variations of a fix take thousands of runs here.
- * `sim-programs/shrink.test.ts` checks them on a smaller program.
- */
-const shortened = (markdown: string): string =>
-  markdown
-    .replace(/^dissent hunt.*/gm, '$& --workers 1 --shrink-budget 0')
-    .replace(/--runs \d+ --coverage/, '--runs 3 --coverage')
-    .replace(/^dissent shrink .*/gm, '$& --workers 1 --time-budget 1ms')
-    .replace(/^dissent replay$/gm, '$& --workers 1 --variations 1')
-    .replace('["replay"]', '["replay", "--workers=1", "--variations=0"]');
-
 describe('the guide', () => {
   let reader: Reader | undefined;
   after(() => reader?.stop());
@@ -32,12 +20,15 @@ describe('the guide', () => {
     for (const chapter of chapters) {
       const voter = [...reader.printed.matchAll(/^ +(n\d) voted for both/gm)].at(-1)?.[1];
       await reader.follow(`docs/guide-${chapter}.md`, (markdown) =>
-        shortened(markdown)
+        markdown
           .replaceAll('$HOME/dissent', home)
-          .replace(/^voter=n\d/m, `voter=${voter}`),
+          .replace(/^voter=n\d/m, `voter=${voter}`)
+          // The budget is in real time, and beside the other tests this gets a fraction of a core.
+          .replace(/^dissent shrink .*/gm, '$& --time-budget 15m'),
       );
     }
 
+    assert.match(reader.printed, /calibrated: \d+ of.*chance of a miss about/s);
     const read = (file: string) => parse(readFileSync(join(folder, 'tinyraft', file), 'utf8'));
     assert.deepEqual(read('dissent.yaml'), {
       ...read('finished.yaml'),
