@@ -96,7 +96,6 @@ export interface Performed {
  */
 export async function perform(run: Performance): Promise<Performed> {
   const { stage, recorder, control, onSamples } = run;
-  const { world } = stage.system;
   const usage = run.onUsage && startUsageSampler(stage, run.onUsage);
   const sampler =
     onSamples &&
@@ -136,7 +135,7 @@ export async function perform(run: Performance): Promise<Performed> {
         run.onProgress?.(progress, nemesis.active().concat(load?.status ?? []), sampler?.leader()),
     });
     // Refreshes the members: a membership change may have committed after the last client request.
-    await world.leaders().catch(() => []);
+    await stage.system.world.leaders().catch(() => []);
     markMembers();
     if (!control.signal.aborted) {
       markPhase(recorder, stage.timeline.nowNs(), 'end');
