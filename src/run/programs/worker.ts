@@ -4,6 +4,7 @@
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
+import { addAbortListener } from 'node:events';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { HarnessFailure, Undecided } from '#packages/core/errors';
@@ -70,7 +71,8 @@ export class SimWorker {
   /** Relative paths in jobs are resolved against it. */
   readonly cwd = process.cwd();
   readonly #child: ChildProcess;
-  readonly #closed: Promise<never>;
+  /** Not a promise: a race with one would retain every response until the worker exits. */
+  readonly #closed = new AbortController();
   #stderr = '';
   #isAlive = true;
 
@@ -86,13 +88,8 @@ export class SimWorker {
       this.#stderr = (this.#stderr + text).slice(-stderrCharacters);
       if (inspectPort !== undefined) process.stderr.write(text);
     });
-    this.#closed = new Promise((_, reject) => {
-      this.#child.on('error', (error) => reject(this.#failure(error.message)));
-      this.#child.on('close', (code, signal) => reject(this.#failure(signal ?? `code ${code}`)));
-    });
-    this.#closed.catch(() => {
-      this.#isAlive = false;
-    });
+    this.#child.on('error', (error) => this.#onExit(error.message));
+    this.#child.on('close', (code, signal) => this.#onExit(signal ?? `code ${code}`));
   }
 
   get isAlive(): boolean {
@@ -138,9 +135,11 @@ export class SimWorker {
 
   /** An idle worker does not keep its parent alive. */
   async #request(request: Request, onProgress?: OnProgress): Promise<Response> {
-    const child = this.#child;
+    const [child, { signal }] = [this.#child, this.#closed];
+    signal.throwIfAborted();
     const handles = [child, child.channel, child.stderr as Socket | null];
-    const { promise, resolve } = Promise.withResolvers<Response>();
+    const { promise, resolve, reject } = Promise.withResolvers<Response>();
+    using _ = addAbortListener(signal, () => reject(signal.reason));
     const receive = (response: Response): void => {
       if (response.kind === 'progress') onProgress?.(...response.progress);
       else if (response.kind === 'print') process.stderr.write(response.text);
@@ -153,11 +152,16 @@ export class SimWorker {
     // A failure to send shows as the exit of the worker.
     child.send(request, () => undefined);
     try {
-      return await Promise.race([promise, this.#closed]);
+      return await promise;
     } finally {
       child.off('message', receive);
       for (const handle of handles) handle?.unref();
     }
+  }
+
+  #onExit(how: string): void {
+    this.#isAlive = false;
+    this.#closed.abort(this.#failure(how));
   }
 
   #failure(how: string): Error {
