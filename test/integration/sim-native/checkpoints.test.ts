@@ -42,7 +42,8 @@ function startWorker(env = {}) {
   process.env = {
     ...given,
     DISSENT_TEST_CHECKPOINT_MS: '500',
-    DISSENT_SIM_CHECKPOINT_MB: '1500',
+    // Ample, because evictions depend on the worker's resident size, which varies.
+    DISSENT_SIM_CHECKPOINT_MB: '20000',
     ...env,
   };
   const worker = new SimWorker();
