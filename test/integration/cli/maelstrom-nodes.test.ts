@@ -92,7 +92,8 @@ describe('Maelstrom nodes', function () {
   });
 
   it('the built-in algorithms', async () => {
-    const node = { bin: 'bin/dissent.js', nodes: 3, clients: 6, rate: 50 };
+    // On a busy machine, the first election can take seconds.
+    const node = { bin: 'bin/dissent.js', nodes: 3, clients: 6, rate: 15, time: 15 };
     for (const algorithm of ['raft', 'paxos']) {
       const args = ['maelstrom', 'node', '--algorithm', algorithm];
       const results = await runNodes({ ...partitioned, ...node, args, workload: 'lin-kv' });

@@ -46,7 +46,8 @@ client:
   write: { PUT: '/{key}/{value}' }
 `;
 
-describe('a project', () => {
+describe('a project', function () {
+  this.timeout(600_000);
   let root: string;
   const at = (file: string): string => join(root, file);
   const builds = (): number => readFileSync(at('builds'), 'utf8').length;

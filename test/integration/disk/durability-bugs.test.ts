@@ -20,10 +20,10 @@ const bugs = [
   {
     title: 'a missing write barrier',
     engine: 'barrier',
-    // The node is blocked in a sync when it loses power.
+    // The node is blocked in a sync when it loses power, and restarts after the disk is healed.
     schedule: [
-      triggered(syncs(4), { kind: 'disk', mode: 'slow', fsyncMs: 60_000 }, { for: 2100 }),
-      powerLoss(syncs(4), 'torn', 2000),
+      triggered(syncs(4), { kind: 'disk', mode: 'slow', fsyncMs: 60_000 }, { for: 3500 }),
+      { ...powerLoss(syncs(4), 'torn', 2000), for: 3000 },
     ],
     evidence: /possibly torn: .* to state .* old \[ext4 rule reordered-writes\]/,
   },
