@@ -4,19 +4,17 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { execa } from 'execa';
 import type { SuiteResult } from '#reports/replay/types';
 import { storeEntries } from '#src/store/entries';
-import { dissentInProcess } from '#test/support/command';
-import { useWarmWorker } from '#test/support/warm-worker';
 
 describe('a folder of repros', function () {
   this.timeout(600_000);
-  useWarmWorker();
-  const root = process.cwd();
   let top = '';
   const at = (path: string) => join(top, path);
   async function dissent(words: string) {
-    const ran = await dissentInProcess([...words.split(' '), '--json']);
+    const args = [resolve('bin/dissent.js'), ...words.split(' '), '--json'];
+    const ran = await execa(process.execPath, args, { cwd: at('buggy'), reject: false });
     return { exitCode: ran.exitCode, text: ran.stderr, result: JSON.parse(ran.stdout) };
   }
   async function replay(words: string, expected: string): Promise<SuiteResult> {
@@ -29,7 +27,6 @@ describe('a folder of repros', function () {
   before(async () => {
     top = mkdtempSync(join(tmpdir(), 'dissent-suite-'));
     cpSync('test/run/fixtures/storm', at('buggy'), { recursive: true });
-    process.chdir(at('buggy'));
     const { result } = await dissent(
       'hunt storm.yaml --world sim --workers 1 --nodes 3 --nemesis none --workload register --time 2 --rate 50 --system-options {"mode":"lossy"} --runs 20 --shrink-budget 0',
     );
@@ -40,10 +37,7 @@ describe('a folder of repros', function () {
     writeFileSync(at('buggy/repros/damaged.repro.json'), '{"kind":');
     writeFileSync(at('buggy/known.txt'), 'checker *\n');
   });
-  after(() => {
-    process.chdir(root);
-    rmSync(top, { recursive: true });
-  });
+  after(() => rmSync(top, { recursive: true }));
 
   it('tests each clone with its own program, and names a damaged repro', async () => {
     for (const clone of ['buggy', 'fixed']) rmSync(at(`${clone}/store`), { recursive: true });
@@ -93,6 +87,6 @@ describe('a folder of repros', function () {
   });
 
   it('does not pass a repro that had no time', async () => {
-    await replay('../fixed/repros --time-budget 0.000001', '2 not-run');
+    await replay('../fixed/repros --time-budget 0.001', '2 not-run');
   });
 });
