@@ -5,10 +5,8 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BadInput, chaos, compare, exitCodes, failover, sweep } from 'dissent';
-import { useWarmWorker } from '#test/support/warm-worker';
 
 describe('the library: batch commands', function () {
-  useWarmWorker();
   this.timeout(120_000);
   const store = mkdtempSync(join(tmpdir(), 'dissent-library-'));
   after(() => rmSync(store, { recursive: true }));
@@ -89,7 +87,7 @@ describe('the library: batch commands', function () {
         systems: ['single-decree'],
         world: 'sim',
         groups: ['processes'],
-        minutes: 1e-6,
+        minutes: 0.01,
         workers: 1,
       },
       { store },
