@@ -10,6 +10,18 @@ import { running } from './kernel/running.ts';
 import { heartbeat, busySeconds as seconds } from './kernel/turns.ts';
 import type { WatchdogData } from './watchdog.ts';
 
+const paused = new Int32Array(new SharedArrayBuffer(4));
+
+/** The watchdog wakes at most once more, until `resumeWatchdog`. */
+export function pauseWatchdog(): void {
+  Atomics.store(paused, 0, 1);
+}
+
+export function resumeWatchdog(): void {
+  Atomics.store(paused, 0, 0);
+  Atomics.notify(paused, 0);
+}
+
 /**
  * On a busy loop the watchdog writes `marker` and a JSON string to stderr, and kills this process.
  */
@@ -23,6 +35,6 @@ export function startWatchdog(marker: string): void {
     return name && cannotSimulate(name, problem).message;
   };
   Object.defineProperty(globalThis, Symbol.for(hook), { value: describe });
-  const workerData: WatchdogData = { heartbeat, seconds, hook, marker };
+  const workerData: WatchdogData = { heartbeat, paused, seconds, hook, marker };
   new Worker(new URL(import.meta.resolve('#src/sim/runtime/watchdog')), { workerData }).unref();
 }

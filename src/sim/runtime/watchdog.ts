@@ -9,6 +9,8 @@ import { workerData } from 'node:worker_threads';
 
 export interface WatchdogData {
   readonly heartbeat: Int32Array;
+  /** The thread sleeps while this is 1. */
+  readonly paused: Int32Array;
   readonly seconds: number;
   /**
    * The key of a global symbol: a function that describes the running code, or returns undefined
@@ -18,7 +20,7 @@ export interface WatchdogData {
   readonly marker: string;
 }
 
-const { heartbeat, seconds, hook, marker } = workerData as WatchdogData;
+const { heartbeat, paused, seconds, hook, marker } = workerData as WatchdogData;
 
 /**
  * The inspector interrupts the main thread wherever it is, so the hook sees the stack of the loop.
@@ -43,6 +45,7 @@ flushCompileCache();
 let [beat, since] = [-1, process.cpuUsage()];
 for (;;) {
   await delay(250);
+  Atomics.wait(paused, 0, 1);
   const now = Atomics.load(heartbeat, 0);
   if (now === beat) {
     const { user, system } = process.cpuUsage(since);

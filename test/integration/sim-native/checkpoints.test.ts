@@ -44,6 +44,8 @@ function startWorker(env = {}) {
     DISSENT_TEST_CHECKPOINT_MS: '500',
     // Ample, because evictions depend on the worker's resident size, which varies.
     DISSENT_SIM_CHECKPOINT_MB: '20000',
+    // A branch counts this in real time, and gives way to a run from the start.
+    DISSENT_SIM_BUSY_SECONDS: '300',
     ...env,
   };
   const worker = new SimWorker();
@@ -250,6 +252,13 @@ describe('checkpoints', function () {
     }
     assert.deepEqual(await once(start(args), 'exit'), [0, null]);
     assert.equal(JSON.parse(fs.readFileSync(join(cwd, args[1], 'results.json'), 'utf8')).runs, 8);
+  });
+
+  it('are saved by forks that outlast the interval of the watchdog', async () => {
+    const LD_PRELOAD = await compile('systems/slow-fork.c', cwd, '-shared', '-fPIC');
+    using own = startWorker({ LD_PRELOAD, DISSENT_TEST_CHECKPOINT_MS: '60000' });
+    await own.save(base);
+    assert.notEqual((await own.run(base)).branchedAtNs, undefined);
   });
 
   it('report a busy loop in a branch as any run does', async () => {

@@ -3,6 +3,7 @@
 import { closeSync, constants, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants as system } from 'node:os';
 import host from 'node:process';
+import { pauseWatchdog, resumeWatchdog } from '../busy-loop.ts';
 import { descriptorPath } from '../native/shim/channel.ts';
 import { ProgramCopies } from './copy-programs.ts';
 import { call, createPipe, exit, fork, tryCall } from './linux.ts';
@@ -14,6 +15,8 @@ const [O_ASYNC, AF_UNIX, SOCK_STREAM] = [0x2000, 1, 1];
 
 /** Of the worker's channel to its parent. */
 const ipcDescriptor = 3;
+
+const workerPid = host.pid;
 
 /** Changes whenever another thread runs. Undefined while one does. */
 function otherThreads(): string | undefined {
@@ -31,20 +34,28 @@ export function endCopy(pid: number): void {
   tryCall('wait4', pid);
 }
 
-const retries = { count: 20, pauseMs: 3 };
+/** On an overloaded machine, a runnable thread can wait seconds for a core. */
+const retryPausesMs = Array.from({ length: 20 }, (_, i) => 1.5 ** i);
 
 /** A thread that runs during a fork may hold a lock, which would stay locked in the child. */
 function forkAlone(): number {
-  for (let left = retries.count; left > 0; left -= 1) {
-    const before = otherThreads();
-    if (before !== undefined) {
-      const pid = fork();
-      if (pid === 0 || otherThreads() === before) return pid;
-      endCopy(pid);
+  // A fork can outlast the watchdog's interval.
+  pauseWatchdog();
+  try {
+    for (const pauseMs of retryPausesMs) {
+      const before = otherThreads();
+      if (before !== undefined) {
+        const pid = fork();
+        if (pid === 0 || otherThreads() === before) return pid;
+        endCopy(pid);
+      }
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
     }
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, retries.pauseMs);
+    throw new Error('another thread is busy');
+  } finally {
+    // A copy has no such thread to wake.
+    if (host.pid === workerPid) resumeWatchdog();
   }
-  throw new Error('another thread is busy');
 }
 
 export class WorkerCopier {
