@@ -25,7 +25,7 @@ const all = filesOf(
 const cores = availableParallelism();
 const pools = {
   // One job more than cores, because these tests also wait, as for a browser.
-  'cpu-bound': { spec: cpuBound, jobs: Math.min(cores + 1, 8), timeout: 600_000 },
+  'cpu-bound': { spec: cpuBound, jobs: Math.min(cores + 1, 8) },
   'real-time': {
     spec: all.filter((file) => !cpuBound.includes(file)),
     jobs: Math.min(cores + 2, 8),
@@ -37,6 +37,8 @@ module.exports = {
   ...require('./.mocharc.cjs'),
   spec: all,
   ...pools[pool],
+  // Only ends a hang: beside the others, a test can take twenty times as long as alone.
+  timeout: 900_000,
   ignore: [],
   fgrep: '@nightly',
   invert: true,

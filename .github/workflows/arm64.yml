@@ -21,6 +21,6 @@ jobs:
       - run: npx dissent doctor
       - name: Compare system calls with Linux, and follow the guide
         run: >-
-          npx mocha --no-config --extension ts --exit --forbid-pending
+          npx mocha --no-config --extension ts --timeout 900000 --exit --forbid-pending
           test/integration/sim-native/{self-test,conformance,scheduling}.test.ts
           test/integration/examples/guide.test.ts

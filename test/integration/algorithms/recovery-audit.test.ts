@@ -55,8 +55,7 @@ describe('the recovery audit', () => {
     });
   }
 
-  it('lets a hunt catch a recovery that keeps a truncated configuration', async function () {
-    this.timeout(900_000);
+  it('lets a hunt catch a recovery that keeps a truncated configuration', async () => {
     const request = { system: 'raft', seed: 1, runs: 3000, seconds: 850, search: 'guided' };
     const finding = await hunted({ id: 'R57r' }, { ...request, by: ['crash'] });
     assert.match(finding.explanation ?? 'survived', /a restart would recover the members/);

@@ -14,8 +14,7 @@ import { chromiumPath, launch } from '../../reports/support/browser.ts';
 
 const attack = '</script></template><img src=x onerror="window.hacked=1">';
 
-describe('reports: store index in a browser', function () {
-  this.timeout(240_000);
+describe('reports: store index in a browser', () => {
   const complaints: string[] = [];
   let store = '';
   let browser: Browser | undefined;

@@ -7,8 +7,7 @@ import { join } from 'node:path';
 import { type Refusal, refuses } from '../../safety/support/refused.ts';
 import { dissent, processesWith, temporaryStore } from '../../safety/support.ts';
 
-describe('bad input', function () {
-  this.timeout(240_000);
+describe('bad input', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

@@ -46,8 +46,7 @@ const perFault =
 
 const perRun = /^(peakMemory|diskBytes|busiest)/;
 
-describe('dissent compare', function () {
-  this.timeout(360_000);
+describe('dissent compare', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

@@ -5,8 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { dissent, temporaryStore } from '../../safety/support.ts';
 
-describe('dissent doctor', function () {
-  this.timeout(120_000);
+describe('dissent doctor', () => {
   const store = temporaryStore();
   after(() => store.remove());
   const adapter = (name, fields) => {

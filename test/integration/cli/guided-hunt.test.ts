@@ -9,7 +9,6 @@ import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
 import { dissent, temporaryStore } from '../../safety/support.ts';
 
 describe('dissent hunt --guided @nightly', function () {
-  this.timeout(300_000);
   const { complaints, open } = pagesInBrowser(this);
   const store = temporaryStore();
   after(() => store.remove());

@@ -20,8 +20,7 @@ const staleReads = ['--system-options', '{"reads":"local-leader","checkQuorum":f
 
 const short = ['--nodes', '3', '--rate', '50', '--workers', '1'];
 
-describe('dissent hunt', function () {
-  this.timeout(360_000);
+describe('dissent hunt', () => {
   const store = temporaryStore();
   after(() => store.remove());
   const at = (name: string): string => join(store.path, name);
@@ -178,8 +177,7 @@ describe('dissent hunt', function () {
   refuses(refused, store.path);
 });
 
-describe('a hunt on real processes', function () {
-  this.timeout(600_000);
+describe('a hunt on real processes', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

@@ -22,8 +22,7 @@ const assertNoProcesses = (store: string): Promise<void> =>
     () => assert.deepEqual(processesWith(store), []),
   );
 
-describe('the lifecycle of a run', function () {
-  this.timeout(240_000);
+describe('the lifecycle of a run', () => {
   const stores: ReturnType<typeof temporaryStore>[] = [];
   const newStore = (): string => {
     const store = temporaryStore();

@@ -9,9 +9,7 @@ import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadMachineFile } from '#src/run/spec/system-files';
 
-describe('a custom state machine on real processes', function () {
-  this.timeout(120_000);
-
+describe('a custom state machine on real processes', () => {
   it('stays consistent under kills, and recovers from its snapshots', async () => {
     const store = mkdtempSync(join(tmpdir(), 'dissent-machine-'));
     try {

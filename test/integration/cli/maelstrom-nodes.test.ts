@@ -21,8 +21,7 @@ async function runUntilInvalid(request, time = 3) {
   return results.valid === false || time > 30 ? results : runUntilInvalid(request, 2 * time);
 }
 
-describe('Maelstrom nodes', function () {
-  this.timeout(240_000);
+describe('Maelstrom nodes', () => {
   const it = sideBySide();
 
   it('echo', async () => {
@@ -141,8 +140,7 @@ describe('Maelstrom nodes', function () {
   });
 });
 
-describe('Maelstrom nodes in scripts', function () {
-  this.timeout(120_000);
+describe('Maelstrom nodes in scripts', () => {
   let folder = '';
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'dissent-scripts-'));

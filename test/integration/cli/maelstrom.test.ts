@@ -9,8 +9,7 @@ import { execa } from 'execa';
 import type { TestSpec } from '#src/run/spec/spec';
 import { dissentInProcess } from '#test/support/command';
 
-describe('dissent maelstrom', function () {
-  this.timeout(120_000);
+describe('dissent maelstrom', () => {
   let store = '';
   before(() => {
     store = mkdtempSync(join(tmpdir(), 'dissent-pasted-'));

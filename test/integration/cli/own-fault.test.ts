@@ -15,8 +15,7 @@ function fileFromPage(): string {
   return /```ts\n([\s\S]*?)```/.exec(page)?.[1] ?? '';
 }
 
-describe('a custom fault', function () {
-  this.timeout(240_000);
+describe('a custom fault', () => {
   // Inside the package, so that `dissent/nemesis` resolves by self-reference.
   let folder = '';
   let file = '';

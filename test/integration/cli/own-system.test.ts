@@ -9,8 +9,7 @@ import { dissent, latest, processesWith, readJson, temporaryStore } from '../../
 const kv = 'examples/systems/kv.ts';
 const kvYaml = 'examples/systems/kv.yaml';
 
-describe('an adapter file', function () {
-  this.timeout(240_000);
+describe('an adapter file', () => {
   const store = temporaryStore();
   // Inside the package, so that `dissent/system` resolves by self-reference.
   const folder = mkdtempSync(join('test', 'safety', '.own-system-'));

@@ -46,8 +46,7 @@ client:
   write: { PUT: '/{key}/{value}' }
 `;
 
-describe('a project', function () {
-  this.timeout(600_000);
+describe('a project', () => {
   let root: string;
   const at = (file: string): string => join(root, file);
   const builds = (): number => readFileSync(at('builds'), 'utf8').length;

@@ -19,8 +19,7 @@ describe('dissent report', () => {
   });
   after(() => rmSync(cwd, { recursive: true, force: true }));
 
-  it('regenerates every report in a store, and names an entry that it cannot read @nightly', async function () {
-    this.timeout(300_000);
+  it('regenerates every report in a store, and names an entry that it cannot read @nightly', async () => {
     await Promise.all(
       [
         'test raft --world sim --time 1',

@@ -13,8 +13,7 @@ import { sideBySide } from '#test/support/side-by-side';
 import { descendantsOf, isStillThere, type Seen } from '../../safety/support/processes.ts';
 import { dissent, latest, temporaryStore } from '../../safety/support.ts';
 
-describe('a termination signal', function () {
-  this.timeout(240_000);
+describe('a termination signal', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

@@ -10,8 +10,7 @@ import { executableIn } from '#packages/core/executable';
 import { skip } from '#test/support/skip';
 import { dissent, temporaryStore } from '../../safety/support.ts';
 
-describe('a generated client', function () {
-  this.timeout(300_000);
+describe('a generated client', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

@@ -68,8 +68,7 @@ const withBadNode = (bad: NodeCommand) => ({
   },
 });
 
-describe('a real cluster', function () {
-  this.timeout(180_000);
+describe('a real cluster', () => {
   beforeEach(recordPreexisting);
   afterEach(assertNothingRuns);
 
@@ -213,8 +212,7 @@ describe('a real cluster', function () {
   });
 });
 
-describe('when the harness is killed', function () {
-  this.timeout(180_000);
+describe('when the harness is killed', () => {
   beforeEach(recordPreexisting);
   afterEach(assertNothingRuns);
 
@@ -262,8 +260,7 @@ describe('when the harness is killed', function () {
   });
 });
 
-describe('a real cluster of built-in nodes', function () {
-  this.timeout(180_000);
+describe('a real cluster of built-in nodes', () => {
   beforeEach(recordPreexisting);
   afterEach(assertNothingRuns);
 

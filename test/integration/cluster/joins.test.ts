@@ -18,8 +18,7 @@ async function addNode(world, systemOptions) {
   return { ...results, exits: [...history].map(({ f }) => f).filter((f) => f.startsWith('node-')) };
 }
 
-describe('a new node that exits while it joins', function () {
-  this.timeout(120_000);
+describe('a new node that exits while it joins', () => {
   useWarmWorker();
 
   for (const world of ['real', 'sim']) {

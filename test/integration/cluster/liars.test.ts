@@ -10,9 +10,7 @@ import { join } from 'node:path';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 
-describe('pbft on real processes', function () {
-  this.timeout(120_000);
-
+describe('pbft on real processes', () => {
   it('returns correct results while its primary sends wrong replies', async () => {
     const store = mkdtempSync(join(tmpdir(), 'dissent-liars-'));
     const lying = { kind: 'byzantine', lies: 'wrong-answers' };

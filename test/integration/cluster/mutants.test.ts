@@ -21,8 +21,7 @@ function marksIn(file: string): ReadonlyMap<string, readonly string[]> {
   return Map.groupBy(lines, (line) => line.split(' ')[1] ?? '');
 }
 
-describe('mutants in processes @nightly', function () {
-  this.timeout(240_000);
+describe('mutants in processes @nightly', () => {
   let folder = '';
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'dissent-mutant-'));
@@ -76,9 +75,7 @@ describe('mutants in processes @nightly', function () {
   });
 });
 
-describe('directed scenarios @nightly', function () {
-  this.timeout(240_000);
-
+describe('directed scenarios @nightly', () => {
   it('pass without a mutant', async () => {
     for (const { file, passed, found } of await played(
       '',

@@ -35,9 +35,7 @@ const isAlive = (pid: number): boolean => {
   return !(existsSync(proc) && /^State:\s+Z/m.test(readFileSync(proc, 'utf8')));
 };
 
-describe('a node process', function () {
-  this.timeout(180_000);
-
+describe('a node process', () => {
   it('forms a three-node cluster that serves reads and writes through every node', async () => {
     await using cluster = await Cluster.start({ nodes: 3, trace: true });
     const leader = await cluster.leader();
@@ -138,9 +136,7 @@ describe('a node process', function () {
   });
 });
 
-describe('a restarted node', function () {
-  this.timeout(180_000);
-
+describe('a restarted node', () => {
   /** A single node with some data, killed. */
   async function stopped(): Promise<Cluster> {
     const cluster = await Cluster.start({ nodes: 1 });

@@ -10,9 +10,7 @@ import { runSearch } from '../../mutants/children.ts';
 
 const folder = new URL('../../run/fixtures/old-data/', import.meta.url);
 
-describe('nodes release old data', function () {
-  this.timeout(120_000);
-
+describe('nodes release old data', () => {
   for (const name of readdirSync(folder)) {
     it(`in ${name}, but not with its mutant`, async () => {
       const spec = JSON.parse(readFileSync(new URL(name, folder), 'utf8'));

@@ -34,9 +34,7 @@ async function membersAt(cluster: OwnCluster, node: string): Promise<string> {
   return status?.configuration?.members.toSorted().join() ?? '';
 }
 
-describe('a real cluster', function () {
-  this.timeout(120_000);
-
+describe('a real cluster', () => {
   it('replaces its leader with a new node, transfers leadership, and removes a node', async () => {
     await using folder = await temporaryFolder();
     await using cluster = await startOwn(folder.path, { spares: ['n4', 'n5'] });

@@ -28,8 +28,7 @@ const run = (mutant: string, program: string, args: readonly string[], cwd = roo
 /** Mutants that show only after a restart. */
 const durabilityMutants = { raft: 'R05r', paxos: 'P38p' } as const;
 
-describe('self-checks in processes @nightly', function () {
-  this.timeout(600_000);
+describe('self-checks in processes @nightly', () => {
   let folder = '';
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'dissent-canary-'));

@@ -19,8 +19,7 @@ import { skip } from '#test/support/skip';
 const assertNear = (actual, expected) =>
   assert.ok(Math.abs(actual - expected) <= 0.1 * expected, `${actual} is not about ${expected}`);
 
-describe('resource usage', function () {
-  this.timeout(120_000);
+describe('resource usage', () => {
   let store = '';
   before(function () {
     if (process.platform !== 'linux') skip(this, 'needs Linux');

@@ -7,7 +7,7 @@ import { execa } from 'execa';
 export const released = join(import.meta.dirname, '../../released');
 
 /** Only ends a hang: beside the real clusters, a script may get a fifteenth of a core. */
-export const timeoutMs = 2_400_000;
+export const timeoutMs = 3_000_000;
 
 /** Returns the number of checks, all of which have passed. */
 export async function passedChecks(script: string, env = {}): Promise<number> {

@@ -42,8 +42,7 @@ const verdicts = new Map<unknown, string>([
 ]);
 
 describe('checkFile', () => {
-  describe('gives the expected verdicts on the corpus', function () {
-    this.timeout(600_000);
+  describe('gives the expected verdicts on the corpus', () => {
     let folder = '';
     before(function () {
       folder = corpusFolder(this);

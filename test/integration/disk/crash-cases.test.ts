@@ -104,8 +104,7 @@ async function survivesOnFuse(one, folder) {
   return one.survived(readIn(root));
 }
 
-describe('crash cases on ext4 and on the FUSE disk', function () {
-  this.timeout(240_000);
+describe('crash cases on ext4 and on the FUSE disk', () => {
   const resources = new AsyncDisposableStack();
   const folders = [];
 

@@ -51,8 +51,7 @@ const bugs = [
   },
 ];
 
-describe('durability bugs', function () {
-  this.timeout(240_000);
+describe('durability bugs', () => {
   useWarmWorker();
   let base: Awaited<ReturnType<typeof temporaryFolder>>;
   before(async () => {

@@ -14,8 +14,7 @@ import { needsMounts } from '../../safety/support/disk-user.ts';
 
 const renamingStore = join(import.meta.dirname, 'renaming-store.yaml');
 
-describe('the evidence of a failure', function () {
-  this.timeout(240_000);
+describe('the evidence of a failure', () => {
   let store = '';
   beforeEach(() => {
     store = mkdtempSync(join(tmpdir(), 'dissent-evidence-'));

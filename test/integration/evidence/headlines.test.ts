@@ -29,7 +29,6 @@ const manyReads = '{"activeKeys":1,"operationsPerKey":600,"readShare":0.8}';
 
 describe('the headline of a failure @nightly', function () {
   const pages = pagesInBrowser(this);
-  this.timeout(900_000);
   let store = '';
   beforeEach(() => {
     store = mkdtempSync(join(tmpdir(), 'dissent-headlines-'));

@@ -25,8 +25,7 @@ async function evidenceOf(release, request) {
 
 const kill = (target, at, duration) => ({ at, for: duration, fault: { kind: 'kill' }, target });
 
-describe('the evidence of a known bug @nightly', function () {
-  this.timeout(900_000);
+describe('the evidence of a known bug @nightly', () => {
   before(function () {
     needsNamespaces(this);
   });

@@ -18,8 +18,7 @@ const smaller = {
   hunt: ' --runs 2 --workers 1 --nodes 3 --rate 20',
 };
 
-describe('the README', function () {
-  this.timeout(300_000);
+describe('the README', () => {
   const folder = temporaryStore();
   after(() => folder.remove());
   const run = (line: string) => dissent(line.split(' '), { cwd: folder.path, all: true });

@@ -23,7 +23,6 @@ function follow(page: string, server?: string): void {
   after(() => reader?.stop());
 
   it('prints the documented output for every command', async function () {
-    this.timeout(600_000);
     if (server !== undefined && spawnSync(server, ['--version']).error)
       return skip(this, `no ${server}`);
     const [client = 0, peer = 0] = await freePorts(2);

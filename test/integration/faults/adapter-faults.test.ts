@@ -29,8 +29,7 @@ export default {
   connect: () => ({ read: async (key) => store.get(key), write: async (key, value) => store.set(key, value) }),
 };`;
 
-describe('faults on an adapter', function () {
-  this.timeout(120_000);
+describe('faults on an adapter', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

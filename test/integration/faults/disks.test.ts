@@ -59,8 +59,7 @@ async function readAfter(unsynced: Unsynced): Promise<{ read: unknown; seen: rea
   return outcome;
 }
 
-describe('disk faults on built-in nodes', function () {
-  this.timeout(240_000);
+describe('disk faults on built-in nodes', () => {
   const it = sideBySide();
 
   it('a power loss discards unsynced writes, and a kill keeps them', async () => {

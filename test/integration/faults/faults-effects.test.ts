@@ -85,8 +85,7 @@ function playOne(
 }
 
 function describeWith(server: 'embedded' | 'real'): void {
-  describe(`effects of faults on real processes, ${server} Toxiproxy`, function () {
-    this.timeout(180_000);
+  describe(`effects of faults on real processes, ${server} Toxiproxy`, () => {
     let folder: Awaited<ReturnType<typeof temporaryFolder>> | undefined;
     let cluster: CountingCluster;
 

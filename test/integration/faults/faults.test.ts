@@ -33,8 +33,7 @@ import { known } from '../../safety/support/processes.ts';
 for (const server of ['embedded', 'real'] as const) describeWith(server);
 
 function describeWith(server: 'embedded' | 'real'): void {
-  describe(`faults against real processes, ${server} Toxiproxy`, function () {
-    this.timeout(180_000);
+  describe(`faults against real processes, ${server} Toxiproxy`, () => {
     let folder: Awaited<ReturnType<typeof temporaryFolder>> | undefined;
     let cluster: CountingCluster;
 

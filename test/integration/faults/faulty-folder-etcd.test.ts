@@ -99,8 +99,7 @@ async function losePower(folder: FaultyFolder, etcd: Etcd, how: 'lost' | 'torn',
   return loss;
 }
 
-describe('etcd on the FUSE disk', function () {
-  this.timeout(360_000);
+describe('etcd on the FUSE disk', () => {
   let file = '';
   before(function () {
     needsMounts(this);

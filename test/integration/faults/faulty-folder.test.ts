@@ -35,8 +35,7 @@ async function losePower(folder: FaultyFolder, user: DiskUser, how: 'lost' | 'to
   return loss;
 }
 
-describe('the FUSE disk', function () {
-  this.timeout(240_000);
+describe('the FUSE disk', () => {
   before(function () {
     needsMounts(this);
   });
@@ -247,8 +246,7 @@ describe('the FUSE disk', function () {
   });
 });
 
-describe('the FUSE server process', function () {
-  this.timeout(240_000);
+describe('the FUSE server process', () => {
   before(function () {
     needsMounts(this);
   });

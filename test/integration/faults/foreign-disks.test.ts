@@ -63,8 +63,7 @@ async function readAfter(unsynced: Unsynced): Promise<{ read: unknown; seen: rea
   return outcome;
 }
 
-describe('disk faults on uninstrumented programs', function () {
-  this.timeout(240_000);
+describe('disk faults on uninstrumented programs', () => {
   before(function () {
     needsMounts(this);
   });

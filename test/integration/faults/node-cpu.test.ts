@@ -18,8 +18,7 @@ import { skip } from '#test/support/skip';
 const spin = 'while :; do :; done';
 const patienceMs = 30_000;
 
-describe('--node-cpu', function () {
-  this.timeout(120_000);
+describe('--node-cpu', () => {
   const store = temporaryStore();
   let owned: AsyncDisposableStack;
   beforeEach(function () {

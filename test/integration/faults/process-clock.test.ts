@@ -39,8 +39,7 @@ function describeClockFaults(
   name: string,
   programOf: (folder: string) => Program<ClockView> | string,
 ): void {
-  describe(name, function () {
-    this.timeout(240_000);
+  describe(name, () => {
     let folder: Awaited<ReturnType<typeof temporaryFolder>>;
     let cluster: RealCluster<ClockView>;
     before(async function () {
@@ -152,9 +151,7 @@ describe('clocks of processes', () => {
   });
 });
 
-describe('clocks of processes', function () {
-  this.timeout(240_000);
-
+describe('clocks of processes', () => {
   it('can be set repeatedly during start-up, while many threads read them', async function () {
     const support = await processClockSupport('process');
     if (support.kind === 'none' || !has('go', 'version')) {
@@ -321,9 +318,7 @@ describe('clocks of processes', function () {
   });
 });
 
-describe('the wall clock under libfaketime', function () {
-  this.timeout(240_000);
-
+describe('the wall clock under libfaketime', () => {
   it('jumps in both directions, survives a restart, and leaks no shared memory', async function () {
     const support = await processClockSupport('preloaded');
     if (support.kind === 'none') {

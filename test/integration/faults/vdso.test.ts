@@ -160,9 +160,7 @@ describe('the vDSO', () => {
   });
 });
 
-describe('the machine code', function () {
-  this.timeout(120_000);
-
+describe('the machine code', () => {
   it('ends with a zeroed, aligned state block', () => {
     assert.equal(blob.code.length, blob.state + stateBytes);
     assert.equal(blob.state % 8, 0);

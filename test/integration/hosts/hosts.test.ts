@@ -17,8 +17,7 @@ const schedule = [
   { at: 3600, for: 50, fault: { kind: 'kill', graceMs: 10_000 }, target: 'n1' },
 ];
 
-describe('hosts over ssh', function () {
-  this.timeout(240_000);
+describe('hosts over ssh', () => {
   const store = temporaryStore();
   let hosts: Hosts;
 

@@ -17,8 +17,7 @@ const fixture = (name: string): string => join(import.meta.dirname, 'fixtures', 
 const diverged = 'invariant: I5 state-machine-safety';
 
 for (const world of ['sim', 'real'] as const) {
-  describe(`node logs (${world})`, function () {
-    this.timeout(300_000);
+  describe(`node logs (${world})`, () => {
     useWarmWorker();
     let store = '';
     before(function () {

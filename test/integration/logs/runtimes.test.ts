@@ -89,8 +89,7 @@ const runtimes: readonly (readonly [string, string, Record<string, RegExp>])[] =
   ],
 ];
 
-describe('reports of runtimes', function () {
-  this.timeout(600_000);
+describe('reports of runtimes', () => {
   let cwd = '';
   before(() => {
     cwd = mkdtempSync(join(tmpdir(), 'dissent-runtimes-'));

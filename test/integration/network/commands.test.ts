@@ -10,8 +10,7 @@ import { needsMounts } from '../../safety/support/disk-user.ts';
 import { dissent, latest, processesWith, readJson, temporaryStore } from '../../safety/support.ts';
 import { needsNamespaces } from './support.ts';
 
-describe('--network namespaces', function () {
-  this.timeout(120_000);
+describe('--network namespaces', () => {
   const store = temporaryStore();
   before(function () {
     needsNamespaces(this);

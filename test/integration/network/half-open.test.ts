@@ -51,9 +51,7 @@ async function simulated(command: object): Promise<string> {
 
 const simulatedHost = '127.0.1.1';
 
-describe('half-open connections', function () {
-  this.timeout(600_000);
-
+describe('half-open connections', () => {
   before(function () {
     needsNamespaces(this);
   });

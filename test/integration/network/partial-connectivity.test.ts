@@ -52,9 +52,7 @@ const graphOf = (name: string): Graph => {
   return graph;
 };
 
-describe('partial connectivity', function () {
-  this.timeout(240_000);
-
+describe('partial connectivity', () => {
   for (const [name, outcomes] of Object.entries(expected)) {
     it(`${name}: has the documented outcomes`, async () => {
       const seen: [string, OutcomeKind][] = [];

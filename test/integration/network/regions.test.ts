@@ -12,8 +12,7 @@ const regions = { nodes: ['a', 'b', 'c'], rttMs: { a: { b: 200, c: 300 }, b: { c
 /** By leader, for the clients of n1, n2 and n3. */
 const predictedMs = { n1: [200, 400, 500], n2: [400, 200, 600], n3: [600, 700, 300] };
 
-describe('regions on real processes', function () {
-  this.timeout(120_000);
+describe('regions on real processes', () => {
   for (const network of ['proxies', 'namespaces']) {
     it(`predict Raft's write latency with ${network}`, async function () {
       if (network === 'namespaces' && process.getuid() !== 0) skip(this, 'needs root');

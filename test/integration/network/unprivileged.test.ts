@@ -15,7 +15,6 @@ const mocha = fileURLToPath(import.meta.resolve('mocha/bin/mocha.js'));
 
 describe('as an ordinary user', () => {
   it('both networks have the same effects', async function () {
-    this.timeout(180_000);
     if (process.getuid?.() !== 0) skip(this, 'needs root to become another user');
     needsNamespaces(this);
     const tried = spawnSync('unshare', ['-Urn', process.execPath, '--check', mocha], nobody);

@@ -46,8 +46,7 @@ describe('evidence of traffic with upstream Toxiproxy', () => {
   });
 });
 
-describe('nodes that replicate nothing', function () {
-  this.timeout(120_000);
+describe('nodes that replicate nothing', () => {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-unused-'));
   after(() => rmSync(folder, { recursive: true }));
 

@@ -25,8 +25,7 @@ import { describeSite } from './site.ts';
 const action = parse(readFileSync('action.yml', 'utf8'));
 const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
-describe('the archive', function () {
-  this.timeout(900_000);
+describe('the archive', () => {
   let [top, bin] = ['', ''];
   const at = (path: string) => join(top, path);
   const read = (path: string) => readFileSync(at(path), 'utf8');

@@ -29,8 +29,7 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await setTimeout(10);
 }
 
-describe('npm pack, interrupted', function () {
-  this.timeout(60_000);
+describe('npm pack, interrupted', () => {
   let folder = '';
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'dissent-interrupted-'));

@@ -93,8 +93,7 @@ function installedIn(app: string): ReadonlyMap<string, string> {
   return new Map(files.map((file) => [file, hash('sha1', readFileSync(join(modules, file)))]));
 }
 
-describe('the package', function () {
-  this.timeout(900_000);
+describe('the package', () => {
   let folder = '';
   /** From a tarball, without install scripts. */
   let app = '';

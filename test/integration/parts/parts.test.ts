@@ -18,8 +18,7 @@ function dataIn(page: string): string {
   return gunzipSync(Buffer.from(packed, 'base64')).toString();
 }
 
-describe('components registered by one export line', function () {
-  this.timeout(120_000);
+describe('components registered by one export line', () => {
   let folder = '';
 
   const dissent = async (...args: readonly string[]) => {

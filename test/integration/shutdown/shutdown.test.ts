@@ -28,8 +28,7 @@ const entry = (at: number, fault: object, more = {}) => ({
 const sigterm = (graceMs = 5000) => entry(500, { kind: 'kill', graceMs });
 
 for (const world of ['sim', 'real'] as const) {
-  describe(`graceful shutdown (${world})`, function () {
-    this.timeout(120_000);
+  describe(`graceful shutdown (${world})`, () => {
     if (world === 'sim') useWarmWorker();
     const nightly = world === 'real' ? ' @nightly' : '';
     let store = '';

@@ -9,8 +9,7 @@ import { BadInput, Undecided } from '#packages/core/errors';
 import { buildGo } from '#src/adapter/go/build';
 import { needGo, sourceOf } from './support.ts';
 
-describe('building a Go server for simulation', function () {
-  this.timeout(600_000);
+describe('building a Go server for simulation', () => {
   let root = '';
   before(function () {
     needGo(this);

@@ -8,8 +8,7 @@ import { dissentInProcess } from '#test/support/command';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { dissent, needGo, programs } from './support.ts';
 
-describe('commands on a Go server', function () {
-  this.timeout(600_000);
+describe('commands on a Go server', () => {
   useWarmWorker();
   let store = '';
   before(function () {

@@ -10,8 +10,7 @@ import { needGo, programs, sourceOf } from './support.ts';
 
 const source = sourceOf(join(programs, 'conformance'));
 
-describe('a Go program in the simulator', function () {
-  this.timeout(600_000);
+describe('a Go program in the simulator', () => {
   const built = { real: '', sim: '' };
   const results = new Map();
   const alike = ['files', 'sparse', 'locks', 'mmap', 'tcp', 'udp', 'https', 'waiting'];

@@ -7,7 +7,6 @@ import { needGo, programs } from './support.ts';
 
 describe('a simulation worker with a Go server', () => {
   it('stays in use when another worker builds the same source', async function () {
-    this.timeout(600_000);
     needGo(this);
     const system = await loadSystemFile(join(programs, 'kv.yaml'));
     const spec = buildSpec({ system, world: 'sim', nodes: 1, time: 0.1, schedule: [] }, 1);

@@ -44,8 +44,7 @@ function constantsOf(abi: Abi): string[] {
 
 for (const arch of architectures) {
   const abi = abis[arch];
-  describe(`for ${abi.title}`, function () {
-    this.timeout(300_000);
+  describe(`for ${abi.title}`, () => {
     before(function () {
       needCompiler(this, arch);
     });

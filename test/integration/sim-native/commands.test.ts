@@ -19,8 +19,7 @@ import type { TestSpec } from '#src/run/spec/spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { skip } from '#test/support/skip';
 
-describe('native programs in simulation', function () {
-  this.timeout(300_000);
+describe('native programs in simulation', () => {
   let cwd = '';
   const sh = (line: string) => execa(line, { cwd, shell: true });
   const partition = [

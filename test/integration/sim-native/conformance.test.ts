@@ -29,8 +29,7 @@ const wrappers = {
   rt_sigtimedwait: 'sigtimedwait',
 };
 
-describe('system calls of a native program', function () {
-  this.timeout(600_000);
+describe('system calls of a native program', () => {
   const files = [];
   let directory: ReturnType<typeof sharedDirectory>;
   let results = [];

@@ -52,8 +52,7 @@ function assertCovered({ files: [file, ...others] }, functions) {
   );
 }
 
-describe('line coverage', function () {
-  this.timeout(300_000);
+describe('line coverage', () => {
   let directory: ReturnType<typeof sharedDirectory>;
   const sh = (line: string) => execa(line, { cwd: directory.path, shell: true });
   const at = (name: string) => join(directory.path, name);

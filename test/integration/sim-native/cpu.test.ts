@@ -9,8 +9,7 @@ import { instructionOffsets } from '#src/sim/runtime/native/arch/x64/instruction
 import { ElfFile } from '#src/sim/runtime/native/elf/file';
 import { compile, needCompiler, sharedDirectory, simulate } from './support.ts';
 
-describe('the CPU of a simulated native program', function () {
-  this.timeout(300_000);
+describe('the CPU of a simulated native program', () => {
   let directory: ReturnType<typeof sharedDirectory>;
   const path = (name: string) => join(directory.path, name);
 

@@ -80,8 +80,7 @@ const descendantsOf = (pid: number): number[] =>
     .filter((one) => parentOf(one) === pid)
     .flatMap((one) => [one, ...descendantsOf(one)]);
 
-describe('debugging a replay', function () {
-  this.timeout(300_000);
+describe('debugging a replay', () => {
   let cwd = '';
   let lines: string[] = [];
   const specs = {};

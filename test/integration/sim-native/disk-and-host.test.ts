@@ -52,8 +52,7 @@ const refusals = {
   request: /fails with ENOTTY/,
 };
 
-describe('the disk and the host of a native program', function () {
-  this.timeout(600_000);
+describe('the disk and the host of a native program', () => {
   const results = {};
   const host = {};
 

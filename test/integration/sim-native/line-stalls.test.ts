@@ -34,8 +34,7 @@ function narrowed(sites, goroutines) {
     : [goroutines];
 }
 
-describe('delays at source lines', function () {
-  this.timeout(300_000);
+describe('delays at source lines', () => {
   let directory: ReturnType<typeof sharedDirectory>;
   const at = (name: string) => join(directory.path, name);
   const sh = (line: string) => execa(line, { cwd: directory.path, shell: true });

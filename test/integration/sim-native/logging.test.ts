@@ -19,8 +19,7 @@ function assertSameRun([usual, verbose]) {
   assert.deepEqual({ ...verbose, stderr: '' }, usual);
 }
 
-describe('logging in a simulated native program', function () {
-  this.timeout(300_000);
+describe('logging in a simulated native program', () => {
   let directory: ReturnType<typeof sharedDirectory>;
   let runs = [];
 

@@ -18,8 +18,7 @@ const cases = [
   { name: 'hashicorp', tool: 'go', ceiling: 530, isSlowToBuild: true },
 ];
 
-describe('the round trips of a simulated program', function () {
-  this.timeout(900_000);
+describe('the round trips of a simulated program', () => {
   let side: ReturnType<typeof fork>;
   before(function () {
     needCompiler(this);

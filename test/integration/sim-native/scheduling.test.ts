@@ -25,8 +25,7 @@ const isAlive = (pid) => /\) [^ZX]/.test(procFile(pid, 'stat'));
 /** User CPU time, in units of 10 ms. */
 const ticksOf = (pid) => Number(procFile(pid, 'stat').split(' ')[13] ?? 0);
 
-describe('a simulated native program', function () {
-  this.timeout(Math.max(300_000, this.timeout()));
+describe('a simulated native program', () => {
   const scenarios = [];
   let directory: ReturnType<typeof sharedDirectory>;
   let file: string;

@@ -5,8 +5,7 @@ import { routeToLinux } from '#src/run/doctor/linux-route';
 import { problemsIn, runSelfTest, type SelfTestRuns } from '#src/run/doctor/self-test';
 import { needCompiler } from './support.ts';
 
-describe('the self-test of the native simulator', function () {
-  this.timeout(300_000);
+describe('the self-test of the native simulator', () => {
   let runs: SelfTestRuns;
   before(async function () {
     needCompiler(this);

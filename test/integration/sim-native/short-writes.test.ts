@@ -3,9 +3,7 @@
 import assert from 'node:assert/strict';
 import { compile, needCompiler, sharedDirectory, simulate } from './support.ts';
 
-describe('a native program on a non-blocking socket', function () {
-  this.timeout(300_000);
-
+describe('a native program on a non-blocking socket', () => {
   it('gets the short writes and reads that the seed chooses, and loses no byte', async function () {
     needCompiler(this);
     using directory = sharedDirectory();

@@ -98,8 +98,7 @@ function expected({ source }: Program): RegExp {
   );
 }
 
-describe('the threads at a stall', function () {
-  this.timeout(600_000);
+describe('the threads at a stall', () => {
   for (const [name, program] of Object.entries(programs)) {
     it(`are grouped by their lines, without changing the execution: ${name}`, async function () {
       const text = await stall(this, name, program, 'sim');

@@ -11,8 +11,7 @@ import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { compile, needCompiler, sharedDirectory } from './support.ts';
 
-describe('a program with unsupported system calls', function () {
-  this.timeout(300_000);
+describe('a program with unsupported system calls', () => {
   let directory: ReturnType<typeof sharedDirectory>;
   let system: string;
   const source = (name: string) => join(import.meta.dirname, 'systems', name);

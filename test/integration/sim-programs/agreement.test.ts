@@ -17,8 +17,7 @@ import {
   untilFirstFailure,
 } from '../../batch/agreement.ts';
 
-describe('all commands agree', function () {
-  this.timeout(600_000);
+describe('all commands agree', () => {
   const store = temporaryStore();
 
   /** An example program that also prints a line. */

@@ -36,8 +36,7 @@ function divergeOnce(change) {
   return jobs;
 }
 
-describe('runs that take a shortcut', function () {
-  this.timeout(300_000);
+describe('runs that take a shortcut', () => {
   useWarmWorker();
   before(() => loadSystemFile(`${import.meta.dirname}/fixtures/compacting.yaml`));
   afterEach(() => mock.reset());

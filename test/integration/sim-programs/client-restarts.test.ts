@@ -20,8 +20,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   console.log(JSON.stringify({ type: 'ok', value: isFound ? await response.json() : null }));
 }`;
 
-describe('costly client programs', function () {
-  this.timeout(600_000);
+describe('costly client programs', () => {
   let [folder, system] = ['', ''];
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), 'dissent-restarts-'));

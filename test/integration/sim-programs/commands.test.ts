@@ -28,8 +28,7 @@ const lineOf = (text: string): number =>
     .split('\n')
     .findIndex((line) => line.includes(text)) + 1;
 
-describe('commands on simulated programs', function () {
-  this.timeout(300_000);
+describe('commands on simulated programs', () => {
   useWarmWorker();
   let store = '';
   before(() => {

@@ -36,8 +36,7 @@ function testOf(bug, schedule, world = 'sim') {
 const hitsIn = ({ sightings }) =>
   sightings.filter(({ faults }) => faults.length > 0).map(({ name }) => name);
 
-describe('crash points', function () {
-  this.timeout(300_000);
+describe('crash points', () => {
   before(() => loadSystemFile(`${import.meta.dirname}/fixtures/compacting.yaml`));
 
   const first = at(emptied, { kind: 'kill' });

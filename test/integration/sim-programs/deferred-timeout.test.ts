@@ -13,8 +13,7 @@ import { Workers } from '#src/batch/worker/workers';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { useWarmWorker } from '#test/support/warm-worker';
 
-describe('an election timeout that is not declared', function () {
-  this.timeout(600_000);
+describe('an election timeout that is not declared', () => {
   useWarmWorker();
   let [out, system, systemFile] = ['', '', ''];
   before(async () => {

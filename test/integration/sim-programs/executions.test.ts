@@ -23,8 +23,7 @@ processes.fork = (...args) => {
   return child;
 };`;
 
-describe('the executions of a program', function () {
-  this.timeout(600_000);
+describe('the executions of a program', () => {
   let cwd = '';
   before(() => {
     cwd = mkdtempSync(join(tmpdir(), 'dissent-executions-'));

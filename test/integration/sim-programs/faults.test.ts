@@ -40,9 +40,7 @@ async function observe(fault: object, mode?: string) {
 
 const clocksOf = (ticks: string[]) => ticks.map((tick) => tick.split(' ').slice(1, 3).map(Number));
 
-describe('faults of simulated programs', function () {
-  this.timeout(120_000);
-
+describe('faults of simulated programs', () => {
   it('hold: bytes wait, and arrive together on heal', async () => {
     const { log } = await observe({ kind: 'partition', shape: 'isolate', style: 'hold' });
     assert.deepEqual(log('n1', 1010, 2000, 'received'), []);
@@ -294,9 +292,7 @@ describe('the report of a simulated program', () => {
   });
 });
 
-describe('a sweep of a simulated program', function () {
-  this.timeout(120_000);
-
+describe('a sweep of a simulated program', () => {
   it('counts the leader changes during the fault', async () => {
     const system = await loadSystemFile('examples/systems/kv.yaml');
     const schedule = [{ at: 500, for: 3000, target: 'leader', fault: { kind: 'kill' } }];

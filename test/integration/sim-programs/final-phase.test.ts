@@ -22,9 +22,7 @@ async function run(mode, shortFinalPhase, schedule = []) {
   return { reads: reads.length, unreadOn, seconds: endNs / 1e9 };
 }
 
-describe('a short final phase', function () {
-  this.timeout(120_000);
-
+describe('a short final phase', () => {
   it('reads every key on every node that serves reads', async () => {
     const [short, whole] = [await run('forwards', true), await run('forwards', false)];
     assert.deepEqual(['n1', 'n2', 'n3'].map(short.unreadOn), [0, 0, 0]);

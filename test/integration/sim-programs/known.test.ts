@@ -7,8 +7,7 @@ import { hunt } from '#src/sim-api';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { temporaryStore } from '../../batch/agreement.ts';
 
-describe('a store with two bugs that cause stale reads', function () {
-  this.timeout(180_000);
+describe('a store with two bugs that cause stale reads', () => {
   useWarmWorker();
   const out = temporaryStore();
 

@@ -22,8 +22,7 @@ async function largeTests(mode) {
 
 const verdictOf = async (mode) => (await runInMemory((await largeTests(mode))[0])).verdict;
 
-describe('large values in hunts', function () {
-  this.timeout(120_000);
+describe('large values in hunts', () => {
   before(() => loadSystemFile(join(import.meta.dirname, 'fixtures', 'sized.yaml')));
 
   it('reveal a store that truncates them, and pass its fix', async () => {

@@ -8,8 +8,7 @@ import { execa } from 'execa';
 import { dissentInProcess } from '#test/support/command';
 import { useWarmWorker } from '#test/support/warm-worker';
 
-describe('nothing is lost', function () {
-  this.timeout(600_000);
+describe('nothing is lost', () => {
   useWarmWorker();
   const root = process.cwd();
   let cwd = '';

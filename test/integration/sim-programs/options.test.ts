@@ -83,8 +83,7 @@ const requests = {
 
 const small = { world: 'sim', nodes: 3, clients: 3, rate: 20, time: 1 };
 
-describe('simulator options', function () {
-  this.timeout(600_000);
+describe('simulator options', () => {
   const warnings: string[] = [];
   before(() => void mock.method(process, 'emitWarning', (text) => warnings.push(text)));
   after(() => mock.restoreAll());

@@ -4,9 +4,7 @@ import { scripted } from '#src/batch/hunt/repro/repro';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
 
-describe('a script whose operations depend on earlier responses', function () {
-  this.timeout(60_000);
-
+describe('a script whose operations depend on earlier responses', () => {
   it('repeats the recorded operations, and passes a correct node when some are removed', async () => {
     const systemOptions = { bin: resolve('examples/maelstrom/kafka.js') };
     const drawn = drawTest({ system: 'maelstrom', workload: 'kafka', systemOptions, time: 3 }, 1);

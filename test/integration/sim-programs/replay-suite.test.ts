@@ -8,8 +8,7 @@ import { execa } from 'execa';
 import type { SuiteResult } from '#reports/replay/types';
 import { storeEntries } from '#src/store/entries';
 
-describe('a folder of repros', function () {
-  this.timeout(600_000);
+describe('a folder of repros', () => {
   let top = '';
   const at = (path: string) => join(top, path);
   async function dissent(words: string) {

@@ -9,8 +9,7 @@ import { execa } from 'execa';
 import { dissentInProcess } from '#test/support/command';
 import { useWarmWorker } from '#test/support/warm-worker';
 
-describe('dissent shrink', function () {
-  this.timeout(600_000);
+describe('dissent shrink', () => {
   useWarmWorker();
   const root = process.cwd();
   let top = '';

@@ -21,9 +21,7 @@ const stopping = (kind: string) => ({
 });
 const largeValues = { workloadOptions: { valueSize: 8000 } };
 
-describe('TCP between simulated programs', function () {
-  this.timeout(300_000);
-
+describe('TCP between simulated programs', () => {
   it('leaves a follower without keepalive waiting after a power loss, but not after a kill', async () => {
     assert.match(await verdictOf('half-open', stopping('power-loss')), /eventual/);
     assert.equal(await verdictOf('half-open', stopping('kill')), 'passed');

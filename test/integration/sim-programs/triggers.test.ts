@@ -17,9 +17,7 @@ async function triggered(on: object, kind = 'kill', mode = 'asserting') {
   return { ...run, spec, fault, killed };
 }
 
-describe('triggers in simulated programs', function () {
-  this.timeout(120_000);
-
+describe('triggers in simulated programs', () => {
   it('a log line starts the fault at its own virtual time, on its node', async () => {
     const { events, killed } = await triggered({ log: '^tick .* n3$', count: 2 });
     const ticks = events.filter(({ text, timeNs }) => timeNs >= 1e9 && /^tick .* n3\n/.test(text));

@@ -9,8 +9,7 @@ import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 
 describe('a simulation worker', () => {
-  it('retains no earlier run, and rejects jobs once it has exited', async function () {
-    this.timeout(300_000);
+  it('retains no earlier run, and rejects jobs once it has exited', async () => {
     const system = await loadSystemFile('examples/systems/kv.yaml');
     const spec = buildSpec({ system, world: 'sim', nodes: 1, time: 0.1, schedule: [] }, 1);
     using worker = new SimWorker({ isShortLived: true });

@@ -30,8 +30,7 @@ const restart = [{ at: 1200, for: 100, target: 'all', fault: { kind: 'kill' } }]
 /** The nodes replicate nothing, so they agree only as long as clients do not write. */
 const cluster = { nodes: 2, workloadOptions: { readShare: 1 } };
 
-describe('the claims of a program', function () {
-  this.timeout(600_000);
+describe('the claims of a program', () => {
   useWarmWorker();
   const store = mkdtempSync(join(tmpdir(), 'dissent-claims-'));
   after(() => rmSync(store, { recursive: true, force: true }));

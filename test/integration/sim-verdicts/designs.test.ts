@@ -23,8 +23,7 @@ const textOf = ({ verdict }) =>
     ? `${verdict.signature}: ${verdict.explanation}`
     : (verdict.reason ?? verdict.kind);
 
-describe('designs of Raft and Paxos', function () {
-  this.timeout(600_000);
+describe('designs of Raft and Paxos', () => {
   const store = temporaryStore();
 
   const design = async (switches) => ({

@@ -33,8 +33,7 @@ async function verdictOf(defect: string, request: object = {}): Promise<string> 
   return verdict.kind === 'undecided' ? `undecided: ${verdict.reason}` : verdict.kind;
 }
 
-describe('the evidence for a pass', function () {
-  this.timeout(600_000);
+describe('the evidence for a pass', () => {
   useWarmWorker();
   const store = temporaryStore();
 

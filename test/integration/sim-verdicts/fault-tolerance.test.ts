@@ -15,8 +15,7 @@ import { loadSystemFile } from '#src/run/spec/system-files';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { fixture, temporaryStore, workload } from './support.ts';
 
-describe('fault tolerance', function () {
-  this.timeout(600_000);
+describe('fault tolerance', () => {
   useWarmWorker();
   const store = temporaryStore();
   let adapters = 0;

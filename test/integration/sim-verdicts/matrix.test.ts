@@ -129,8 +129,7 @@ const correct = {
   'both-warmup-all-restart': 'briefly refusing',
 };
 
-describe('the matrix of stores', function () {
-  this.timeout(600_000);
+describe('the matrix of stores', () => {
   useWarmWorker();
   const store = temporaryStore();
 

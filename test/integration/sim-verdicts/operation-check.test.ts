@@ -5,9 +5,7 @@ import { join } from 'node:path';
 import { loadSystemFile } from '#src/index';
 import { checkOperations } from '#src/run/doctor/operation-check';
 
-describe("the check of an adapter's operations", function () {
-  this.timeout(120_000);
-
+describe("the check of an adapter's operations", () => {
   it('tells an error, a hang and a missing effect from a success', async () => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'dissent-operations-'));
     const system = await loadSystemFile(join(import.meta.dirname, 'fixtures/operations.yaml'));

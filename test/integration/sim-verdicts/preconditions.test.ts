@@ -48,9 +48,7 @@ async function replayed(stored: Repro, edits: string, spare = 0) {
   return { text: `${exitCode} ${verdict?.kind}: ${detail}`, elections };
 }
 
-describe('the preconditions of a repro', function () {
-  this.timeout(600_000);
-
+describe('the preconditions of a repro', () => {
   it('include a snapshot', async () => {
     const repro = await calibrated('no-op skips-restore snapshot=5', {
       // With many keys, the writes that a node has missed are seldom overwritten.

@@ -90,9 +90,7 @@ async function indexOf(system: RunningSystem, node: string): Promise<number> {
   return index ?? 0;
 }
 
-describe('etcd', function () {
-  this.timeout(360_000);
-
+describe('etcd', () => {
   before(function () {
     if (findServer({ program: 'etcd' }) !== undefined) return;
     skip(this, 'there is no etcd on PATH (Debian: apt-get install etcd-server)');
@@ -305,9 +303,7 @@ export default { ...adapter, name: 'unnamed', flags: [], async add(at, members) 
   });
 });
 
-describe('etcd set-up errors', function () {
-  this.timeout(240_000);
-
+describe('etcd set-up errors', () => {
   it('exit with 255 and an install command if etcd is missing', async () => {
     const store = temporaryStore();
     const env = { ...process.env, PATH: '/nonexistent' };

@@ -53,8 +53,7 @@ const requestOf = (system: string, workload: string): TestRequest => ({
 const shipped = [...systems.values()].filter(({ file, ownWorkloads }) => !file && !ownWorkloads);
 
 for (const system of shipped) {
-  describe(`${system.name} without faults`, function () {
-    this.timeout(600_000);
+  describe(`${system.name} without faults`, () => {
     const store = temporaryStore();
     const workloads = chosen(system);
     after(() => store.remove());

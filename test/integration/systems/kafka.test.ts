@@ -89,8 +89,7 @@ transaction.state.log.num.partitions=1
   return { node, client, certificate };
 }
 
-describe('kafka', function () {
-  this.timeout(600_000);
+describe('kafka', () => {
   before(function () {
     if (findServer(kafka.server) === undefined) skip(this, `needs Kafka: ${kafka.install}`);
   });

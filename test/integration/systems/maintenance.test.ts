@@ -11,8 +11,7 @@ import { etcd, postgres, redis } from '#src/systems/all';
 import { skip } from '#test/support/skip';
 import { dissent, latest, readJson, temporaryStore } from '../../safety/support.ts';
 
-describe('maintenance of real servers', function () {
-  this.timeout(200_000);
+describe('maintenance of real servers', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { skip } from '#test/support/skip';
 import { dissent, temporaryStore } from '../../safety/support.ts';
 
-describe('Redis Cluster @nightly', function () {
-  this.timeout(180_000);
+describe('Redis Cluster @nightly', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

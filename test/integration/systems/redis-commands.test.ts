@@ -9,9 +9,7 @@ import { checkAdapter } from '#src/run/doctor/adapter-check';
 import { systems } from '#src/systems/index';
 import { skip } from '#test/support/skip';
 
-describe('redis', function () {
-  this.timeout(60_000);
-
+describe('redis', () => {
   it('passes adapter validation', async function () {
     const { failed } = await execa('redis-server', ['--version'], { reject: false });
     if (failed || process.platform !== 'linux') {

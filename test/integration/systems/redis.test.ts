@@ -18,8 +18,7 @@ const isInstalled = spawnSync('redis-server', ['--version']).status === 0;
  */
 const outageMs = 12_000;
 
-describe('Redis with Sentinel', function () {
-  this.timeout(240_000);
+describe('Redis with Sentinel', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

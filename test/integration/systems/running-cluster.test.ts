@@ -13,8 +13,7 @@ import { dissent, latest, readJson } from '../../safety/support.ts';
 
 const password = 'open-sesame';
 
-describe('a cluster that is already running', function () {
-  this.timeout(120_000);
+describe('a cluster that is already running', () => {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-running-'));
   let [reserved, server, redis, url] = [];
 

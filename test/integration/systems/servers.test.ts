@@ -11,8 +11,7 @@ import { skip } from '#test/support/skip';
 import { dissent, latest, readJson, temporaryStore } from '../../safety/support.ts';
 import { needsNamespaces } from '../network/support.ts';
 
-describe('replicated servers', function () {
-  this.timeout(300_000);
+describe('replicated servers', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

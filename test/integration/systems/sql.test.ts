@@ -22,8 +22,7 @@ function serverOf(test, name) {
   return findServer(server) ?? skip(test, `needs ${name} (Debian: ${install})`);
 }
 
-describe('SQL databases', function () {
-  this.timeout(240_000);
+describe('SQL databases', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

@@ -15,8 +15,7 @@ import { dissent, latest, readJson, temporaryStore } from '../../safety/support.
 const program = fileURLToPath(new URL('dialling-node.mjs', import.meta.url));
 const get = async ({ host, port }, path) => (await fetch(`http://${host}:${port}${path}`)).text();
 
-describe('the topology of an adapter', function () {
-  this.timeout(120_000);
+describe('the topology of an adapter', () => {
   const store = temporaryStore();
   after(() => store.remove());
 

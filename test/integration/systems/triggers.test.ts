@@ -13,8 +13,7 @@ import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { skip } from '#test/support/skip';
 
-describe('triggers on real processes', function () {
-  this.timeout(120_000);
+describe('triggers on real processes', () => {
   let store: string;
   before(() => {
     store = mkdtempSync(join(tmpdir(), 'dissent-triggers-'));

@@ -46,6 +46,6 @@ describe('a renamed copy of Raft @nightly', () => {
       assert.ok(runs.some(({ coverage }) => (coverage['leader-elected'] ?? 0) > 0));
       const found = runs.flatMap(({ verdict }) => (verdict.kind === 'failed' ? [verdict.by] : []));
       assert.equal(found.includes(caughtBy), caughtBy !== undefined, JSON.stringify(found));
-    }).timeout(120_000);
+    });
   }
 });

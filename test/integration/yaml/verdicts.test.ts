@@ -20,8 +20,7 @@ import { needsNamespaces } from '../network/support.ts';
 
 const client = { read: { GET: '/{key}', field: 'Ok' }, write: { PUT: '/{key}', body: '{value}' } };
 
-describe('a run of a YAML adapter', function () {
-  this.timeout(180_000);
+describe('a run of a YAML adapter', () => {
   useWarmWorker();
   let folder = '';
   let count = 0;

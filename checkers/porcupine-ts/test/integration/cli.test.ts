@@ -37,8 +37,7 @@ const history = (answer: unknown): string =>
     [1, 'ok', 'read', answer],
   );
 
-describe('porcupine-ts check', function () {
-  this.timeout(120_000);
+describe('porcupine-ts check', () => {
   let folder = '';
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'porcupine-ts-cli-'));

@@ -77,8 +77,7 @@ const hidden = await checkInWorkers(shipped('register', 0), history).catch((erro
 window.answers = [result.verdict, inWorker.verdict, inWorker.partitions[0].blocked === history[1], hidden];
 `;
 
-describe('the package', function () {
-  this.timeout(180_000);
+describe('the package', () => {
   let folder = '';
   let app = '';
   let tarball = '';
@@ -179,8 +178,7 @@ describe('the package', function () {
     assert.deepEqual([sideEffects, scripts], [['./dist/src/worker/thread.js'], undefined]);
   });
 
-  describe('in Chromium', function () {
-    this.timeout(180_000);
+  describe('in Chromium', () => {
     let browser: Browser | undefined;
     before(async function () {
       browser = await launch(this);

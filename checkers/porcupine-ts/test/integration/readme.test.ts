@@ -45,8 +45,7 @@ const exported = [...index.matchAll(/^export (?:type )?\{([^}]*)\}/gm)].flatMap(
       .filter((name) => name !== ''),
 );
 
-describe('the README', function () {
-  this.timeout(240_000);
+describe('the README', () => {
   let folder = '';
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'porcupine-ts-readme-'));

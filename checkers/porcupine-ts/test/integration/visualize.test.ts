@@ -272,8 +272,7 @@ describe('visualize', () => {
   });
 });
 
-describe('the visualization in Chromium', function () {
-  this.timeout(240_000);
+describe('the visualization in Chromium', () => {
   let folder = '';
   let browser: Browser | undefined;
   before(async function () {

@@ -98,9 +98,7 @@ function withCluster(
   after(() => cluster?.[Symbol.asyncDispose]());
 }
 
-describe('fault conformance', function () {
-  this.timeout(180_000);
-
+describe('fault conformance', () => {
   before(async function () {
     const missing = tools.filter((tool) => !executableIn(process.env['PATH'] ?? '', tool));
     if (missing.length > 0) skip(this, `needs ${missing.join(', ')}`);
