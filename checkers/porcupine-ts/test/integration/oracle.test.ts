@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { mutex } from '../../src/index.ts';
+import { mutex, queue } from '../../src/index.ts';
 import { specification } from '../oracle/brute-force.ts';
 import { campaign, mustAgree, shrunk } from '../oracle/campaign.ts';
 import { generate, small } from '../oracle/generate.ts';
@@ -46,6 +46,26 @@ describe('the fast paths agree with the general search', function () {
       assert.ok(Math.min(ok, illegal) > fastRuns / 10, `${ok} ok, ${illegal} illegal`);
     });
   }
+
+  // With several deltas, the fast path only rejects.
+  for (const subject of ['counter', 'counter that grows', 'counter that falls']) {
+    it(`on the bounds of a ${subject}`, () => {
+      const { illegal } = mustAgree({ kind: 'fast', subject, seed, from: 0, to: fastRuns / 10 });
+      assert.ok(illegal > fastRuns / 200, `${illegal} illegal`);
+    });
+  }
+
+  it('on an indeterminate dequeue that is too late for the first of two empty ones', () => {
+    const input = { kind: 'dequeue' };
+    const at = (call, more) => ({ kind: 'completed', call, return: call + 1, ...more });
+    const history = [
+      at(0, { input: { kind: 'enqueue', value: 1 } }),
+      at(2, { input, output: { kind: 'empty' } }),
+      { kind: 'unknown', input, call: 4 },
+      at(5, { input, output: { kind: 'empty' } }),
+    ];
+    assert.deepEqual(fastAgainstSearch({ model: queue() }, history), ['illegal']);
+  });
 });
 
 describe('the register beam agrees with the general search', function () {
