@@ -29,16 +29,17 @@ export function trafficMeter({ system }: Stage, control: Control): TrafficMeter 
     async record() {
       const [before, after] = await Promise.all([started, read()]);
       if (before === undefined || after === undefined) return;
-      const { nodes } = system.world;
+      const sentOn = (link: string): number =>
+        (after.sent.get(link) ?? 0) - (before.sent.get(link) ?? 0);
+      // A removed node may be the cause of a stall.
+      const senders = [...after.sent.keys()]
+        .filter((link) => sentOn(link) > 0)
+        .flatMap((link) => /^n\d+(?=->)/.exec(link) ?? []);
+      const nodes = [...new Set([...system.world.nodes, ...senders])];
       const links = nodes.flatMap((from) =>
         nodes
           .filter((to) => to !== from)
-          .map((to) => {
-            const [then = 0, now = 0] = [before, after].map(({ sent }) =>
-              sent.get(`${from}->${to}`),
-            );
-            return { from, to, sent: now - then };
-          }),
+          .map((to) => ({ from, to, sent: sentOn(`${from}->${to}`) })),
       );
       control.remark({ f: trafficRemark, value: { unit: after.unit, links } });
     },
