@@ -124,6 +124,8 @@ export class NodeProcess implements ProcessControl {
   readonly #options: NodeProcessOptions;
   #state: State = { kind: 'never-started' };
   #closing = false;
+  /** A heal and a membership change may start the node at the same time. */
+  #spawning: Promise<void> | undefined;
   /** Settles when all queued `whileFrozen` actions have finished. */
   #frozen: Promise<unknown> = Promise.resolve();
   /** The last program that was started, until all its descendants are known to have exited. */
@@ -169,7 +171,12 @@ export class NodeProcess implements ProcessControl {
 
   /** Starts the node if necessary and waits until it is ready. Throws NodeNotReady. */
   async start(): Promise<void> {
-    if (this.#state.kind !== 'running') await this.#spawn();
+    if (this.#state.kind !== 'running') {
+      this.#spawning ??= this.#spawn().finally(() => {
+        this.#spawning = undefined;
+      });
+      await this.#spawning;
+    }
     const abandoned = Promise.withResolvers<void>();
     this.stopWaiting = abandoned.resolve;
     await Promise.race([this.#untilReady(), abandoned.promise]);

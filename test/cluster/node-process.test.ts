@@ -1,5 +1,3 @@
-/** Stopping a wrapper script also stops its children. */
-
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,12 +7,31 @@ import { isAlive } from '#packages/process-clock/proc';
 import { thisMachine } from '#src/cluster/machine';
 import { NodeProcess, type NodeProcessOptions } from '#src/cluster/node-process';
 
-describe('stopping a node', function () {
+describe('the process of a node', function () {
   this.timeout(30_000);
   const folder = mkdtempSync(join(tmpdir(), 'dissent-wrapper-'));
   after(() => rmSync(folder, { recursive: true }));
 
-  it('kills a child that ignores SIGTERM', async () => {
+  it('is launched once by concurrent starts, and again after a kill', async () => {
+    let launches = 0;
+    const node = new NodeProcess({
+      node: 'n1',
+      async command() {
+        launches += 1;
+        return { file: 'sleep', args: ['30'] };
+      },
+      logFile: join(folder, 'log'),
+      machine: thisMachine({ guard: async () => undefined, release: async () => undefined }),
+      probe: async () => undefined,
+    });
+    await Promise.all([node.start(), node.ensureUp()]);
+    await node.kill();
+    await node.start();
+    await node.stop();
+    assert.equal(launches, 2);
+  });
+
+  it('is stopped together with a child that ignores SIGTERM', async () => {
     const pidFile = join(folder, 'pid');
     const child = `trap '' TERM; echo $$ > "${pidFile}"; while :; do sleep 0.1; done`;
     const options = {
