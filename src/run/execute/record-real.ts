@@ -37,7 +37,7 @@ import {
   warnOfMildPowerLoss,
 } from '../spec/network-of.ts';
 import { rolesOf } from '../spec/roles.ts';
-import { spareNames } from '../spec/spares.ts';
+import { allNodes, spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { RealDumps } from '../threads/real.ts';
 import { canObserve, refuseUnobservable } from '../triggers/observable.ts';
@@ -178,8 +178,9 @@ function environmentOf(
         opened.defer(watchAssertions(folder, nowNs, appender(folder, control)(growthFile)));
       }
       const pollsLeaders = kind.events?.(spec.systemOptions).pollsLeaders;
-      const watchEvents = realEvents(system.world, folder, control.guard, pollsLeaders);
-      if (points) opened.use(observePoints(points, system.world, watchEvents, nowNs));
+      const { world } = system;
+      const watchEvents = realEvents(world, allNodes(spec), folder, control.guard, pollsLeaders);
+      if (points) opened.use(observePoints(points, world, watchEvents, nowNs));
       return {
         system,
         timeline,
@@ -187,7 +188,7 @@ function environmentOf(
         isWaitingCostly: true,
         harnessUsage,
         throttle,
-        chooseCore: () => notEnded(history, system.world.nodes),
+        chooseCore: () => notEnded(history, world.nodes),
         watchEvents,
         dumpThreads: kind.protocol === undefined ? dumps.dump : undefined,
       };

@@ -44,8 +44,10 @@ export function observePoints(
   return watches;
 }
 
+/** `nodes` include those that may join later. */
 export function realEvents(
   world: World,
+  nodes: readonly string[],
   folder: string,
   guard: (poll: () => void) => void,
   pollsLeaders = false,
@@ -58,7 +60,7 @@ export function realEvents(
       const onCall: OnCall = (node, gap) => matches(gap) && listener({ node, text: gap.before });
       return watchCalls(
         world,
-        on.node ? [on.node] : world.nodes,
+        on.node ? [on.node] : nodes,
         onCall,
         on.delay ? undefined : { before, after },
       );
