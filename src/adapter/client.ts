@@ -34,6 +34,8 @@ export interface Invoker<Request> {
 
 export interface Dialler<Request> {
   readonly nodes: readonly string[];
+  /** Whether a node can serve clients, even if it is not a confirmed member. */
+  readonly isServer?: ((node: string) => boolean) | undefined;
   /** Whether its process runs, as far as the harness knows. */
   isUp(node: string): boolean;
   connect(node: string): Promise<Invoker<Request>>;
@@ -182,6 +184,8 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     const { nodes } = this.#dialler;
     const isCandidate = (one: string): boolean => !tried.has(one) && this.#dialler.isUp(one);
     if (hint !== undefined && nodes.includes(hint)) return isCandidate(hint) ? hint : undefined;
+    // Some designs let a demoted, removed or joining node lead.
+    if (hint !== undefined && this.#dialler.isServer?.(hint) && isCandidate(hint)) return hint;
     if (!this.#dialler.isUp(this.#preferredNode)) return undefined;
     const at = nodes.indexOf(node);
     return [...nodes.slice(at + 1), ...nodes.slice(0, at)].find(isCandidate);

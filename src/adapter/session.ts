@@ -41,6 +41,7 @@ export interface Target {
   >;
   readonly retryPauseMs?: number | undefined;
   readonly needsStart?: Dialler<never>['needsStart'];
+  readonly isServer?: Dialler<never>['isServer'];
   /** What native clients know about the run. Default: `runOf`. */
   readonly run?: Run;
   /** The current members. */
@@ -85,6 +86,7 @@ const diallerOf = <Request extends { readonly f: string }>(
   connect: leaderOnly(target, connect),
   retryPauseMs: target.retryPauseMs,
   needsStart: target.needsStart,
+  isServer: target.isServer,
   whenStuck: hasCustomClient(target) ? whenStuck : undefined,
   onUnexplained(what, isSuspect) {
     const { context, file } = target;

@@ -150,7 +150,7 @@ async function start(
   path: string | undefined,
   context: StartContext<unknown>,
 ): Promise<RunningSystem> {
-  const { nodes } = context;
+  const { nodes, spares = [] } = context;
   const isLocal = context.hosts === undefined;
   const file = path ?? system.name;
   if (!isLocal && path !== undefined) warnOfUnreadLogs(system, file, context);
@@ -176,6 +176,7 @@ async function start(
       context,
       external: false,
       nodes: () => program.layout.roles(cluster.nodes).servers,
+      isServer: (node) => program.layout.roles([...nodes, ...spares]).servers.includes(node),
       leaders: () => cluster.leaders(),
       isUp: (node) => cluster.pid(node) !== undefined,
       address: (node) => cluster.clientAddress(node),

@@ -114,6 +114,8 @@ function targetOf(
     retryPauseMs,
     context: { ...hooks, signal },
     nodes: () => program.layout.roles(world.nodes).servers,
+    isServer: (node: string) =>
+      program.layout.roles([...cluster.nodes.keys()]).servers.includes(node),
     leaders: () => world.leaders(),
     isUp: (node: string) => !cluster.node(node).isDown,
     address: (node: string) => cluster.planOf(node).clientProxy,

@@ -61,5 +61,5 @@ export function hintedLeader(
     [...Object.values(at.listenOf?.(node) ?? {}), at.peer(node)].some(({ host, port }) =>
       addresses.has(`${host}:${port}`),
     );
-  return at.nodes.find((node) => node !== at.node && isNamed(node));
+  return (at.potentialNodes ?? at.nodes).find((node) => node !== at.node && isNamed(node));
 }

@@ -20,6 +20,7 @@ function nodesWith(clients: Readonly<Record<string, Client>>) {
   const dialler: Dialler<Call> = {
     nodes: ['n1', 'n2', 'n3'],
     isUp: (node) => clients[node] !== undefined,
+    isServer: (node) => node === 'n4',
     connect: async (node) => {
       const client = clients[node];
       if (client === undefined) throw new Error('connection refused');
@@ -112,6 +113,18 @@ describe("an adapter's client", () => {
     const unhinted = nodesWith({ n1: named('n1'), n2: named('n2'), n3: named('n3') });
     assert.equal((await unhinted.connection.call(write, 500)).kind, 'ok');
     assert.deepEqual(contacted, ['n1', 'n2']);
+  });
+
+  it('follows a hint to a server that is not a member, but to no other node', async () => {
+    const serving = { read: async () => 5 };
+    const naming = (node) => ({ read: () => Promise.reject(refused('not the leader', node)) });
+    const servedBy = async (clients) => (await nodesWith(clients).connection.call(read, 5000)).node;
+    assert.equal(await servedBy({ n1: naming('n4'), n2: naming('n4'), n4: serving }), 'n4');
+    assert.equal(await servedBy({ n1: naming('n4'), n2: serving, n4: naming('n4') }), 'n2');
+    assert.equal(await servedBy({ n1: naming('n4'), n2: serving }), 'n2');
+    assert.equal(await servedBy({ n1: naming('n5'), n2: serving, n5: serving }), 'n2');
+    const { connection } = nodesWith({ n1: naming('n4'), n4: naming('n4') });
+    assert.equal((await connection.call(read, 1000)).kind, 'fail');
   });
 
   it('names the node that responded after a redirect', async () => {

@@ -90,6 +90,8 @@ describe('listen', () => {
       hints.map((text) => hintedLeader({ code: 503, text, isError: true }, {}, String, at)),
       ['n3', 'n1', 'n3', undefined, undefined],
     );
+    const withoutN3 = { ...at, nodes: ['n1', 'n2'], potentialNodes: at.nodes };
+    assert.equal(hintedLeader({ code: 503, text: '3' }, {}, String, withoutN3), 'n3');
   });
 
   it('advises one port, several ports, or nothing', () => {
