@@ -3,7 +3,7 @@
 import type { System } from 'dissent/system';
 import { client, hostPort, operations } from './client.ts';
 
-const system: System = {
+const system = {
   name: 'openraft',
   options: {
     binary: '',
@@ -35,5 +35,5 @@ const system: System = {
     limits: { snapshot: [4, 16], trailing: [2, 8], batch: [1, 4], chunkBytes: [128, 1024] },
     coverage: { snapshot: 'installed snapshot' },
   },
-};
+} satisfies System;
 export default system;

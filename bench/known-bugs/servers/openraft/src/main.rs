@@ -8,6 +8,7 @@ mod store;
 
 use openraft::{ChangeMembers, Config, EmptyNode, SnapshotPolicy};
 use serde_json::{Value, json};
+use std::sync::LazyLock;
 use store::{Command, Store};
 
 #[derive(serde::Deserialize)]
@@ -26,13 +27,22 @@ struct Options {
     trailing: u64,
     batch: u64,
     chunk_bytes: u64,
+    #[cfg(feature = "v10")]
+    pre_vote: bool,
+    #[cfg(feature = "v10")]
+    lease_reads: bool,
+    #[cfg(feature = "v10")]
+    flush_ms: u64,
 }
+
+static OPTIONS: LazyLock<Options> =
+    LazyLock::new(|| serde_json::from_str(&std::env::args().nth(1).unwrap()).unwrap());
 
 #[derive(serde::Deserialize)]
 struct Request {
     #[serde(flatten)]
     command: Command,
-    /// The subject of a membership change, such as `n2`.
+    /// The subject of a membership change or a transfer, such as `n2`.
     node: Option<String>,
 }
 
@@ -68,7 +78,13 @@ async fn execute((raft, store): (api::Raft, Store), Request { command, node }: R
         return json!({"refused": "not the leader", "leader": leader});
     }
     if let Some(node) = node {
-        return change_members(&raft, &command.op, node[1..].parse().unwrap()).await;
+        let id = node[1..].parse().unwrap();
+        #[cfg(feature = "v10")]
+        if command.op == "transfer" {
+            raft.trigger().transfer_leader(id).await.unwrap();
+            return json!({});
+        }
+        return change_members(&raft, &command.op, id).await;
     }
     if command.op == "read" {
         return match api::confirm_read(&raft).await {
@@ -86,7 +102,7 @@ async fn execute((raft, store): (api::Raft, Store), Request { command, node }: R
 #[tokio::main(flavor = "current_thread")]
 async fn main() {
     tracing_subscriber::fmt().init();
-    let options: Options = serde_json::from_str(&std::env::args().nth(1).unwrap()).unwrap();
+    let options = &*OPTIONS;
     let config = Config {
         election_timeout_min: options.election_timeout_ms,
         election_timeout_max: options.election_timeout_ms * 2,
@@ -96,20 +112,22 @@ async fn main() {
         max_in_snapshot_log_to_keep: options.trailing,
         max_payload_entries: options.batch,
         snapshot_max_chunk_size: options.chunk_bytes,
+        #[cfg(feature = "v10")]
+        enable_pre_vote: Some(options.pre_vote),
         ..Config::default()
     };
     let config = config.validate().unwrap().into();
     let store = Store::open(&options.dir);
     let is_new = store.lock().vote.is_none();
     let ids: std::collections::BTreeSet<u64> = (1..=options.voters).collect();
-    let network = network::Network(options.addresses);
+    let network = network::Network(options.addresses.clone());
     let raft = api::Raft::new(options.id, config, network, store.clone(), store.clone());
     let raft = raft.await.unwrap();
     if is_new && options.id == 1 {
         raft.initialize(ids).await.unwrap();
     }
     tokio::join!(
-        network::serve(options.peer, raft.clone(), api::handle),
-        network::serve(options.client, (raft, store), execute),
+        network::serve(options.peer.clone(), raft.clone(), api::handle),
+        network::serve(options.client.clone(), (raft, store), execute),
     );
 }

@@ -1,5 +1,5 @@
 //! The vote, the log, the commit index and the snapshot, in one write-ahead log. Each change is
-//! atomic, and durable before anything else runs.
+//! atomic, and `commit` makes it durable before anything else runs.
 
 use crate::api::{Entry, LogId, Membership, Vote};
 use openraft::EntryPayload;
@@ -144,11 +144,19 @@ impl Store {
         self.1.lock().unwrap()
     }
 
-    pub fn commit(&self, change: Change) {
+    pub fn write(&self, change: Change) {
         let line = record(&serde_json::to_vec(&change).unwrap());
         (&*self.0).write_all(&line).unwrap();
-        self.0.sync_data().unwrap();
         self.lock().change(change);
+    }
+
+    pub fn sync(&self) {
+        self.0.sync_data().unwrap();
+    }
+
+    pub fn commit(&self, change: Change) {
+        self.write(change);
+        self.sync();
     }
 
     pub fn entries(&self, range: impl RangeBounds<u64>) -> Vec<Entry> {

@@ -1,5 +1,6 @@
-//! The traits of openraft 0.10.0-alpha.37, in which the application sends snapshots.
+//! The traits of openraft 0.10.2, in which the application sends snapshots.
 
+use crate::OPTIONS;
 use crate::network::Peer;
 use crate::store::{Change, Command, Machine, Store};
 use futures_util::{Stream, TryStreamExt};
@@ -12,6 +13,8 @@ use openraft::{EmptyNode, LogIdOptionExt, RaftMetrics, type_config::alias};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 use std::ops::RangeBounds;
+use std::sync::Mutex;
+use std::time::Duration;
 
 openraft::declare_raft_types!(pub Types: D = Command, R = bool, Node = EmptyNode);
 
@@ -29,9 +32,11 @@ pub fn metrics(raft: &Raft) -> RaftMetrics<Types> {
 }
 
 pub async fn confirm_read(raft: &Raft) -> bool {
-    raft.ensure_linearizable(ReadPolicy::ReadIndex)
-        .await
-        .is_ok()
+    let policy = match OPTIONS.lease_reads {
+        true => ReadPolicy::LeaseRead,
+        false => ReadPolicy::ReadIndex,
+    };
+    raft.ensure_linearizable(policy).await.is_ok()
 }
 
 #[derive(Serialize, Deserialize)]
@@ -39,14 +44,29 @@ pub enum Rpc {
     Append(AppendEntriesRequest<Types>),
     Vote(VoteRequest<Types>),
     PreVote(VoteRequest<Types>),
+    Transfer(TransferLeaderRequest<Types>),
     Snapshot(Vote, Machine),
+}
+
+/// `AppendError` has no serialization of its own.
+#[derive(Serialize, Deserialize)]
+enum Appended {
+    Matched(Option<LogId>),
+    Conflict(LogId, Option<Vec<LogId>>),
+    HigherVote(Vote),
 }
 
 pub async fn handle(raft: Raft, rpc: Rpc) -> Value {
     match rpc {
-        Rpc::Append(request) => json!(raft.append_entries(request).await.unwrap()),
+        Rpc::Append(request) => json!(match raft.append_entries(request).await.unwrap() {
+            Ok(id) => Appended::Matched(id),
+            Err(AppendError::Conflict { log_id, hint }) =>
+                Appended::Conflict(log_id, hint.map(|hint| hint.log_ids)),
+            Err(AppendError::HigherVote(vote)) => Appended::HigherVote(vote),
+        }),
         Rpc::Vote(request) => json!(raft.vote(request).await.unwrap()),
         Rpc::PreVote(request) => json!(raft.pre_vote(request).await.unwrap()),
+        Rpc::Transfer(request) => json!(raft.handle_transfer_leader(request).await.unwrap()),
         Rpc::Snapshot(vote, machine) => {
             let installed = raft.install_full_snapshot(vote, snapshot_of(machine));
             json!(installed.await.unwrap())
@@ -70,8 +90,16 @@ impl RaftNetworkV2<Types> for Peer {
         &mut self,
         request: AppendEntriesRequest<Types>,
         option: RPCOption,
-    ) -> Sent<AppendEntriesResponse<Types>> {
-        send(self, Rpc::Append(request), option).await
+    ) -> Sent<AppendResult<Types>> {
+        let response: Sent<Appended> = send(self, Rpc::Append(request), option).await;
+        Ok(match response? {
+            Appended::Matched(id) => Ok(id),
+            Appended::Conflict(log_id, ids) => Err(AppendError::Conflict {
+                log_id,
+                hint: ids.map(ConflictHint::new),
+            }),
+            Appended::HigherVote(vote) => Err(AppendError::HigherVote(vote)),
+        })
     }
     async fn vote(
         &mut self,
@@ -86,6 +114,13 @@ impl RaftNetworkV2<Types> for Peer {
         option: RPCOption,
     ) -> Sent<VoteResponse<Types>> {
         send(self, Rpc::PreVote(request), option).await
+    }
+    async fn transfer_leader(
+        &mut self,
+        request: TransferLeaderRequest<Types>,
+        option: RPCOption,
+    ) -> Sent<TransferLeaderResponse<Types>> {
+        send(self, Rpc::Transfer(request), option).await
     }
     async fn full_snapshot(
         &mut self,
@@ -110,6 +145,17 @@ impl RaftLogReader<Types> for Store {
     }
 }
 
+static UNFLUSHED: Mutex<Vec<IOFlushed<Types>>> = Mutex::new(Vec::new());
+
+/// Group commit: Raft continues while its entries are readable but not durable.
+async fn flush(store: Store) {
+    tokio::time::sleep(Duration::from_millis(OPTIONS.flush_ms)).await;
+    store.sync();
+    for flushed in UNFLUSHED.lock().unwrap().drain(..) {
+        flushed.io_completed(Ok(()));
+    }
+}
+
 impl RaftLogStorage<Types> for Store {
     type LogReader = Store;
 
@@ -126,15 +172,19 @@ impl RaftLogStorage<Types> for Store {
         Ok(self.lock().committed)
     }
     async fn save_committed(&mut self, id: Option<LogId>) -> Stored {
-        Ok(self.commit(Change::Commit(id)))
+        Ok(self.write(Change::Commit(id)))
     }
     async fn append<I: IntoIterator<Item = Entry>>(
         &mut self,
         entries: I,
         flushed: IOFlushed<Types>,
     ) -> Stored {
-        self.commit(Change::Append(entries.into_iter().collect()));
-        Ok(flushed.io_completed(Ok(())))
+        self.write(Change::Append(entries.into_iter().collect()));
+        let mut waiting = UNFLUSHED.lock().unwrap();
+        if waiting.is_empty() {
+            tokio::spawn(flush(self.clone()));
+        }
+        Ok(waiting.push(flushed))
     }
     async fn truncate_after(&mut self, id: Option<LogId>) -> Stored {
         Ok(self.commit(Change::TruncateFrom(id.next_index())))
