@@ -6,7 +6,14 @@ import { call, client, hostPort, operations } from './client.ts';
 const system: System = {
   name: 'hashicorp',
   // Replication backs off for up to 10 s, which must fit into the liveness limit of 30 timeouts.
-  options: { binary: '', electionTimeoutMs: 500, snapshot: 8192, trailing: 10240, batch: 64 },
+  options: {
+    binary: '',
+    electionTimeoutMs: 500,
+    snapshot: 8192,
+    trailing: 10240,
+    batch: 64,
+    fastPath: true,
+  },
   network: 'namespaces',
   command: (at) => [
     String(at.options['binary']),
@@ -16,6 +23,7 @@ const system: System = {
     `-peer=${hostPort(at.peer(at.node))}`,
     `-timeout=${Number(at.options['electionTimeoutMs'])}ms`,
     ...['snapshot', 'trailing', 'batch'].map((name) => `-${name}=${Number(at.options[name])}`),
+    ...(at.options['fastPath'] === false ? ['-fastPath=false'] : []),
     ...(at.joins || at.hasStarted
       ? []
       : at.nodes.map((name) => `${name}=${hostPort(at.peer(name))}`)),

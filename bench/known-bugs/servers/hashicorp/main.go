@@ -25,6 +25,11 @@ func must[T any](value T, err error) T {
 	return value
 }
 
+// withoutFastPath works around issue 695, so that any divergence has another cause.
+type withoutFastPath struct{ *raft.NetworkTransport }
+
+func (withoutFastPath) SetHeartbeatHandler(func(raft.RPC)) {}
+
 func main() {
 	config := raft.DefaultConfig()
 	id := flag.String("id", "", "this node's name")
@@ -35,6 +40,7 @@ func main() {
 	flag.Uint64Var(&config.SnapshotThreshold, "snapshot", config.SnapshotThreshold, "entries per snapshot")
 	flag.Uint64Var(&config.TrailingLogs, "trailing", config.TrailingLogs, "entries kept after a snapshot")
 	flag.IntVar(&config.MaxAppendEntries, "batch", config.MaxAppendEntries, "entries per message")
+	fastPath := flag.Bool("fastPath", true, "handle heartbeats outside the main loop")
 	flag.Parse()
 	config.LocalID = raft.ServerID(*id)
 	config.HeartbeatTimeout, config.ElectionTimeout = *timeout, *timeout
@@ -45,7 +51,11 @@ func main() {
 
 	snapshots := must(raft.NewFileSnapshotStore(*dir, 2, os.Stderr))
 	store := openStore(*dir)
-	transport := must(raft.NewTCPTransport(*peer, nil, 3, 10**timeout, os.Stderr))
+	tcp := must(raft.NewTCPTransport(*peer, nil, 3, 10**timeout, os.Stderr))
+	var transport raft.Transport = tcp
+	if !*fastPath {
+		transport = withoutFastPath{tcp}
+	}
 	// The arguments are the first members, as NAME=ADDRESS. A node that joins has none.
 	if flag.NArg() > 0 && !must(raft.HasExistingState(store, store, snapshots)) {
 		var members raft.Configuration
