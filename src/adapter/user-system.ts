@@ -27,6 +27,7 @@ import { adapterError } from './mistakes.ts';
 import type { UserView } from './program.ts';
 import { type UserProgram, userProgram } from './program.ts';
 import { formCluster, untilAllJoined, untilAllRespond, untilLinksAreUsed } from './ready.ts';
+import type { Target } from './session.ts';
 import { startAdvice } from './start-advice.ts';
 import type { Options, System } from './system.ts';
 
@@ -145,12 +146,26 @@ const exceptionQuoter =
     throw withException(error, await firstExceptionIn(logsInFolder(folder)));
   };
 
+const nodeAccess = (
+  program: UserProgram,
+  cluster: RealCluster<UserView>,
+  { nodes, spares = [] }: StartContext<unknown>,
+): Omit<Target, 'system' | 'file' | 'context'> => ({
+  external: false,
+  nodes: () => program.layout.roles(cluster.nodes).servers,
+  isServer: (node) => program.layout.roles([...nodes, ...spares]).servers.includes(node),
+  leaders: () => cluster.leaders(),
+  isUp: (node) => cluster.pid(node) !== undefined,
+  address: (node) => cluster.clientAddress(node),
+  at: (node) => program.at(node),
+});
+
 async function start(
   system: System,
   path: string | undefined,
   context: StartContext<unknown>,
 ): Promise<RunningSystem> {
-  const { nodes, spares = [] } = context;
+  const { nodes } = context;
   const isLocal = context.hosts === undefined;
   const file = path ?? system.name;
   if (!isLocal && path !== undefined) warnOfUnreadLogs(system, file, context);
@@ -169,20 +184,8 @@ async function start(
   );
   await program.openLinks();
   await untilServing(system, file, program, cluster, context).catch(quoteException);
-  const session = starting.use(
-    await openClients(cluster, {
-      system,
-      file,
-      context,
-      external: false,
-      nodes: () => program.layout.roles(cluster.nodes).servers,
-      isServer: (node) => program.layout.roles([...nodes, ...spares]).servers.includes(node),
-      leaders: () => cluster.leaders(),
-      isUp: (node) => cluster.pid(node) !== undefined,
-      address: (node) => cluster.clientAddress(node),
-      at: (node) => program.at(node),
-    }).catch(quoteException),
-  );
+  const target = { system, file, context, ...nodeAccess(program, cluster, context) };
+  const session = starting.use(await openClients(cluster, target).catch(quoteException));
   const verifyLinks = () =>
     untilLinksAreUsed(file, cluster, session.requests ?? [], (node) => session.connect(node));
   if (context.faultyLinks === true) await verifyLinks().catch(quoteException);

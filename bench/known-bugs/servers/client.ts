@@ -82,7 +82,7 @@ const change =
 
 export const operations = {
   members: (at) => call(at, { op: 'members' }),
-  async add(at, [leader = at], start) {
+  add: async (at, [leader = at], start) => {
     await start();
     await change('add')(at, leader);
   },
