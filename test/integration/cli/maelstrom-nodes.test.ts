@@ -87,7 +87,8 @@ describe('Maelstrom nodes', () => {
     const options = { workload: 'lin-kv', nodes: 3, clients: 6, rate: 200, bin: example('lin-kv') };
     assert.deepEqual((await runNodes(options)).reasons, []);
     const wrong = await runUntilInvalid({ ...options, args: ['seq-kv'] });
-    assert.ok(anomaliesIn(wrong).includes('nonlinearizable'), String(wrong.reasons));
+    // A short run may show the stale state only in a refused compare-and-set.
+    assert.match(anomaliesIn(wrong).join(), /nonlinearizable|refused-swap/, String(wrong.reasons));
   });
 
   it('the built-in algorithms', async () => {
