@@ -12,6 +12,7 @@ describe('the traffic since the heal', () => {
     const meter = trafficMeter(
       { system: { world: { nodes: ['n1'] }, linkTraffic } },
       { remark: (one) => remarks.push(one) },
+      ['n1', 'n2', 'n3'],
     );
     meter.start();
     await meter.record();

@@ -18,7 +18,12 @@ export interface TrafficMeter {
   record(): Promise<void>;
 }
 
-export function trafficMeter({ system }: Stage, control: Control): TrafficMeter {
+/** `all` includes the nodes that may join or have left. */
+export function trafficMeter(
+  { system }: Stage,
+  control: Control,
+  all: readonly string[],
+): TrafficMeter {
   // Missing evidence must not replace the verdict with a harness failure.
   const read = () => system.linkTraffic?.().catch(() => undefined);
   let started: Promise<LinkTraffic | undefined> | undefined;
@@ -32,9 +37,7 @@ export function trafficMeter({ system }: Stage, control: Control): TrafficMeter 
       const sentOn = (link: string): number =>
         (after.sent.get(link) ?? 0) - (before.sent.get(link) ?? 0);
       // A removed node may be the cause of a stall.
-      const senders = [...after.sent.keys()]
-        .filter((link) => sentOn(link) > 0)
-        .flatMap((link) => /^n\d+(?=->)/.exec(link) ?? []);
+      const senders = all.filter((from) => all.some((to) => sentOn(`${from}->${to}`) > 0));
       const nodes = [...new Set([...system.world.nodes, ...senders])];
       const links = nodes.flatMap((from) =>
         nodes

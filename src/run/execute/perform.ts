@@ -35,6 +35,7 @@ import type { Sentinel } from '../recovery/sentinel.ts';
 import type { ProbeRecord } from '../rules/probes.ts';
 import { nodeOfClient } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
+import { allNodes } from '../spec/spares.ts';
 import { streamIn, type TestSpec } from '../spec/spec.ts';
 import { watchStalls } from '../threads/stall-watch.ts';
 import type { RunControl } from './control.ts';
@@ -109,7 +110,7 @@ export async function perform(run: Performance): Promise<Performed> {
   try {
     markPhase(recorder, stage.timeline.nowNs(), 'main');
     const markMembers = memberMarks(recorder, stage);
-    const traffic = trafficMeter(stage, control);
+    const traffic = trafficMeter(stage, control, allNodes(run.spec));
     let core: readonly string[] = [];
     const load = openLoopOf(run.workload.generator, run, nemesis, { sampler, usage, throttling });
     const unread: UnreadKeys[] = [];
