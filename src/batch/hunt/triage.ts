@@ -173,10 +173,11 @@ export class Triage {
     onProgress();
     await saved.verify();
     const run = async (): Promise<HuntCounts> => {
-      this.shrinking += 1;
+      const shrinks = Number(this.#options.shrinkBudgetMs > 0);
+      this.shrinking += shrinks;
       onProgress();
       const failure = keep(await saved.finish());
-      this.shrinking -= 1;
+      this.shrinking -= shrinks;
       return countsOf(failure);
     };
     if (!isDeferred) return run();

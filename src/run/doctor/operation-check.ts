@@ -56,7 +56,7 @@ function adviceOn(reason: string, field: string): string {
   if (reason.includes('the nodes name'))
     return `\`${field}\` succeeded without a visible effect: check it, and that \`members\` names the voters n1, n2 and so on`;
   if (/: \w+ leads$/.test(reason))
-    return '`transfer` succeeded without a visible effect: check how it names the new leader';
+    return '`transfer` succeeded without a visible effect: check how it names the new leader; if the server abandons a transfer, the request must fail, so that it is retried';
   return `correct \`${field}\`, or add \`ok\` if this response is a success`;
 }
 

@@ -130,6 +130,15 @@ describe('a hunt', () => {
     assert.ok(reported[0] >= 90);
   });
 
+  it('reports that it is shrinking only if it has a budget for that', async () => {
+    for (const shrinkBudgetMs of [0, 1]) {
+      const reported = [];
+      const onProgress = ({ shrinking }) => reported.push(shrinking);
+      await runHunt({ ...limits(), shrinkBudgetMs, onProgress }, world());
+      assert.equal(reported.includes(1), shrinkBudgetMs > 0);
+    }
+  });
+
   it('stops only when the harness fails in many tests in a row, and throws if it finished none', async () => {
     const failingFrom = (first: number) => {
       const usual = world();
