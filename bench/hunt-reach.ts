@@ -1,5 +1,5 @@
 /**
- * Why a search misses a bug. It runs the same guided tests with and without the bug and counts
+ * Why a search misses a bug. It runs the same tests with and without the bug and counts
  * those whose executions differ: if many do, no check detects the difference; if none does, the bug
  * is not reached, or changes only memory. The output does not describe the bugs.
  *

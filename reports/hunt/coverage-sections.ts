@@ -60,7 +60,7 @@ export function featureSections(curves: readonly Curve[], legend: readonly strin
   };
   const caption =
     'A state is an event together with the roles, logs or faults of the nodes at that moment. While a curve still rises, a longer hunt tests new behaviour.';
-  return [{ id: 'features', title: 'Guided search', charts: [chart], caption }];
+  return [{ id: 'features', title: 'States', charts: [chart], caption }];
 }
 
 export function coverageSections(data: HuntReportData): Section[] {

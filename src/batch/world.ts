@@ -25,7 +25,7 @@ export function worldOf(
   return network === undefined && names.every(canBeSimulated) ? 'sim' : 'real';
 }
 
-/** Throws BadInput for a guided search without simulation. */
+/** Throws BadInput for `--guided` or `--corpus` without simulation. */
 export function refuseGuidedRealRuns(flags: {
   readonly world: string;
   readonly guided?: boolean;
@@ -34,6 +34,6 @@ export function refuseGuidedRealRuns(flags: {
   const isGuided = flags.guided === true || flags.corpus !== undefined;
   if (!isGuided || worldKinds.get(flags.world)?.isDeterministic !== false) return;
   throw new BadInput(
-    `${flags.guided ? '--guided' : '--corpus'} is for --world sim: a real run cannot be repeated up to the moment at which it branches`,
+    `${flags.guided ? '--guided' : '--corpus'} is for --world sim: real runs do not record their states`,
   );
 }

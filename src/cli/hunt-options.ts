@@ -84,7 +84,7 @@ export const withSearchOptions = (command: Command): Command =>
     )
     .option(
       '--guided',
-      'also branch from rare states, which favours stalls over safety violations (simulation only)',
+      'count the states that the tests reach, and say whether a longer hunt would reach more (simulation only)',
     )
     .option(
       '--corpus <dir>',

@@ -179,7 +179,7 @@ export function huntCommand(): Command {
   const command = newCommand(
     'hunt',
     'dissent hunt --time-budget 5m',
-    'dissent hunt raft --guided --corpus corpus --time-budget 600',
+    'dissent hunt raft --corpus corpus --time-budget 600',
     'dissent hunt paxos --world real --runs 20 --runs-per-candidate 3',
     'dissent hunt ./kv.yaml --world sim',
     'dissent hunt etcd --known published',

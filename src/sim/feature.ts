@@ -1,4 +1,4 @@
-/** The feedback that a simulated run gives to a coverage-guided search. */
+/** The states that a simulated run reaches. */
 
 import type { Trigger } from '#nemesis/schedule/trigger';
 import type { Node } from '#nemesis/world/world';

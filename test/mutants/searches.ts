@@ -1,7 +1,7 @@
 /** The search strategies with which a mutant can be hunted, by name. */
 
-import { GuidedSearch } from '#src/batch/hunt/guided/search';
-import { runSimulated, type SimulatedOptions } from '#src/batch/hunt/run-simulated';
+import { drawDenseTest } from '#src/batch/hunt/builtin/dense';
+import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
 import type { HuntSubject } from '#src/batch/hunt/subject';
 import type { Verdict } from '#src/run/analyze/verdict';
@@ -23,35 +23,6 @@ export interface Trial {
 /** Yields tests indefinitely. The caller enforces the budget. */
 export type Search = (subject: HuntSubject, request: SearchRequest) => AsyncGenerator<Trial, void>;
 
-/** The tests of a guided search, with feedback after every seed. */
-export async function* guidedRuns(
-  subject: HuntSubject,
-  first: number,
-  options: SimulatedOptions,
-  hasBranches = true,
-) {
-  const search = new GuidedSearch(subject);
-  const run = async ({ seed, spec }: { seed: number; spec: TestSpec }) => ({
-    ...(await runSimulated(spec, { ...options, features: true })),
-    seed,
-    spec,
-  });
-  for (let seed = first; ; seed += 1) {
-    const explore = hasBranches ? search.exploration(seed) : undefined;
-    const results = explore
-      ? await explore(run)
-      : [await run({ seed, spec: search.next(seed) ?? drawTest(subject, seed) })];
-    for (const result of results) search.learn(result);
-    yield* results;
-  }
-}
-
-const withFeedback = (hasBranches: boolean): Search =>
-  async function* (subject, { seed: first, by }) {
-    for await (const { verdict, seed, spec } of guidedRuns(subject, first, { by }, hasBranches))
-      yield { verdict, seed, spec };
-  };
-
 export const searches: Readonly<Record<string, Search>> = {
   /** `dissent hunt`. */
   async *blind(subject, { seed: first, by }) {
@@ -69,10 +40,13 @@ export const searches: Readonly<Record<string, Search>> = {
       yield { verdict, seed, spec };
     }
   },
-  /** `dissent hunt --guided`. */
-  guided: withFeedback(true),
-  /** The same without branches, to measure what they contribute. */
-  dense: withFeedback(false),
+  /** Only its dense tests. */
+  async *dense(subject, { seed: first, by }) {
+    for (let seed = first; ; seed += 1) {
+      const { verdict } = await runSimulated(drawDenseTest(subject, seed), { by });
+      yield { verdict, seed };
+    }
+  },
 };
 
 export const trialsOf: Search = async function* (subject, request) {

@@ -14,7 +14,7 @@ export const saltedModule = join(import.meta.dirname, 'salted-random.ts');
 export const isSalted = (specifier: string, importer = ''): boolean =>
   salt !== '' &&
   specifier === '#packages/core/random/random' &&
-  /\/src\/batch\/hunt\/(builtin|generate|guided)\//.test(importer);
+  /\/src\/batch\/hunt\/(builtin|generate|states)\//.test(importer);
 
 if (salt !== '') {
   registerHooks({

@@ -14,8 +14,6 @@ import type { TestFacts } from './tested.ts';
 export interface Origin {
   readonly seed: number;
   readonly spec?: TestSpec | undefined;
-  /** As in `ProgramJob`. */
-  readonly sharedUntilMs?: number | undefined;
 }
 
 /** What a hunt keeps of one test: its outcome without the history, unless it failed. */

@@ -21,7 +21,7 @@ import { isUnexplained } from './unexplained.ts';
 
 export type AttemptOptions = Pick<
   SimulatedOptions,
-  'knownFailures' | 'findsPoints' | 'coversLines' | 'features' | 'sharedUntilMs'
+  'knownFailures' | 'findsPoints' | 'coversLines' | 'features'
 >;
 
 /**
@@ -99,8 +99,8 @@ export const runAttempts = (
   tests: readonly Origin[],
   options: AttemptOptions,
 ): Promise<readonly Attempt[]> =>
-  Array.fromAsync(tests, ({ seed, spec = drawTest(subject, seed), sharedUntilMs }) =>
-    attempt(subject, seed, spec, { ...options, sharedUntilMs }).catch((error: unknown) => {
+  Array.fromAsync(tests, ({ seed, spec = drawTest(subject, seed) }) =>
+    attempt(subject, seed, spec, options).catch((error: unknown) => {
       if (!isHarnessError(error)) throw error;
       return unfinished(seed, spec, subject, error);
     }),

@@ -108,8 +108,8 @@ export interface HuntWorld extends FailureKeeper {
   crashPoints?(): readonly CrashPointCoverage[];
   /** The fault kinds that no test has, each with the reason. */
   readonly omittedFaults?: Readonly<Record<string, string>> | undefined;
-  /** Only in a guided hunt. */
-  readonly guide?: { readonly features: number; finish(): Promise<Guidance> } | undefined;
+  /** Only with `guided` or `corpus`. */
+  readonly states?: { readonly features: number; finish(): Guidance } | undefined;
 }
 
 /**
@@ -138,7 +138,7 @@ export async function runHunt(
   // Ctrl-C also reaches the simulation's processes.
   const isStopped = error instanceof HarnessFailure || error instanceof Interrupted;
   const failure = signal?.aborted === true && isStopped ? undefined : error;
-  const guidance = await where.guide?.finish();
+  const guidance = where.states?.finish();
   const { omittedFaults } = where;
   const found = {
     ...hunt.result(),
@@ -203,7 +203,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     const { system, seed, shard, runs, protocol } = options;
     const asked = {
       ...askedOf(options, fixedPartsOf(options)),
-      ...(where.guide && { guided: true }),
+      ...(where.states && { guided: true }),
       ...(options.coverage && { coverage: true }),
     };
     this.identity = { ...worldField(where.world), system, seed, shard, asked };
@@ -326,7 +326,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
       ...(tried === undefined ? {} : { tried }),
       reached: counters.filter((count) => count > 0).length,
       counters: counters.length,
-      ...(this.#where.guide && { features: this.#where.guide.features }),
+      ...(this.#where.states && { features: this.#where.states.features }),
     });
   }
 }

@@ -23,7 +23,7 @@ export interface SimulatedOptions {
   readonly signal?: AbortSignal | undefined;
   /** Whether to compute `traceHash`. Slow. */
   readonly hash?: boolean;
-  /** Whether to collect the feedback for a guided search. */
+  /** Whether to collect the states that the run reaches. */
   readonly features?: boolean;
   /** Programs: whether to observe crash points. */
   readonly findsPoints?: boolean;
@@ -38,7 +38,6 @@ export interface SimulatedOptions {
   readonly usesCheckpoints?: boolean;
   /** Programs: as in `ProgramJob`. */
   readonly skipsFinalPhase?: boolean;
-  readonly sharedUntilMs?: number | undefined;
   /** Built-in algorithms: called with every message, disk operation and process change. */
   readonly witness?: (event: SimEvent) => void;
   /** Built-in algorithms: called with every protocol event. */
@@ -144,7 +143,6 @@ async function outcomeOf(
     findsPoints: options.findsPoints,
     usesCheckpoints: options.usesCheckpoints && trustsCheckpoints,
     skipsFinalPhase: options.skipsFinalPhase,
-    sharedUntilMs: options.sharedUntilMs,
     hash: options.hash === true,
     isVerified: options.isVerified === true,
     // Even if liveness is not checked, so that the run stays the same.

@@ -17,8 +17,6 @@ import { omittedKinds } from './generate/declared.ts';
 import { isElectionLayout } from './generate/focus.ts';
 import { isGo } from './generate/program.ts';
 import { focusFor } from './generate/swarm.ts';
-import { CorpusFolder } from './guided/corpus-folder.ts';
-import { Guide, type GuideOptions } from './guided/guide.ts';
 import { knownFailuresOf } from './known/file.ts';
 import { newSymptoms } from './known/match.ts';
 import { type DeferredTimeout, type Measurement, measuredMs } from './protocol-depth.ts';
@@ -27,6 +25,8 @@ import type { Run } from './runner.ts';
 import { saveSimulated } from './save-simulated.ts';
 import { SimulatedTests } from './simulated-tests.ts';
 import { requireNative } from './source-coverage.ts';
+import { CorpusFolder } from './states/corpus-folder.ts';
+import { StateTracker, type TrackerOptions } from './states/tracker.ts';
 import { drawTest, strategyOf } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
 import { searchSpace } from './tested.ts';
@@ -35,7 +35,7 @@ import { unexplainedKeptMax, withReplay } from './unexplained.ts';
 export interface SimulatedSettings {
   /** Worker threads. Default: one per core. */
   readonly workers: number;
-  /** Whether the hunt also branches from rare states. */
+  /** Whether the hunt counts the states that its tests reach. */
   readonly guided?: boolean | undefined;
   /**
    * The folder in which a hunt finds the tests and crash points of earlier hunts, and stores its
@@ -53,7 +53,7 @@ export interface SimulatedSettings {
  */
 const seedsPerJob = (before: number): number => Math.min(256, 4 + Math.floor(before / 200));
 
-/** Small jobs give the search its feedback sooner. */
+/** The states of each test take far more memory than its result. */
 const guidedSeedsPerJob = (before: number): number => Math.min(16, seedsPerJob(before));
 
 /** Rejects with Undecided unless the test of `firstSeed` can be simulated, and repeats. */
@@ -76,14 +76,14 @@ export async function openSimulated(
     workers,
   );
   const run = (tests: readonly Origin[]) => runTimed(runner, subject, tests, deferredTimeout);
-  const guide = features ? guideOf(subject, options, run) : undefined;
+  const states = features ? trackerOf(subject, options, run) : undefined;
   if (firstSeed !== undefined) await runner.verify(firstSeed);
   const usualSize = features ? guidedSeedsPerJob : seedsPerJob;
   // A test of a Go or native server takes seconds, which the rest of a job would add to the time
   // budget and to a failure's report.
   const runsSingly = findsPoints || isGo(subject) || subject.isNative === true;
   const generated = (seeds: readonly number[]) =>
-    guide?.attempt(seeds) ?? run(seeds.map((seed) => ({ seed })));
+    states?.attempt(seeds) ?? run(seeds.map((seed) => ({ seed })));
   const searched = (seeds: readonly number[]) =>
     points &&
     Promise.all(
@@ -103,7 +103,7 @@ export async function openSimulated(
     omittedFaults: omittedKinds(subject, 'sim'),
     seedsPerJob: runsSingly ? () => 1 : usualSize,
     firstSeed: runsSingly ? firstSeed : undefined,
-    guide,
+    states,
     crashPoints: () => points?.coverage() ?? [],
     async attempt(seeds) {
       const attempts = await (searched(seeds) ?? generated(seeds));
@@ -177,12 +177,12 @@ export async function simulatedHistory(
   }
 }
 
-function guideOf(
+function trackerOf(
   subject: HuntSubject,
   { corpus, onTrouble = () => undefined }: HuntLimits & SimulatedSettings,
-  run: GuideOptions['run'],
-): Guide {
+  run: TrackerOptions['run'],
+): StateTracker {
   const folder = corpus === undefined ? undefined : new CorpusFolder(corpus, subject, onTrouble);
   const stored = folder?.load(subject.systemFile) ?? [];
-  return new Guide({ subject, folder, stored, run });
+  return new StateTracker({ folder, stored, run });
 }

@@ -42,7 +42,6 @@ export interface SimulateOptions extends InProcessOptions, BuiltinObservers {
   /** Programs: as in `ProgramJob`. */
   readonly usesCheckpoints?: boolean | undefined;
   readonly skipsFinalPhase?: boolean | undefined;
-  readonly sharedUntilMs?: number | undefined;
   /** Programs: waits for a debugger on this port. */
   readonly inspectPort?: number | undefined;
 }

@@ -33,8 +33,8 @@ export interface ProgramJob {
    * the run, unless the program is rebuilt meanwhile. Not with `files` or `isTrial`.
    */
   readonly usesCheckpoints?: boolean | undefined;
-  /** The next jobs differ from this one only after this time of the workload, ms. */
-  readonly sharedUntilMs?: number | undefined;
+  /** No later job repeats any of this one's workload. */
+  readonly savesOnlyStart?: boolean;
   /** Only starts the cluster, and fits the test to its clients. */
   readonly isTrial?: boolean;
   /**

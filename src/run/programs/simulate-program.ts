@@ -26,7 +26,6 @@ export async function simulateProgram(
     findsPoints,
     usesCheckpoints: options.usesCheckpoints && !isVerified && !files,
     skipsFinalPhase: options.skipsFinalPhase,
-    sharedUntilMs: options.sharedUntilMs,
   };
   return (isVerified ? runProgramTwice : runProgram)(job, options);
 }
@@ -47,7 +46,7 @@ export async function traceHashOf(
   const saving = spec.startSeed !== undefined && {
     usesCheckpoints: true,
     findsFeatures: features,
-    sharedUntilMs: 0,
+    savesOnlyStart: true,
   };
   const job = { spec: migrated(spec), stopsAtCrash: true, findsPoints, ...saving };
   return (await (isFresh ? runFresh : runProgram)(job, {})).traceHash;

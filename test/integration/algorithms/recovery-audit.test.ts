@@ -46,7 +46,7 @@ describe('the recovery audit', () => {
 
   for (const system of algorithms.keys()) {
     it(`leaves a run of ${system} unchanged`, async () => {
-      const spec = drawDenseTest({ system }, 2, () => undefined);
+      const spec = drawDenseTest({ system }, 2);
       const run = (auditsRecovery) =>
         runSimulated({ ...spec, sim: { ...spec.sim, auditsRecovery } }, { hash: true });
       const [audited, plain] = [await run(true), await run(false)];
@@ -56,7 +56,7 @@ describe('the recovery audit', () => {
   }
 
   it('lets a hunt catch a recovery that keeps a truncated configuration', async () => {
-    const request = { system: 'raft', seed: 1, runs: 3000, seconds: 850, search: 'guided' };
+    const request = { system: 'raft', seed: 1, runs: 3000, seconds: 850, search: 'dense' };
     const finding = await hunted({ id: 'R57r' }, { ...request, by: ['crash'] });
     assert.match(finding.explanation ?? 'survived', /a restart would recover the members/);
   });

@@ -8,8 +8,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { scriptOf } from '#packages/core/generator/script';
-import { independentStream } from '#packages/core/random/random';
-import { branchesFrom } from '#src/batch/hunt/guided/branch';
 import { SimWorker } from '#src/run/programs/worker';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
@@ -51,7 +49,7 @@ function startWorker(env = {}) {
   const worker = new SimWorker();
   process.env = given;
   const pid = childrenOf(process.pid).find((one) => !before.includes(one));
-  const run = (spec, usesCheckpoints = true, signal?: AbortSignal, more = {}) =>
+  const run = (spec, usesCheckpoints = true, signal?: AbortSignal) =>
     worker.run(
       {
         spec,
@@ -59,7 +57,6 @@ function startWorker(env = {}) {
         findsPoints: true,
         findsFeatures: true,
         usesCheckpoints,
-        ...more,
       },
       { signal },
     );
@@ -129,17 +126,6 @@ describe('checkpoints', function () {
 
   it('continue with other faults, durations and seeds, and share no memory', () =>
     compareRelatives(base));
-
-  it("are saved by a search's first branch, for the others", async () => {
-    const spec = { ...base, seed: 31, schedule: [], time: 3, rate: 30 };
-    const feature = { ms: 2000, node: 'n1' };
-    const subject = { system: base.system, nemesis: ['kill', 'pause'] };
-    const [first, second] = branchesFrom(independentStream(1, 'test'), subject, { spec, feature });
-    await worker.run(first, true, undefined, { sharedUntilMs: feature.ms });
-    const branch = await worker.run(second);
-    assert.ok(branch.branchedAtNs - branch.originNs > 1.8e9);
-    assert.deepEqual(resultOf(branch), resultOf(await worker.run(second, false)));
-  });
 
   it('continue with other scripted operations', async () => {
     const { history } = await worker.run(base);

@@ -132,7 +132,7 @@ export const hardToFind = [
   },
   {
     ids: ['BD07'],
-    needs: 'a snapshot in many chunks and the check `under-load`; a guided hunt generates both',
+    needs: 'a snapshot in many chunks and the check `under-load`; some dense tests have both',
   },
   {
     ids: ['P43'],

@@ -4,7 +4,6 @@
  * membership change with a small commit limit.
  */
 
-import type { Trigger } from '#nemesis/schedule/trigger';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { dense, withFewKinds } from '../generate/layouts.ts';
@@ -39,22 +38,12 @@ function withSmallLogs(spec: TestSpec, random: Random): TestSpec {
   return { ...spec, systemOptions: { ...options, ...Object.fromEntries(caps) } };
 }
 
-/**
- * `chooseTrigger` names an event that earlier tests have reached. Without it, any event of the
- * algorithm may be a trigger.
- */
-export function drawDenseTest(
-  subject: HuntSubject,
-  seed: number,
-  chooseTrigger?: (random: Random) => Trigger | undefined,
-): TestSpec {
+export function drawDenseTest(subject: HuntSubject, seed: number): TestSpec {
   const random = independentStream(seed, 'dense');
   const plain = withSmallLogs(drawUnsizedTest(subject, seed), random);
   const whole = faultSpace(subject, plain);
   const space = withFewKinds(random, whole);
-  const triggers = Array.from({ length: random.below(5) }, () =>
-    chooseTrigger ? chooseTrigger(random) : pick(random, whole.triggers),
-  ).filter((on) => on !== undefined);
+  const triggers = Array.from({ length: random.below(5) }, () => pick(random, whole.triggers));
   const requestsPerTimeout = pick(random, [2, 6]);
   const test = {
     ...plain,

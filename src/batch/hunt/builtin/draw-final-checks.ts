@@ -24,7 +24,7 @@ export function withSmallRetention(spec: TestSpec): TestSpec {
 }
 
 /** The checks that serve rounds of requests cost in proportion to both. */
-export const isSmall = ({ nodes, clients }: TestSpec): boolean => nodes <= 5 && clients <= 8;
+const isSmall = ({ nodes, clients }: TestSpec): boolean => nodes <= 5 && clients <= 8;
 
 type FinalCheck = NonNullable<SimOptions['finalChecks']>[number];
 

@@ -6,7 +6,6 @@ import type { SimulatedStrategy } from '../generate/strategy.ts';
 import type { HuntSubject } from '../subject.ts';
 import { drawDenseTest } from './dense.ts';
 import { defaultKinds, drawBuiltinTest, faultSpace, hasRandomOptions } from './draw.ts';
-import { isSmall, withNewFinalChecks, withSmallRetention } from './draw-final-checks.ts';
 
 /**
  * One test in four is dense, as for other systems. Its small limits need options that the user has
@@ -24,14 +23,4 @@ export const builtinStrategy: SimulatedStrategy = {
   generate,
   faultSpace,
   isCostly: false,
-  tuning: (subject) =>
-    hasRandomOptions(subject)
-      ? {
-          sparse: (seed) => drawBuiltinTest(subject, seed),
-          dense: (seed, chooseTrigger) => drawDenseTest(subject, seed, chooseTrigger),
-          // Small limits let the branches check for unbounded growth.
-          forBranching: (spec) => (isSmall(spec) ? withSmallRetention(spec) : spec),
-        }
-      : undefined,
-  withChecks: (_, spec, random) => withNewFinalChecks(spec, random),
 };

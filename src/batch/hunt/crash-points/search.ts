@@ -11,7 +11,6 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { isHarmful, type Sighting } from '../../../run/triggers/observer.ts';
 import type { CrashPointCoverage } from '../../formats/hunt-coverage.ts';
-import { Feedback } from '../feedback.ts';
 import { declaredSpace } from '../generate/declared.ts';
 import { isElectionLayout } from '../generate/focus.ts';
 import type { ProbedSubject } from '../generate/shared-start.ts';
@@ -20,6 +19,7 @@ import { newSymptoms } from '../known/match.ts';
 import type { HuntSubject } from '../subject.ts';
 import { type Aim, Catalog, cheapest } from './catalog.ts';
 import { armedLate, deriveChain, deriveTest } from './derive.ts';
+import { Feedback } from './feedback.ts';
 import { PointStore } from './store.ts';
 
 /** What the search needs to know of a finished test. */

@@ -18,7 +18,7 @@ import { writeWhole } from '../../../run/folder/folder.ts';
 import { nodesOf, withDefaults } from '../../../run/spec/build-spec.ts';
 import { specSchema, type TestSpec } from '../../../run/spec/spec.ts';
 import { canObserve } from '../../../run/triggers/observable.ts';
-import { corpusPathOf } from '../guided/corpus-folder.ts';
+import { corpusPathOf } from '../states/corpus-folder.ts';
 import type { HuntSubject } from '../subject.ts';
 import type { CrashPoint } from './catalog.ts';
 

@@ -61,7 +61,7 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
 }
 
 /** The test with those of these checks that apply to it, in place of its own. */
-export function withOnlyChecks(
+function withOnlyChecks(
   subject: HuntSubject,
   test: TestSpec,
   wanted: readonly FinalCheck[],

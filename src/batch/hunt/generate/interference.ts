@@ -60,7 +60,7 @@ const transfer: Interference = (_, anchor) => ({
   fault: { kind: 'transfer', overlap: true, once: true },
 });
 
-export const chooseInterference = (random: Random, space: FaultSpace): Interference =>
+const chooseInterference = (random: Random, space: FaultSpace): Interference =>
   weighted(random, [
     [heldLink, 2],
     [heldNode, 3],

@@ -13,7 +13,7 @@ import { buildTest, fittingNodes } from './build.ts';
 import { withAffordableClients } from './costly-clients.ts';
 import { declaredSpace, toleratedKinds } from './declared.ts';
 import { withElections } from './election-test.ts';
-import { withFinalChecks, withOnlyChecks } from './final-checks.ts';
+import { withFinalChecks } from './final-checks.ts';
 import { shuffledKinds, withScheduleStyle } from './schedule.ts';
 import { startSeedOf } from './shared-start.ts';
 import { withShutdowns } from './shutdowns.ts';
@@ -169,10 +169,4 @@ export const programStrategy: SimulatedStrategy = {
   generate: withFinalChecks(withShutdowns(withAffordableClients(generate))),
   faultSpace,
   isCostly: true,
-  withChecks: (subject, spec, random, isNovel) =>
-    withOnlyChecks(
-      subject,
-      spec,
-      isNovel ? ['transfers', pick(random, ['pauses', 'isolation', 'failover'])] : ['replication'],
-    ),
 };

@@ -1,6 +1,6 @@
 /**
- * Reactions: one or a few faults anchored at an event or a time. Triggered entries, dense schedules
- * and branches consist of them.
+ * Reactions: one or a few faults anchored at an event or a time. Triggered entries and dense
+ * schedules consist of them.
  */
 
 import type { Fault } from '#nemesis/index';

@@ -2,8 +2,6 @@
  * What a hunt needs to know about one kind of system. `strategies.ts` lists the implementations.
  */
 
-import type { Trigger } from '#nemesis/schedule/trigger';
-import type { Random } from '#packages/core/random/random';
 import type { Supported, Trial } from '../../../run/spec/abilities.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { HuntSubject } from '../subject.ts';
@@ -28,20 +26,4 @@ export interface Strategy {
 export interface SimulatedStrategy extends Strategy {
   /** A run takes so much CPU time that shrinking tries large steps first, and few seeds. */
   readonly isCostly: boolean;
-  /** Extensions of a guided search, if the hunt may choose the system's options. */
-  tuning?(subject: HuntSubject): Tuning | undefined;
-  /** Gives a branch final checks: cheap ones, or thorough ones if it has reached a new state. */
-  withChecks(subject: HuntSubject, spec: TestSpec, random: Random, isNovel: boolean): TestSpec;
-}
-
-export interface Tuning {
-  /** The test of a seed without a dense schedule. */
-  sparse(seed: number): TestSpec;
-  /**
-   * A test with a dense schedule, and options that suit it. `chooseTrigger` returns an event that
-   * earlier tests have reached.
-   */
-  dense(seed: number, chooseTrigger: (random: Random) => Trigger | undefined): TestSpec;
-  /** The test with options under which its branches can be checked more closely. */
-  forBranching(spec: TestSpec): TestSpec;
 }

@@ -51,9 +51,6 @@ const skipsEnough = ({ spec }: ProgramJob, point: BranchPoint): boolean =>
   point.kind !== 'workload' ||
   point.ms >= leastSkippedShare * 1000 * spec.time;
 
-/** Which operation is the last before a time shows only afterwards. */
-const lastOperations = 3;
-
 const jobsRemembered = 100;
 
 const pollMs = 100;
@@ -186,16 +183,13 @@ export class Branches {
     this.#notBeforeMs = 0;
   }
 
-  #willRecur({ debug, spec, sharedUntilMs }: ProgramJob, point: BranchPoint): boolean {
+  #willRecur({ debug, spec, savesOnlyStart }: ProgramJob, point: BranchPoint): boolean {
     // Later debug tasks have breakpoints in the programs.
     if (debug) return debug.kind === 'survey' && point.kind === 'event';
     // Until a first test has loaded and compiled the harness, each branch would have to.
     if (point.kind === 'start' && spec.startSeed !== undefined && this.#earlier.length > 1)
       return true;
-    if (point.kind === 'workload' && sharedUntilMs !== undefined) {
-      const leftMs = sharedUntilMs - point.ms;
-      return leftMs > 0 && leftMs < (1000 * lastOperations) / spec.rate;
-    }
+    if (point.kind === 'workload' && savesOnlyStart) return false;
     return this.#prefixes.some((includes) => includes(point));
   }
 

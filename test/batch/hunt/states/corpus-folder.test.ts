@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CorpusFolder, corpusTestsMax } from '#src/batch/hunt/guided/corpus-folder';
+import { CorpusFolder, corpusTestsMax } from '#src/batch/hunt/states/corpus-folder';
 import { drawTest } from '#src/batch/hunt/strategies';
 
 const subject = { system: 'raft' };
