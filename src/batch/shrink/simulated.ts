@@ -153,7 +153,7 @@ class ShrinkSteps {
       contenders,
       failsIn(this.#file.repro, this.#runner('amplifying')),
       () => this.#task.leftMs() < lateMs,
-      { tried: this.#file.repro.origin.tried, generate: generatorOf(smallest.spec) },
+      { tried: this.#file.repro.origin.tried, generate: generatorOf(smallest.spec, unshrunk) },
     );
     this.#file.save(this.#file.repro, this.#runs);
     if (winner === earlier && this.#isSameCode) return earlier;

@@ -110,7 +110,7 @@ describe('the calibration of a repro', () => {
 
   it('turns to generated tests with the same kinds of fault only if its own are weak', async () => {
     const program = { spec: specOf({ system: 'etcd' }) };
-    const generate = generatorOf(program.spec);
+    const generate = generatorOf(program.spec, program.spec);
     const killsAll = ({ schedule }) => schedule.some(({ target }) => target === 'all');
     const winnerAt = (rate: number) =>
       strongest(
@@ -126,6 +126,20 @@ describe('the calibration of a repro', () => {
     );
     assert.ok(killsAll(test) && test.schedule.every(({ fault }) => fault.kind === 'kill'));
     assert.deepEqual([test.nodes, test.workload], [3, program.spec.workload]);
+  });
+
+  it('generates the former partitions of a test that shrank to no fault, and no other kind', () => {
+    const withKinds = (...kinds) => ({
+      ...specOf({ system: 'etcd' }),
+      schedule: kinds.map((kind) => ({ at: 1, for: 1, target: 'n1', fault: { kind } })),
+    });
+    const generatedFor = (shrunk) => {
+      const generate = generatorOf(shrunk, withKinds('partition', 'kill'));
+      const entries = numbers(5).flatMap((seed) => generate(seed).amplified.schedule);
+      return [...new Set(entries.map(({ fault }) => fault.kind))];
+    };
+    assert.deepEqual(generatedFor(withKinds()), ['partition']);
+    assert.deepEqual(generatedFor(withKinds('kill')), ['kill']);
   });
 
   it('avoids a cheap test whose runs would not count as passes after the fix', async () => {

@@ -81,11 +81,25 @@ export function contendersOf(smallest: Run, unshrunk: Amplified): Contender[] {
 }
 
 /**
+ * A rare timing can stand in for a partition, and shrinking then removes the faults that make the
+ * failure likely. Other kinds stay out, because they lead to other bugs.
+ */
+function kindsToGenerate({ schedule }: TestSpec, unshrunk: Amplified): string[] {
+  const entries = schedule.every(({ fault }) => fault.kind === 'slow-link')
+    ? unshrunk.schedule.filter(({ fault }) => ['partition', 'slow-link'].includes(fault.kind))
+    : schedule;
+  return [...new Set(entries.map(({ fault }) => fault.kind))];
+}
+
+/**
  * The faults and the load of the tests that a hunt generates with only this test's kinds of fault.
  * A hunt stops at its first failure, which may be one of the rarest ways to reach the bug.
  */
-export function generatorOf(spec: TestSpec): ((seed: number) => Contender) | undefined {
-  const nemesis = [...new Set(spec.schedule.map(({ fault }) => fault.kind))];
+export function generatorOf(
+  spec: TestSpec,
+  unshrunk: Amplified,
+): ((seed: number) => Contender) | undefined {
+  const nemesis = kindsToGenerate(spec, unshrunk);
   // A built-in algorithm's faults must fit the options that are generated with them.
   if (nemesis.length === 0 || algorithmOf(spec.system) !== undefined) return undefined;
   const subject = {
