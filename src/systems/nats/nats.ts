@@ -77,6 +77,17 @@ async function manage({ listen }: At, subject: string, body: object): Promise<vo
   }
 }
 
+/** Version 2.10 rejects a preferred successor, and chooses its own. */
+async function transfer(to: At, from: At): Promise<void> {
+  const subject = `STREAM.LEADER.STEPDOWN.${stream}`;
+  try {
+    await manage(from, subject, { placement: { preferred: to.node } });
+  } catch (error) {
+    if (!(error instanceof Error && error.message === 'bad request')) throw error;
+    await manage(from, subject, {});
+  }
+}
+
 /**
  * Creating the stream fails until the servers have elected a metadata leader that knows them all.
  */
@@ -145,8 +156,7 @@ export const nats: System = {
   leads,
   form,
   needsRestart,
-  transfer: (to, from) =>
-    manage(from, `STREAM.LEADER.STEPDOWN.${stream}`, { placement: { preferred: to.node } }),
+  transfer,
   hunt: ({ syncInterval }) => ({
     // Otherwise the server acknowledges writes before it syncs them.
     faults: ['transfer', 'damage', ...(syncInterval === 'always' ? ['power-loss', 'disk'] : [])],
