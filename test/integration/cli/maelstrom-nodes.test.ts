@@ -13,12 +13,17 @@ import { anomaliesIn, broken, example, runNodes } from '../../maelstrom/support.
 const partitioned = { time: 5, rate: 100, nemesis: ['partition'] } as const;
 
 /**
- * A race needs a number of operations, not of seconds, so a run that missed it is repeated for
- * twice as long.
+ * A race needs a number of operations, not of seconds, so a run that missed it, or showed only
+ * another symptom, is repeated for twice as long.
  */
-async function runUntilInvalid(request, time = 3) {
+async function assertFinds(anomaly: RegExp, request, time = 3) {
   const results = await runNodes({ ...request, time });
-  return results.valid === false || time > 30 ? results : runUntilInvalid(request, 2 * time);
+  if (anomaliesIn(results).some((name) => anomaly.test(name))) {
+    assert.equal(results.exitCode, 1);
+    return results;
+  }
+  assert.ok(time <= 30, `no ${anomaly}: ${results.reasons}`);
+  return assertFinds(anomaly, request, 2 * time);
 }
 
 describe('Maelstrom nodes', () => {
@@ -29,14 +34,12 @@ describe('Maelstrom nodes', () => {
       const right = await runNodes({ bin, workload: 'echo', nodes: 1, rate: 100 });
       assert.deepEqual(right.reasons, []);
     }
-    const wrong = await runUntilInvalid({
+    const wrong = await assertFinds(/^wrong-echo$/, {
       bin: broken('wrong-echo'),
       workload: 'echo',
       nodes: 1,
       rate: 100,
     });
-    assert.equal(wrong.exitCode, 1);
-    assert.ok(anomaliesIn(wrong).includes('wrong-echo'));
     assert.match(
       wrong.checkers['answers']?.anomalies?.[0]?.explanation ?? '',
       /\{"type":"echo_ok".*expected: \{"type": "echo_ok", "echo": what was sent\}/,
@@ -47,9 +50,7 @@ describe('Maelstrom nodes', () => {
     const options = { workload: 'unique-ids', nodes: 3, workloadOptions: { availability: 1 } };
     const right = await runNodes({ ...partitioned, ...options, bin: example('unique-ids') });
     assert.deepEqual(right.reasons, []);
-    const wrong = await runUntilInvalid({ ...options, bin: broken('duplicate-ids') });
-    assert.equal(wrong.exitCode, 1);
-    assert.ok(anomaliesIn(wrong).includes('duplicate-id'));
+    await assertFinds(/^duplicate-id$/, { ...options, bin: broken('duplicate-ids') });
   });
 
   it('broadcast', async () => {
@@ -66,8 +67,7 @@ describe('Maelstrom nodes', () => {
     const options = { workload: 'g-set', nodes: 3, rate: 50, workloadOptions: { rest: 1 } };
     const right = await runNodes({ ...options, bin: example('g-set') });
     assert.deepEqual(right.reasons, []);
-    const wrong = await runUntilInvalid({ ...options, bin: broken('lonely-set') });
-    assert.ok(anomaliesIn(wrong).includes('missing'));
+    await assertFinds(/^missing$/, { ...options, bin: broken('lonely-set') });
   });
 
   it('counters', async () => {
@@ -79,16 +79,13 @@ describe('Maelstrom nodes', () => {
     const bin = broken('stale-counter');
     // With more nodes, each node's last observed value is staler.
     const many = { ...options, nodes: 10, clients: 10, rate: 200 };
-    const wrong = await runUntilInvalid({ ...many, workload: 'g-counter', bin });
-    assert.ok(anomaliesIn(wrong).includes('wrong-sum'));
+    await assertFinds(/^wrong-sum$/, { ...many, workload: 'g-counter', bin });
   });
 
   it('lin-kv', async () => {
     const options = { workload: 'lin-kv', nodes: 3, clients: 6, rate: 200, bin: example('lin-kv') };
     assert.deepEqual((await runNodes(options)).reasons, []);
-    const wrong = await runUntilInvalid({ ...options, args: ['seq-kv'] });
-    // A short run may show the stale state only in a refused compare-and-set.
-    assert.match(anomaliesIn(wrong).join(), /nonlinearizable|refused-swap/, String(wrong.reasons));
+    await assertFinds(/^nonlinearizable$/, { ...options, args: ['seq-kv'] });
   });
 
   it('the built-in algorithms', async () => {
@@ -108,12 +105,7 @@ describe('Maelstrom nodes', () => {
     assert.deepEqual((await runNodes(options)).reasons, []);
     // Only read-only transactions can be stale, so generate many.
     const workloadOptions = { stepsMax: 1, activeKeys: 1 };
-    const wrong = await runUntilInvalid({
-      ...options,
-      workloadOptions,
-
-      args: ['seq-kv'],
-    });
+    const wrong = await assertFinds(/^G/, { ...options, workloadOptions, args: ['seq-kv'] });
     assert.equal(wrong.checkers['list-append']?.valid, false);
   });
 
@@ -125,19 +117,17 @@ describe('Maelstrom nodes', () => {
     assert.deepEqual(right.reasons, []);
     assert.ok(Number(right.checkers['net']?.['dropped']) > 0);
     const dirty = { ...options, nodes: 1, rate: 200, bin: broken('dirty-transactions') };
-    const wrong = await runUntilInvalid({
+    await assertFinds(/^G1a$/, {
       ...dirty,
       workloadOptions: { ...workloadOptions, availability: 0 },
     });
-    assert.ok(anomaliesIn(wrong).includes('G1a'), String(wrong.reasons));
   });
 
   it('kafka', async () => {
     const options = { workload: 'kafka', clients: 4, rate: 300, workloadOptions: { rest: 0.5 } };
     const right = await runNodes({ ...options, nodes: 2, bin: example('kafka') });
     assert.deepEqual(right.reasons, []);
-    const wrong = await runUntilInvalid({ ...options, nodes: 1, bin: broken('lossy-kafka.py') });
-    assert.ok(anomaliesIn(wrong).includes('lost-write'), String(wrong.reasons));
+    await assertFinds(/^lost-write$/, { ...options, nodes: 1, bin: broken('lossy-kafka.py') });
   });
 });
 
