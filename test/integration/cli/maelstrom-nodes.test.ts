@@ -22,7 +22,7 @@ async function assertFinds(anomaly: RegExp, request, time = 3) {
     assert.equal(results.exitCode, 1);
     return results;
   }
-  assert.ok(time <= 30, `no ${anomaly}: ${results.reasons}`);
+  assert.ok(time <= 30, `no ${anomaly}: ${results.reasons.join('; ')}`);
   return assertFinds(anomaly, request, 2 * time);
 }
 
