@@ -8,7 +8,7 @@ import { missProbability, passesNeeded } from '#src/batch/hunt/repro/reproductio
 import type { Run } from '#src/batch/hunt/runner';
 import { contendersOf, generatorOf, measured } from '#src/batch/hunt/shrink/calibrate';
 import { Lookahead } from '#src/batch/hunt/shrink/lookahead';
-import { strongest } from '#src/batch/hunt/shrink/race';
+import { race, strongest } from '#src/batch/hunt/shrink/race';
 import { type ScriptedTest, shrink } from '#src/batch/hunt/shrink/shrink';
 import { variationOf } from '#src/batch/hunt/shrink/variations';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -128,7 +128,7 @@ describe('the calibration of a repro', () => {
     assert.deepEqual([test.nodes, test.workload], [3, program.spec.workload]);
   });
 
-  it('generates the former partitions of a test that shrank to no fault, and no other kind', () => {
+  it('tries the former partitions of a test that shrank to no fault, and no other kind', () => {
     const withKinds = (...kinds) => ({
       ...specOf({ system: 'etcd' }),
       schedule: kinds.map((kind) => ({ at: 1, for: 1, target: 'n1', fault: { kind } })),
@@ -140,6 +140,26 @@ describe('the calibration of a repro', () => {
     };
     assert.deepEqual(generatedFor(withKinds()), ['partition']);
     assert.deepEqual(generatedFor(withKinds('kill')), ['kill']);
+    const smallest = { spec: withKinds(), outcome: { history: [] } };
+    const [, former] = contendersOf(smallest, withKinds('partition', 'kill'));
+    assert.deepEqual(former.amplified.schedule, withKinds('partition').schedule);
+  });
+
+  it('rarely settles for the rate at which every test fails', async () => {
+    let weak = 0;
+    for (const bug of numbers(200)) {
+      const random = independentStream(bug, 'race');
+      const generate = (seed) => (hits(0.08, `strong ${bug}`, { seed }) ? 0.3 : 0.025);
+      const winner = await race(
+        (chance) => ({ ...spec, time: 8, chance }),
+        [0.02, 0.02, 0.02],
+        async ({ chance }) => fraction(random) < chance,
+        () => false,
+        { generate },
+      );
+      weak += Number(winner < 0.3);
+    }
+    assert.ok(weak <= 35, `${weak} of 200`);
   });
 
   it('avoids a cheap test whose runs would not count as passes after the fix', async () => {

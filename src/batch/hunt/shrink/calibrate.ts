@@ -70,7 +70,7 @@ export function contendersOf(smallest: Run, unshrunk: Amplified): Contender[] {
   const { spec } = smallest;
   const clients = Math.max(unshrunk.clients, spec.nodes);
   const larger = [
-    withFormerFaults(spec, unshrunk),
+    withFormerFaults(spec, unshrunk, relevantKinds(spec, unshrunk)),
     ...amplifications(smallest, repeatedMaxMs).slice(-2),
   ];
   const tests = [
@@ -84,7 +84,7 @@ export function contendersOf(smallest: Run, unshrunk: Amplified): Contender[] {
  * A rare timing can stand in for a partition, and shrinking then removes the faults that make the
  * failure likely. Other kinds stay out, because they lead to other bugs.
  */
-function kindsToGenerate({ schedule }: TestSpec, unshrunk: Amplified): string[] {
+function relevantKinds({ schedule }: TestSpec, unshrunk: Amplified): string[] {
   const entries = schedule.every(({ fault }) => fault.kind === 'slow-link')
     ? unshrunk.schedule.filter(({ fault }) => ['partition', 'slow-link'].includes(fault.kind))
     : schedule;
@@ -99,7 +99,7 @@ export function generatorOf(
   spec: TestSpec,
   unshrunk: Amplified,
 ): ((seed: number) => Contender) | undefined {
-  const nemesis = kindsToGenerate(spec, unshrunk);
+  const nemesis = relevantKinds(spec, unshrunk);
   // A built-in algorithm's faults must fit the options that are generated with them.
   if (nemesis.length === 0 || algorithmOf(spec.system) !== undefined) return undefined;
   const subject = {

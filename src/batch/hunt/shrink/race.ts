@@ -26,8 +26,8 @@ interface Entry<C> {
   /** The entry of the generator has another contender for each run. */
   readonly contenderFor: (number: number) => C;
   readonly isGenerator?: true;
-  /** Failures that it is credited with before its first run. */
-  readonly prior: number;
+  /** Failures that it is credited with. They earn it runs, but cannot make it win. */
+  prior: number;
   runs: number;
   failed: number;
   spent: number;
@@ -107,8 +107,11 @@ export async function race<C>(
       Object.assign(entry, { runs, spent });
       if (hasFailed === false || (hasFailed === 'inconclusive' && entry.isGenerator)) continue;
       if (hasFailed === 'inconclusive') entry.spent += inconclusiveCost * runCost(test);
-      else if (entry.isGenerator) entries.push(entryOf(contender, priors.generated));
-      else entry.failed += 1;
+      else if (entry.isGenerator) {
+        entries.push(entryOf(contender, priors.generated));
+        // Otherwise a contender that is no better than the average generated test ends the search.
+        entry.prior += priors.generated;
+      } else entry.failed += 1;
       if (hasWon(entry)) return contender;
       break;
     }

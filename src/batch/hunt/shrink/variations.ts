@@ -85,8 +85,12 @@ export interface Varied {
  * The faults that shrinking removed are further chances to fail. Other kinds than the test's stay
  * out, because they lead to other bugs; latency only widens races.
  */
-export function withFormerFaults(spec: TestSpec, unshrunk: Amplified): TestSpec {
-  const kinds = new Set(['slow-link', ...spec.schedule.map(({ fault }) => fault.kind)]);
+export function withFormerFaults(
+  spec: TestSpec,
+  unshrunk: Amplified,
+  relevant: readonly string[] = spec.schedule.map(({ fault }) => fault.kind),
+): TestSpec {
+  const kinds = new Set(['slow-link', ...relevant]);
   const schedule = unshrunk.schedule.filter(({ fault }) => kinds.has(fault.kind));
   const costs = pickFields(spec, ['workloadOptions', 'finalChecks']);
   return withParts(spec, { ...unshrunk, schedule, ...costs });
