@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { HarnessFailure } from '#packages/core/errors';
 
@@ -39,6 +40,18 @@ async function isFree(port: number): Promise<boolean> {
   const server = await listenOn(port);
   if (server !== undefined) await new Promise((resolve) => server.close(resolve));
   return server !== undefined;
+}
+
+/**
+ * The local ports of all TCP sockets, on Linux. Node can listen on one that is in TIME_WAIT, but a
+ * server without SO_REUSEADDR cannot.
+ */
+async function portsWithSockets(): Promise<ReadonlySet<number>> {
+  const tables = await Promise.all(
+    ['tcp', 'tcp6'].map((name) => readFile(`/proc/net/${name}`, 'latin1').catch(() => '')),
+  );
+  const rows = tables.join('').matchAll(/^ *\d+: \w+:(\w{4}) /gm);
+  return new Set(rows.map(([, port = '']) => Number.parseInt(port, 16)));
 }
 
 export interface ReservedPorts extends Disposable {
@@ -79,9 +92,11 @@ export async function reservePorts(count: number, range?: PortRange): Promise<Re
   using locks = new DisposableStack();
   const whole = range ?? ordinaryRange();
   const ports: number[] = [];
+  // A given range may have no port to spare.
+  const avoided = range === undefined ? await portsWithSockets() : undefined;
   for await (const { from, to } of range === undefined ? lockedBlocks(whole, locks) : [range]) {
     for (let port = from; port <= to && ports.length < count; port += 1) {
-      if (await isFree(port)) ports.push(port);
+      if (!avoided?.has(port) && (await isFree(port))) ports.push(port);
     }
     if (ports.length === count) break;
   }

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
+import crypto from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:net';
-import { freePorts } from '#src/cluster/ports';
+import { syncBuiltinESMExports } from 'node:module';
+import { connect, createServer, type Server } from 'node:net';
+import { mock } from 'node:test';
+import { freePorts, reservePorts } from '#src/cluster/ports';
+import { skip } from '#test/support/skip';
 import { planHere } from './support.ts';
 
 async function listening(port: number): Promise<Server> {
@@ -23,6 +27,26 @@ describe('ports', () => {
     assert.ok(ports.every((port) => port >= 15_000 && port <= 32_000));
     const servers = await Promise.all(ports.map(listening));
     for (const server of servers) server.close();
+  });
+
+  it('are not in TIME_WAIT, which a server without SO_REUSEADDR cannot bind', async function () {
+    if (process.platform !== 'linux') skip(this, 'needs Linux');
+    const sameBlock = mock.method(crypto, 'randomInt', () => 7);
+    syncBuiltinESMExports();
+    async function useOne() {
+      using reserved = await reservePorts(1);
+      const [port] = reserved.ports;
+      const server = (await listening(port)).on('connection', (socket) => socket.end());
+      await once(connect(port, '127.0.0.1').resume(), 'close');
+      await once(server.close(), 'close');
+      return port;
+    }
+    try {
+      assert.notEqual(await useOne(), await useOne());
+    } finally {
+      sameBlock.mock.restore();
+      syncBuiltinESMExports();
+    }
   });
 
   it('come from the given range, skipping those in use', async () => {
