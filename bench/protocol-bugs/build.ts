@@ -64,10 +64,14 @@ export function withLibraries(cache: string, server: Files): Files {
   return files;
 }
 
-function plantedSources(cache: string, server: Files, bugs: readonly Bug[]): Files {
-  const files = withLibraries(cache, server);
+const serverSources = (): Files => readCrate('server', join(import.meta.dirname, 'server'));
+
+/** Returns the server's folder. All builds share it, so write it before each one. */
+export function writePlanted(cache: string, bugs: readonly Bug[]): string {
+  const files = withLibraries(cache, serverSources());
   for (const bug of bugs) plant(files, bug);
-  return files;
+  write(join(cache, 'sources', 'planted'), files);
+  return join(cache, 'sources', 'planted', 'server');
 }
 
 /** The source of the protocol events, and the server's further flags. */
@@ -124,14 +128,14 @@ export function build(
   bugs: readonly Bug[],
   variants: readonly Variant[] = ['control', 'planted'],
 ): string {
-  const server = readCrate('server', join(import.meta.dirname, 'server'));
+  const server = serverSources();
   const folder = join(cache, hashOf([...server, ...adapters(), bugs]));
   for (const variant of variants) {
     const binary = join(folder, variant, 'server');
     if (existsSync(binary)) continue;
     console.error(`building ${binary}`);
-    const sources = variant === 'control' ? server : plantedSources(cache, server, bugs);
-    write(join(cache, 'sources', variant), sources);
+    if (variant === 'planted') writePlanted(cache, bugs);
+    else write(join(cache, 'sources', variant), server);
     cargo(cache, `${variant}/server`, ['build']);
     write(dirname(binary), adapters());
     copyFileSync(join(cache, 'target', 'debug', 'server'), `${binary}.new`);

@@ -8,7 +8,7 @@ import { heldOut } from '../protocol-bugs/bugs/held-out.ts';
 import { operationsHeldOut } from '../protocol-bugs/bugs/operations-held-out.ts';
 import { operationsTuning } from '../protocol-bugs/bugs/operations-tuning.ts';
 import { tuning } from '../protocol-bugs/bugs/tuning.ts';
-import { adapterName, build } from '../protocol-bugs/build.ts';
+import { adapterName, build, writePlanted } from '../protocol-bugs/build.ts';
 
 /** A file below `src`, and the arguments of `replace`. */
 type Change = readonly [file: string, from: string | RegExp, to: string];
@@ -106,7 +106,7 @@ export function preparePlanted(work: string, cache: string, names: readonly stri
   const chosen = bugs.filter(({ name }) => names.includes(name));
   if (chosen.length === 0) return;
   const built = build(cache, bugs);
-  const folder = join(cache, 'sources', 'planted', 'server');
+  const folder = writePlanted(cache, bugs);
   const binaries = new Map([
     ['buggy', join(built, 'planted', 'server')],
     ['fixed', join(built, 'control', 'server')],
