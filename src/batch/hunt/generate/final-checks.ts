@@ -10,7 +10,6 @@ import { isExcluded } from '../../../run/spec/possible-faults.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type FinalCheck, finalChecks } from '../../../system-kind/tolerance.ts';
-import type { HuntSubject } from '../subject.ts';
 import { type FocusName, foci } from './focus.ts';
 import type { Strategy } from './strategy.ts';
 import { kindsOf } from './swarm.ts';
@@ -60,17 +59,6 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
   return spec.world === 'sim' && isFast && !isLeaderless(spec);
 }
 
-/** The test with those of these checks that apply to it, in place of its own. */
-function withOnlyChecks(
-  subject: HuntSubject,
-  test: TestSpec,
-  wanted: readonly FinalCheck[],
-): TestSpec {
-  const { finalChecks: _, ...spec } = test;
-  const chosen = wanted.filter((one) => applies(one, spec, kindsOf(subject, spec.world)));
-  return chosen.length > 0 ? { ...spec, finalChecks: chosen } : spec;
-}
-
 /** Such a test is shorter than most checks. */
 const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
   schedule.some(({ sequence }) => sequence === 'random-faults' || sequence === 'random-operations');
@@ -78,14 +66,14 @@ const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
 export const withFinalChecks =
   (generate: Strategy['generate']): Strategy['generate'] =>
   (subject, seed) => {
-    const spec = generate(subject, seed);
+    const { finalChecks: _, ...spec } = generate(subject, seed);
     const point = (((seed + period - 1) % period) * stride) % 1;
     const [check] = ranges.find(([, from, to]) => point >= from && point < to) ?? [];
     const random = independentStream(seed, 'final-checks');
     const { finalChecks: shares = {}, isBrief } = foci[(spec.focus ?? 'anything') as FocusName];
     const due = (isBrief || hasRandomFaults(spec)) && check !== 'failover' ? undefined : check;
-    const chosen = finalChecks.filter(
-      (one) => random.below(100) < 100 * (shares[one] ?? 0) || one === due,
-    );
-    return withOnlyChecks(subject, spec, chosen);
+    const chosen = finalChecks
+      .filter((one) => random.below(100) < 100 * (shares[one] ?? 0) || one === due)
+      .filter((one) => applies(one, spec, kindsOf(subject, spec.world)));
+    return chosen.length > 0 ? { ...spec, finalChecks: chosen } : spec;
   };
