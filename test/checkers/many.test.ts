@@ -32,17 +32,18 @@ const repeatedCall = (f: string, argument: unknown, answer: unknown) =>
 const pending = (f: string, value: unknown, key?: string): Step =>
   key === undefined ? ['invoke', f, value] : ['invoke', f, value, key];
 
+/** The steps are built on demand, or the worker would keep them for all later files. */
 const cases: readonly (readonly [
   name: string,
   model: string,
   valid: boolean,
-  steps: readonly Step[],
+  steps: () => readonly Step[],
 ])[] = [
   [
     'reads of a pending write',
     'register',
     true,
-    [pending('write', 1), ...repeatedCall('read', null, 1)],
+    () => [pending('write', 1), ...repeatedCall('read', null, 1)],
   ],
   ...[many, many - 1].map(
     (length) =>
@@ -50,7 +51,7 @@ const cases: readonly (readonly [
         `appends of the same text, of which a get shows ${length}`,
         'kv',
         length === many,
-        [
+        () => [
           pending('get', null, 'other'),
           ...repeated(() => [
             ['invoke', 'append', 'x', 'k'],
@@ -65,7 +66,7 @@ const cases: readonly (readonly [
     'refused releases of a lock that is held',
     'lock',
     false,
-    [
+    () => [
       pending('acquire', null),
       ['invoke', 'acquire', null],
       ['ok', 'acquire', 1],
@@ -76,7 +77,7 @@ const cases: readonly (readonly [
     'counters',
     'monotonic',
     true,
-    [
+    () => [
       pending('read', null, 'k'),
       ...repeated((i) => [
         ['invoke', 'inc', null, `k${i}`],
@@ -90,7 +91,7 @@ describe('a very long, repetitive history', function () {
   this.timeout(60_000);
   for (const [name, model, valid, steps] of cases) {
     it(`is checked in time: ${name}`, async () => {
-      const context = { history: history(steps), timeLimitMs: 60_000 };
+      const context = { history: history(steps()), timeLimitMs: 60_000 };
       const result = await checkerFor({ model }).check(context);
       assert.equal(result.valid, valid, result.reason);
     });

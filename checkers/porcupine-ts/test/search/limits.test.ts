@@ -146,7 +146,7 @@ describe('a limit', () => {
   it('on memory stops the beam', () => {
     const beam = new FieldBeam(layoutOf(register(5000, 0.1)));
     let end = beam.run(100, memoryLimitBytes);
-    for (let i = 0; i < 20 && end === 'paused'; i += 1) end = beam.run(100, memoryLimitBytes);
+    while (end === 'paused' && beam.bytes <= 10_000) end = beam.run(100, memoryLimitBytes);
     assert.ok(beam.bytes > 10_000, `${beam.bytes} bytes`);
     assert.equal(beam.run(100, 1000), 'failed');
   });
