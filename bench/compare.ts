@@ -1,7 +1,7 @@
 /**
  * The false-positive rate and the power of a comparison:
  *
- *     npm run bench -- compare [--comparisons N --rounds R --seed S --world sim|real --json]
+ *     npm run bench -- compare [--comparisons N --rounds R --clients C --seed S --world sim|real --json]
  *
  * Each comparison runs one schedule on Raft, on Raft again (any significant difference is a false
  * positive), and on Raft with a doubled election timeout (a true difference). Every run has its own
@@ -34,17 +34,24 @@ type Run = (spec: TestSpec) => Promise<readonly Episode[]>;
 interface Plan {
   readonly comparisons: number;
   readonly rounds: number;
+  readonly clients: number;
   /** The seed of the first comparison; later ones count up. */
   readonly seed: number;
   readonly world: 'sim' | 'real';
 }
 
-async function roundsOf(comparison: number, { rounds, world }: Plan, run: Run): Promise<Round[]> {
+async function roundsOf(
+  comparison: number,
+  { rounds, clients, world }: Plan,
+  run: Run,
+): Promise<Round[]> {
   const test = {
     system: 'raft',
     nemesis: ['partition', 'kill', 'pause'],
     nodes: 3,
-    clients: 3,
+    clients,
+    // As in `dissent compare`. One dedicated reader would measure only its own node's downtime.
+    workloadOptions: { dedicatedReaders: false },
     rate: 40,
     time: 10,
     world,
@@ -85,8 +92,9 @@ interface Counts {
 function count(counts: Counts, rounds: readonly Round[]): void {
   counts.comparisons += 1;
   if (significantDifferences(rounds, 'again').length > 0) counts.wrong += 1;
-  const better = significantDifferences(rounds, 'slower').flatMap(({ isMain, verdict }) =>
-    isMain === true && verdict.kind === 'larger-than-noise' ? [verdict.better] : [],
+  const better = significantDifferences(rounds, 'slower').flatMap(
+    ({ isMain, isSeparate, verdict }) =>
+      (isMain || isSeparate) && verdict.kind === 'larger-than-noise' ? [verdict.better] : [],
   );
   if (better.includes('slower')) counts.reversed += 1;
   else if (better.length > 0) counts.right += 1;
@@ -110,6 +118,7 @@ function whole(name: string, text: string): number {
 interface Flags {
   readonly comparisons?: string;
   readonly rounds: string;
+  readonly clients: string;
   readonly seed: string;
   readonly world: string;
 }
@@ -124,6 +133,7 @@ function planOf(values: Flags): Plan {
     world,
     comparisons: whole('comparisons', comparisons),
     rounds: whole('rounds', values.rounds),
+    clients: whole('clients', values.clients),
     seed: whole('seed', values.seed),
   };
 }
@@ -133,6 +143,7 @@ async function main(): Promise<void> {
     options: {
       comparisons: { type: 'string' },
       rounds: { type: 'string', default: '3' },
+      clients: { type: 'string', default: '10' },
       seed: { type: 'string', default: '1' },
       world: { type: 'string', default: 'sim' },
       json: { type: 'boolean', default: false },
