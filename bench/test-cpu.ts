@@ -1,9 +1,10 @@
 /**
  * Compares the CPU time of `npm test` in checkouts that have their dependencies installed:
- * `node bench/test-cpu.ts OLD NEW`. Linux only.
+ * `node bench/test-cpu.ts OLD NEW`. They run at once, because a virtual machine's speed drifts by a
+ * third between runs.
  */
 
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -20,23 +21,15 @@ if (checkouts.length < 2 || !checkouts.every(isInstalled) || !(rounds >= 1)) {
   process.exit(2);
 }
 
-/**
- * Of the descendants that have exited, as `time` counts it. Sampling would miss short-lived
- * processes.
- */
-function childCpuSeconds(): number {
-  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]?.split(' ') ?? [];
-  return (Number(fields[13]) + Number(fields[14])) / 100;
-}
-
 /** Each run starts with an empty compile cache, as the gate does. */
 async function measure(checkout: string): Promise<number> {
   const scratch = mkdtempSync(join(tmpdir(), 'dissent-test-cpu-'));
   const env = { NODE_COMPILE_CACHE: scratch, JUNIT_FILE: join(scratch, 'junit.xml') };
   console.error(`running npm test in ${checkout}`);
-  const before = childCpuSeconds();
-  const run = await execa('npm', ['test'], { cwd: checkout, env, reject: false });
-  const seconds = childCpuSeconds() - before;
+  const options = { cwd: checkout, env: { ...env, TIMEFORMAT: '%0U %0S' }, reject: false };
+  const run = await execa('bash', ['-c', 'time npm test'], options);
+  const [, user, system] = /(\d+) (\d+)$/.exec(run.stderr) ?? [];
+  const seconds = Number(user) + Number(system);
   rmSync(scratch, { recursive: true, force: true });
   if (run.failed) {
     console.error(run.stdout.slice(run.stdout.search(/^ *\d+ failing/m)), run.stderr);
@@ -49,9 +42,11 @@ async function measure(checkout: string): Promise<number> {
 
 const totals = checkouts.map((checkout) => ({ checkout, seconds: 0 }));
 for (let round = 0; round < rounds; round += 1) {
-  for (const total of round % 2 === 0 ? totals : totals.toReversed()) {
-    total.seconds += await measure(total.checkout);
-  }
+  await Promise.all(
+    totals.map(async (total) => {
+      total.seconds += await measure(total.checkout);
+    }),
+  );
 }
 for (const { checkout, seconds } of totals.slice(1)) {
   const percent = (100 * seconds) / (totals[0]?.seconds ?? 0);
