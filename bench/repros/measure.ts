@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { defaultVariations, variationsNeeded } from '#src/batch/hunt/repro/calibration';
+import { conditionalRate } from '#src/batch/hunt/repro/preconditions';
 import type { Repro } from '#src/batch/hunt/repro/repro';
 import { missProbability } from '#src/batch/hunt/repro/reproduction-rate';
 import { fewFaults } from '#src/batch/hunt/shrink/shrink';
@@ -110,7 +111,9 @@ export async function verify(executable: string, folder: string, out: string): P
   return {
     shrinkSeconds,
     rate: rate && `${rate.failed}/${rate.runs}`,
-    miss: rate && missProbability(rate, Math.min(defaultVariations, variationsNeeded(rate))),
+    miss:
+      rate &&
+      missProbability(conditionalRate(rate), Math.min(defaultVariations, variationsNeeded(rate))),
     edits,
     fix: existsSync(join(folder, 'fixed.yaml')) ? await run('replay', 'fixed.yaml') : undefined,
   };
