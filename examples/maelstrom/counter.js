@@ -4,7 +4,7 @@
  * before this node's last write, so the node writes before every read.
  */
 
-import { askUntilAnswered, node, on } from './node.js';
+import { ask, askUntilAnswered, node, on } from './node.js';
 
 const service = 'seq-kv';
 let writes = 0;
@@ -25,7 +25,8 @@ async function add(delta) {
     const from = await newest();
     const change = { type: 'cas', key: 'sum', from, to: from + delta, create_if_not_exists: true };
     try {
-      return await askUntilAnswered(service, change);
+      // A timeout is indeterminate, so a retry could add twice.
+      return await ask(service, change);
     } catch (error) {
       if (error.code !== 22) throw error;
     }

@@ -50,7 +50,7 @@ export function ask(dest, body, timeoutMs = 1000) {
   });
 }
 
-/** Like `ask`, but retries after every timeout. */
+/** Like `ask`, but retries after every timeout. The request must be idempotent. */
 export async function askUntilAnswered(dest, body) {
   for (;;) {
     try {
