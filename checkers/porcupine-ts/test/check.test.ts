@@ -234,6 +234,7 @@ describe('check', () => {
   it('gives the same verdict under a tiny memory limit', () => {
     const few = intractable.slice(0, 12).concat(intractable.slice(-1));
     assert.equal(check(subsetSum, few, { memoryLimitBytes: 2 ** 20 }).verdict, 'illegal');
+    assert.equal(check(subsetSum, few).verdict, 'illegal');
   });
 
   it('reports progress', () => {
