@@ -158,14 +158,6 @@ describe('swarm tests', () => {
     }
   });
 
-  it('test the elections of NATS in at least one simulated seed of seven', () => {
-    const foci = Array.from(
-      { length: 70 },
-      (_, seed) => programStrategy.generate({ system: 'nats' }, seed).focus,
-    );
-    assert.ok(foci.filter((focus) => focus === 'elections').length >= 10, foci.join());
-  });
-
   describe('of etcd', () => {
     const nemesis = ['kill', 'power-loss', 'disk', 'maintenance', 'pause'];
     const subject = { system: 'etcd', workload: 'register', nemesis };

@@ -126,9 +126,9 @@ function withKeyLifetime(
 const operationFoci: readonly FocusName[] = ['operations', 'transfers'];
 
 /**
- * Most known bugs of the shipped servers are in storage, so they get each operation focus once. In
- * simulation, an election test costs as much as five storage tests. So a server with maintenance
- * operations, which has the most storage to test, gets none in every second round.
+ * The known bugs of the shipped servers are in storage, so they get each operation focus once. In
+ * simulation, a test of a database's protocol costs as much as five storage tests, so every second
+ * round has none.
  */
 function turnsOf({ system }: HuntSubject, world: TestSpec['world']): readonly FocusName[] {
   const { turns, protocolTurns = [] } = profiles[world];
@@ -137,10 +137,7 @@ function turnsOf({ system }: HuntSubject, world: TestSpec['world']): readonly Fo
   const first = turns.filter(
     (name, i) => !operationFoci.includes(name) || i === turns.indexOf(name),
   );
-  const hasMaintenance = adapterOf(system)?.maintenance !== undefined;
-  const second = turns.filter(
-    (name) => !operationFoci.includes(name) && !(name === 'elections' && hasMaintenance),
-  );
+  const second = turns.filter((name) => name !== 'elections' && !operationFoci.includes(name));
   return world === 'sim' ? [...first, ...second] : first;
 }
 
