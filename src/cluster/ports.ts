@@ -2,9 +2,9 @@
 
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { HarnessFailure } from '#packages/core/errors';
+import { socketTable } from './network/socket-table.ts';
 
 export interface PortRange {
   /** Both ends included. */
@@ -46,13 +46,8 @@ async function isFree(port: number): Promise<boolean> {
  * The local ports of all TCP sockets, on Linux. Node can listen on one that is in TIME_WAIT, but a
  * server without SO_REUSEADDR cannot.
  */
-async function portsWithSockets(): Promise<ReadonlySet<number>> {
-  const tables = await Promise.all(
-    ['tcp', 'tcp6'].map((name) => readFile(`/proc/net/${name}`, 'latin1').catch(() => '')),
-  );
-  const rows = tables.join('').matchAll(/^ *\d+: \w+:(\w{4}) /gm);
-  return new Set(rows.map(([, port = '']) => Number.parseInt(port, 16)));
-}
+const portsWithSockets = (): ReadonlySet<number> =>
+  new Set(socketTable('self', { withClosed: true })?.map(({ local }) => local.port));
 
 export interface ReservedPorts extends Disposable {
   readonly ports: readonly number[];
@@ -93,7 +88,7 @@ export async function reservePorts(count: number, range?: PortRange): Promise<Re
   const whole = range ?? ordinaryRange();
   const ports: number[] = [];
   // A given range may have no port to spare.
-  const avoided = range === undefined ? await portsWithSockets() : undefined;
+  const avoided = range === undefined ? portsWithSockets() : undefined;
   for await (const { from, to } of range === undefined ? lockedBlocks(whole, locks) : [range]) {
     for (let port = from; port <= to && ports.length < count; port += 1) {
       if (!avoided?.has(port) && (await isFree(port))) ports.push(port);
