@@ -16,6 +16,7 @@ import { BadInput, exitCodes } from '#packages/core/errors';
 import type { Round } from '#packages/core/metrics/alike';
 import { type ComparedMetric, compareEpisodes } from '#packages/core/metrics/compare';
 import type { Episode } from '#packages/core/metrics/episodes';
+import { withFixedMix } from '#src/batch/compare/same-mix';
 import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
 import { realEpisodes } from './compare/real-episodes.ts';
@@ -50,21 +51,18 @@ async function roundsOf(
     nemesis: ['partition', 'kill', 'pause'],
     nodes: 3,
     clients,
-    // As in `dissent compare`. One dedicated reader would measure only its own node's downtime.
-    workloadOptions: { dedicatedReaders: false },
     rate: 40,
     time: 10,
     world,
   };
-  const { schedule } = buildSpec(test, comparison);
+  const draft = buildSpec(test, comparison);
+  const shared = { ...test, ...withFixedMix(draft, undefined), schedule: draft.schedule };
   const played: Record<Subject, readonly Episode[]>[] = [];
   for (let round = 0; round < rounds; round += 1) {
     const episodes: Partial<Record<Subject, readonly Episode[]>> = {};
     for (const [place, name] of names.entries()) {
       const seed = (comparison * rounds + round) * names.length + place;
-      episodes[name] = await run(
-        buildSpec({ ...test, schedule, systemOptions: subjects[name] }, seed),
-      );
+      episodes[name] = await run(buildSpec({ ...shared, systemOptions: subjects[name] }, seed));
     }
     played.push(episodes as Record<Subject, readonly Episode[]>);
   }
