@@ -156,3 +156,21 @@ describe('quiescent points', function () {
     assert.equal(few.run(3 * all.steps, 600_000), 'illegal', `in ${3 * all.steps} steps`);
   });
 });
+
+describe('a search that evicts its cache', () => {
+  it('finds the only legal order, however far it backtracks', () => {
+    const digits: Model<number, number, number> = {
+      init: () => 0,
+      step: (state, digit, output) =>
+        output === undefined || output === state ? 10 * state + digit : illegal,
+    };
+    const appends = [1, 2, 3, 4].map((input) => ({ kind: 'completed', input, call: 0, return: 1 }));
+    for (const output of [...endStates(digits, 0, appends), 1233]) {
+      const history = [...appends, { kind: 'completed', input: 0, output, call: 2, return: 3 }];
+      for (const everySteps of [1, 5, 13]) {
+        const { verdict } = searched(digits, history, 0, everySteps);
+        assert.equal(verdict, output === 1233 ? 'illegal' : 'ok', `${output}, ${everySteps}`);
+      }
+    }
+  });
+});
