@@ -152,7 +152,9 @@ function otherName(witness: Witness): string {
     by === 'liveness' &&
     witness.logs.some((log) => log.split('installing snapshot on').length > 20);
   const hasLostEntries = /log not found.*processLogs/.test(explanation);
-  return isLooping || hasLostEntries ? 'hashicorp-compacted-follower' : 'unrecognized';
+  if (isLooping || hasLostEntries) return 'hashicorp-compacted-follower';
+  const isRejecting = isStuckAt(witness, 'request since node is not in configuration');
+  return isRejecting ? 'hashicorp-outdated-voter' : 'unrecognized';
 }
 
 /** Without `given` logs, it runs the test again. */
