@@ -33,10 +33,6 @@ export interface Aim {
   readonly kind: string;
 }
 
-/** In place of a fault kind: a node that has just returned is made the leader. */
-export const promotion = 'promotion';
-const promotionOneIn = 8;
-
 const maxPoints = 2000;
 const maxRoutes = 4;
 
@@ -67,9 +63,6 @@ function totalsBy(
 export const followsReturn = ({ name }: CrashPoint): boolean =>
   Object.values(phases).some((phase) => name.endsWith(phase));
 
-const hasReturned = (point: CrashPoint): boolean =>
-  followsReturn(point) && point.routes.some(({ spec }) => spec.nodes > 2);
-
 const next = (on: Trigger) => on.before ?? on.log;
 const previous = (on: Trigger) => on.after ?? on.log;
 
@@ -78,9 +71,7 @@ const previous = (on: Trigger) => on.after ?? on.log;
  * before an fsync, and that is also the call whose failure is most often mishandled. It can also
  * undo a rename that no fsync follows. The other combinations come later.
  */
-function postponement({ name, on: { before, after } }: CrashPoint, kind: string): number {
-  // Restarts of all nodes already show the state that a node recovers by itself.
-  if (kind === promotion) return name.endsWith(phases.catchUp) ? 0 : 4;
+function postponement({ on: { before, after } }: CrashPoint, kind: string): number {
   if (before === undefined) return 0;
   const isUnsynced = before.startsWith('fsync ') || after?.startsWith('rename ') === true;
   return (isUnsynced === (kind === 'kill') ? 3 : 0) + (kind === 'disk' ? 1 : 0);
@@ -157,11 +148,7 @@ export class Catalog {
   /** The point and fault for the next test, which count as tried from now on. */
   take(random: Random): Aim | undefined {
     const wantsLog = random.below(logOneIn) === 0;
-    const promotes = random.below(promotionOneIn) === 0 && this.#kinds.includes('partition');
-    const promotions = promotes ? this.#ranked(random, [promotion]) : [];
-    const all = (promotions.length > 0 ? promotions : this.#ranked(random)).filter(
-      ({ point }) => point.routes.length > 0,
-    );
+    const all = this.#ranked(random).filter(({ point }) => point.routes.length > 0);
     const aim = all.find(({ point }) => (point.on.log !== undefined) === wantsLog) ?? all[0];
     if (aim === undefined) return undefined;
     aim.point.tries[aim.kind] = (aim.point.tries[aim.kind] ?? 0) + 1;
@@ -224,9 +211,7 @@ export class Catalog {
     // A loop in one test repeats its calls more often than all tests repeat those of a start.
     const tests = ofCalls(({ name }) => this.#tests.get(name) ?? 0);
     const aims = kinds.flatMap((kind) => {
-      const fitting = points.filter((point) =>
-        kind === promotion ? hasReturned(point) : this.kindsAt(point).includes(kind),
-      );
+      const fitting = points.filter((point) => this.kindsAt(point).includes(kind));
       if (fitting.length === 0) return [];
       const triedSo = ofCalls(({ tries }) => tries[kind] ?? 0);
       return fitting.map((point) => {

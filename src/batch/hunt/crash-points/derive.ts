@@ -20,7 +20,7 @@ import {
 } from '../generate/sequence.ts';
 import { chooseSequence, fits } from '../generate/sequences.ts';
 import type { FaultSpace } from '../generate/space.ts';
-import { type Aim, followsReturn, promotion, type Route } from './catalog.ts';
+import { type Aim, followsReturn, type Route } from './catalog.ts';
 
 export interface Derivation {
   readonly aim: Aim;
@@ -48,7 +48,8 @@ function failedCall(random: Random, anchor: Anchor, space: FaultSpace): readonly
   const error = operation === 'fsync' ? { code: 'EIO', only: 'fsync' } : { code };
   const fault = { kind: 'disk', mode: 'error', once: true, ...error };
   const durationMs = between(random, space.t / 10, space.t);
-  const name = fits('victim-leads', space) && random.below(3) > 0 ? 'victim-leads' : 'read-first';
+  const name =
+    fits('victim-leads', space) && random.below(3) > 0 ? 'victim-leads' : 'second-restart';
   const restart = afterwards(anchor, durationMs + 1);
   return [
     { ...anchor, for: durationMs, fault, sequence: 'failed-call' },
@@ -65,9 +66,6 @@ const anchorOf = ({ point }: Aim, { sinceMs }: Route): Anchor => ({
 function aimedSlots(random: Random, { aim, route, space }: Derivation): readonly Slot[] {
   const anchor = anchorOf(aim, route);
   if (aim.kind === 'disk') return failedCall(random, anchor, space);
-  if (aim.kind === promotion && fits('lead-after-catch-up', space)) {
-    return place('lead-after-catch-up', random, { ...space, anchor });
-  }
   const name = chooseSequence(random, 'exposure', space);
   return place(name, random, { ...space, anchor, fault: crashOf(random, aim) });
 }

@@ -5,7 +5,7 @@
  */
 
 import type { FaultSpec } from '#nemesis/schedule/schedule';
-import { pick, shuffle } from '#packages/core/random/random';
+import { shuffle } from '#packages/core/random/random';
 import { promote, withoutClients } from './recovery-sequences.ts';
 import {
   type Anchor,
@@ -27,15 +27,6 @@ export const crashAt = (anchor: Anchor, fault: FaultSpec): Slot => ({
 });
 
 /**
- * Clients are cut off once the responses in flight have arrived, so the final reads see the
- * recovered state.
- */
-export const readFirst: Generate = (random, { anchor, t, fault = crash(random) }) => [
-  { ...crashAt(anchor, fault), for: t / 2, target: pick(random, ['all', 'all', anchor.target]) },
-  { ...afterwards(anchor, t / 4), for: t / 4, fault: { kind: 'client-cut' }, target: 'all' },
-];
-
-/**
  * Each replica crashes when it reaches the point itself, so that none is left to repair the others.
  */
 export const everyReplica: Generate = (random, { anchor, nodes, fault = crash(random) }) =>
@@ -45,10 +36,6 @@ export const victimLeads: Generate = (random, { anchor, fault = crash(random), .
   crashAt(anchor, fault),
   ...promote(random, afterwards(anchor, 1.5 * space.t), space),
 ];
-
-/** Without a crash, which would replace the state that the node has just installed in memory. */
-export const leadAfterCatchUp: Generate = (random, { anchor, ...space }) =>
-  promote(random, afterwards(anchor, space.t), space);
 
 /** All nodes crash, and the victim returns with no more of them than a quorum needs. */
 export const quorumReturns: Generate = (

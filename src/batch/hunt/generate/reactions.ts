@@ -5,18 +5,16 @@
 
 import type { Fault } from '#nemesis/index';
 import type { FaultSpec } from '#nemesis/schedule/schedule';
-import { pick, type Random, shuffle } from '#packages/core/random/random';
+import { type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import {
   type Anchor,
   afterwards,
   between,
-  crashKinds,
   logUniform,
   type Placement,
   type Slot,
 } from './sequence.ts';
-import { allowedOf } from './space.ts';
 
 /** Faults that stop a node or change the cluster matter most at a precise moment. */
 function weightOf({ isGrave, onRequest, group }: Fault): number {
@@ -66,30 +64,4 @@ export function severalKinds(random: Random, placement: Placement): readonly Slo
     .flatMap((fault, i) =>
       singleFault(random, { ...placement, faults: [fault], anchor: afterwards(anchor, i * t) }),
     );
-}
-
-/**
- * Slows the disk or the links of the anchor's node, and restarts it once or twice while its writes
- * or messages are still in flight.
- */
-export function crashInFlight(random: Random, { anchor, ...space }: Placement): readonly Slot[] {
-  const slowMs = between(random, space.t / 3, 2 * space.t);
-  const slowdowns = allowedOf(
-    [
-      { kind: 'disk', mode: 'slow', fsyncMs: slowMs },
-      { kind: 'slow-link', direction: pick(random, ['in', 'out']), latencyMs: slowMs, jitterMs: 0 },
-    ],
-    space,
-  );
-  const count = 1 + random.below(2);
-  const restarts = Array.from({ length: count }, (_, i) => ({
-    ...afterwards(anchor, between(random, (i * slowMs) / 2, ((i + 1) * slowMs) / 2)),
-    for: logUniform(random, 1, slowMs / 8),
-    fault: pick(random, allowedOf(crashKinds, space)),
-  }));
-  if (slowdowns.length === 0) return restarts;
-  return [
-    { ...anchor, for: (count * slowMs) / 2 + 1, fault: pick(random, slowdowns) },
-    ...restarts,
-  ];
 }

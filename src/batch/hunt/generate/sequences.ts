@@ -24,9 +24,8 @@ const canDemote = (space: FaultSpace): boolean =>
 
 // biome-ignore format: one line per entry
 const table = {
-  'single-fault': { family: 'reaction', generate: reaction.singleFault, weight: 4 },
+  'single-fault': { family: 'reaction', generate: reaction.singleFault },
   'several-kinds': { family: 'reaction', generate: reaction.severalKinds, weight: 0 },
-  'crash-in-flight': { family: 'reaction', generate: reaction.crashInFlight, needs: [canCrash] },
 
   'successive-leaders': { family: 'election', generate: election.successiveLeaders, weight: 2 },
   'contested-commit': { family: 'election', generate: election.contestedCommit, needs: [election.seesElections], weight: 2 },
@@ -60,12 +59,10 @@ const table = {
   'disk-errors': { family: 'recovery', generate: recovery.diskErrors, needs: [has('disk')], weight: 0 },
   'disk-error-and-restart': { family: 'recovery', generate: recovery.diskErrorAndRestart, needs: [canCrash, has('disk')], weight: 0 },
 
-  'read-first': { family: 'exposure', generate: exposure.readFirst, weight: 2 },
   'every-replica': { family: 'exposure', generate: exposure.everyReplica, needs: [hasReplicas], weight: 4 },
   'victim-leads': { family: 'exposure', generate: exposure.victimLeads, needs: [canIsolate], weight: 3 },
   'quorum-returns': { family: 'exposure', generate: exposure.quorumReturns, needs: [canIsolate] },
   'second-restart': { family: 'exposure', generate: exposure.secondRestart, weight: 2 },
-  'lead-after-catch-up': { family: 'exposure', generate: exposure.leadAfterCatchUp, needs: [canIsolate], weight: 0 },
 } satisfies Record<string, FaultSequence>;
 
 export type SequenceName = keyof typeof table;
