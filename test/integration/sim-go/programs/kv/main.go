@@ -67,6 +67,10 @@ func (s *store) get(key string) string {
 func (s *store) put(key, value string) {
 	switch *bug {
 	case "panic":
+		// The sentinel's write would leave no operations to shrink.
+		if strings.HasSuffix(key, "k9999999") {
+			break
+		}
 		// net/http would recover a panic of the handler itself.
 		go func() { panic("planted") }()
 	case "race":
