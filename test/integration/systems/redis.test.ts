@@ -18,6 +18,9 @@ const isInstalled = spawnSync('redis-server', ['--version']).status === 0;
  */
 const outageMs = 12_000;
 
+/** Clients must find the primary before its outage, which takes seconds on a busy host. */
+const connectMs = 4000;
+
 describe('Redis with Sentinel', () => {
   const store = temporaryStore();
   after(() => store.remove());
@@ -29,8 +32,11 @@ describe('Redis with Sentinel', () => {
 
   async function failOver(fault, flags) {
     const file = join(store.path, 'outage.json');
-    writeFileSync(file, JSON.stringify([{ at: 500, for: outageMs, fault, target: 'leader' }]));
-    const schedule = ['--schedule', file, '--time', `${outageMs / 1000 + 3}`];
+    writeFileSync(
+      file,
+      JSON.stringify([{ at: connectMs, for: outageMs, fault, target: 'leader' }]),
+    );
+    const schedule = ['--schedule', file, '--time', `${(connectMs + outageMs) / 1000 + 3}`];
     const args = ['--nodes', '3', '--workload', 'set-full', ...schedule, ...flags];
     const run = await dissent(['test', 'redis', ...args, '--out', store.path, '--json']);
     const log = readFileSync(join(latest(store.path), 'nodes', 'n2', 'log'), 'utf8');
@@ -93,7 +99,7 @@ describe('Redis with Sentinel', () => {
   });
 
   it('loses acknowledged writes when its primary is isolated and a replica is promoted', async () => {
-    const lightLoad = ['--clients', '6', '--rate', '60', '--seed', '1'];
+    const lightLoad = ['--clients', '6', '--rate', '20', '--op-timeout', '5000', '--seed', '1'];
     const run = await failOver({ kind: 'partition', shape: 'isolate' }, lightLoad);
     assert.equal(run.exitCode, 1, String(run.stderr));
     const results = JSON.parse(String(run.stdout)) as Results;
