@@ -185,7 +185,8 @@ describe('a hunt on real processes', () => {
     const out = join(store.path, 'found');
     const args = ['hunt', 'raft', '--world', 'real', '--runs', '8', '--out', out, '--json'];
     const only = ['--workload', 'register', '--nemesis', 'partition', '--nodes', '3'];
-    const little = ['--runs-per-candidate', '1', '--shrink-budget', '5', '--workers', '1'];
+    // The budget is wall-clock time, and must hold a whole run of a cluster on a loaded machine.
+    const little = ['--runs-per-candidate', '1', '--shrink-budget', '30', '--workers', '1'];
     const hunt = await dissent([...args, ...only, ...little, ...staleReads]);
     assert.equal(hunt.exitCode, 1, String(hunt.stderr));
     const result = huntResultSchema.parse(JSON.parse(String(hunt.stdout)));
