@@ -76,6 +76,17 @@ describe('the crash point search', () => {
     assert.equal(crashPointSearchOf({ ...subject, nemesis: ['pause'] }, 'sim', {}), undefined);
   });
 
+  it('arms no other crash point while a node handles a failed call', async () => {
+    const { derived } = await searched(120, { of: { ...subject, nemesis: ['kill', 'disk'] } });
+    const arming = (isDisk) =>
+      derived
+        .map(({ schedule }) => schedule.map(({ sequence }) => sequence))
+        .filter((all) => all.includes('second-restart') && all.includes('failed-call') === isDisk)
+        .map((all) => all.includes('crash-point'));
+    assert.deepEqual(new Set(arming(true)), new Set([false]));
+    assert.ok(arming(false).includes(true));
+  });
+
   it('leaves each focus a test in any two rounds of seeds', async () => {
     const of = { system: 'etcd', workload: 'register' };
     const round = roundOf(of, 'sim');

@@ -80,7 +80,7 @@ const prefixOf = ({ spec, ms }: Route, t: number): readonly ScheduleEntry[] =>
     .map((entry) => ({ ...entry, for: Math.min(entry.for, Math.ceil(ms + t / 2 - entry.at)) }));
 
 export function deriveTest(random: Random, derivation: Derivation): TestSpec {
-  const { route, space, others, time } = derivation;
+  const { aim, route, space, others, time } = derivation;
   const { t } = space;
   const slots = aimedSlots(random, derivation);
   const last = slots.at(-1)?.sequence;
@@ -94,17 +94,19 @@ export function deriveTest(random: Random, derivation: Derivation): TestSpec {
     time === undefined
       ? Math.ceil(Math.max(exposedMs, isReal ? route.spec.time * 1000 : 0))
       : time * 1000;
+  // After a failed call there is no recovery yet, and a crash would preempt the node's reaction.
+  const interruptsRecovery = last === 'second-restart' && aim.kind !== 'disk';
   const times = isReal
     ? Array.from({ length: (endMs - exposedMs) / (3 * t) }, (_, i) => exposedMs + (3 * i + 1) * t)
-    : last === 'second-restart'
+    : interruptsRecovery
       ? [route.ms + 1, route.ms + 1]
       : [];
   const further = shuffle(random, others.slice(0, 4 * times.length))
     .slice(0, times.length)
-    .map((aim, i) => ({
+    .map((other, i) => ({
       ...crashAt(
-        { at: Math.ceil(times[i] ?? 0), on: aim.point.on, target: triggerTarget },
-        crashOf(random, aim),
+        { at: Math.ceil(times[i] ?? 0), on: other.point.on, target: triggerTarget },
+        crashOf(random, other),
       ),
       sequence: 'crash-point',
     }));
