@@ -69,6 +69,10 @@ export default class Reporter extends Mocha.reporters.Spec {
     super(runner, options);
     this.#output = options?.reporterOptions?.output ?? 'test-results.xml';
     runner.on('test end', (test) => this.#tests.push(test));
+    // The summary may follow only half an hour later, or never if the run is stopped.
+    runner.on('fail', (_test, error) =>
+      console.log(String(error.stack).slice(0, 2000).replace(/^/gm, '        ')),
+    );
     const addTime = ({ file, duration }: Mocha.Runnable): void => {
       if (!file) return;
       const name = relative('.', file);
