@@ -6,19 +6,26 @@ import { parentPort, Worker } from 'node:worker_threads';
 import { HarnessFailure } from '#packages/core/errors';
 import { skipBuilds } from '../adapter/build.ts';
 import { fromSentError, type SentError, toSentError } from '../run/execute/sent-error.ts';
+import { reapSimWorkers } from '../run/programs/worker.ts';
 
 /** A worker's reply to the message with a job. */
 export type Reply<Answer> =
   | { readonly kind: 'answer'; readonly answer: Answer }
   | { readonly kind: 'error'; readonly error: SentError };
 
+const stopRequest = 'stop';
+
+/** A busy thread may be in a simulation that never yields to its event loop. */
+const graceMs = { busy: 200, idle: 5000 };
+
 /** The worker's side: call it once in its module. */
 export function serveJobs(respond: (job: never) => Promise<unknown>): void {
   skipBuilds();
-  // The cache is otherwise written at exit, and a thread is terminated.
+  // The cache is otherwise written at exit, and a thread may be terminated.
   module.flushCompileCache();
   const send = (reply: Reply<unknown>): void => parentPort?.postMessage(reply);
   parentPort?.on('message', (job: unknown) => {
+    if (job === stopRequest) return void reapSimWorkers().then(() => process.exit());
     respond(job as never).then(
       (answer) => send({ kind: 'answer', answer }),
       (error: unknown) => send({ kind: 'error', error: toSentError(error, 'in a worker thread') }),
@@ -74,8 +81,15 @@ export class Pool<Job, Answer> implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closed = true;
-    await Promise.all(this.#all.map((worker) => worker.terminate()));
+    await Promise.all(this.#all.splice(0).map((worker) => this.#stop(worker)));
     for (const waiting of this.#queue.splice(0)) waiting.reject(new HarnessFailure('called off'));
+  }
+
+  async #stop(worker: Worker): Promise<void> {
+    const waitMs = this.#busy.has(worker) ? graceMs.busy : graceMs.idle;
+    using _ = setTimeout(() => void worker.terminate(), waitMs);
+    worker.postMessage(stopRequest);
+    await new Promise((resolve) => worker.once('exit', resolve));
   }
 
   #next(): void {

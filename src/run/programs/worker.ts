@@ -4,7 +4,7 @@
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
-import { addAbortListener } from 'node:events';
+import { addAbortListener, once } from 'node:events';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { HarnessFailure, Undecided } from '#packages/core/errors';
@@ -67,6 +67,18 @@ const fixedEnvironment = { TZ: 'UTC', LC_ALL: 'en_US.UTF-8' };
 
 const stderrCharacters = 20_000;
 
+const unreaped = new Set<ChildProcess>();
+
+/** A thread that ends without this leaves its workers as zombies until the process exits. */
+export async function reapSimWorkers(): Promise<void> {
+  await Promise.allSettled(
+    [...unreaped].map(async (child) => {
+      child.ref();
+      if (child.kill('SIGKILL')) await once(child, 'exit');
+    }),
+  );
+}
+
 export class SimWorker {
   /** Relative paths in jobs are resolved against it. */
   readonly cwd = process.cwd();
@@ -88,6 +100,8 @@ export class SimWorker {
       this.#stderr = (this.#stderr + text).slice(-stderrCharacters);
       if (inspectPort !== undefined) process.stderr.write(text);
     });
+    if (this.#child.pid !== undefined) unreaped.add(this.#child);
+    this.#child.on('exit', () => unreaped.delete(this.#child));
     this.#child.on('error', (error) => this.#onExit(error.message));
     this.#child.on('close', (code, signal) => this.#onExit(signal ?? `code ${code}`));
   }
