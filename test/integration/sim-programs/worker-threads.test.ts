@@ -17,7 +17,8 @@ describe('the worker threads of a hunt', () => {
     const system = await loadSystemFile('examples/systems/kv.yaml');
     const earlier = await zombies();
     const small = { nodes: 1, time: 1, rate: 20, workload: 'register', nemesis: [] };
-    await hunt({ system, ...small, runs: 1, workers: 1, out: out.path });
+    const { runs, valid } = await hunt({ system, ...small, runs: 1, workers: 1, out: out.path });
+    assert.deepEqual({ runs, valid }, { runs: 1, valid: true });
     // An abandoned process exits only once it has noticed the disconnection.
     await new Promise((resolve) => setTimeout(resolve, 1000));
     const added = (await zombies()).filter((line) => !earlier.includes(line));
