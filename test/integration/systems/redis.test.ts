@@ -31,6 +31,22 @@ describe('Redis with Sentinel', () => {
     skip(this, 'needs Linux and redis-server (Debian: apt-get install redis-server)');
   });
 
+  const latestHistory = () =>
+    readFileSync(join(latest(store.path), 'history.jsonl'), 'utf8')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+
+  /** Whether n1 acknowledged a write that began after its partition was installed. */
+  function hasIsolatedWrite() {
+    const history = latestHistory();
+    const adds = history
+      .slice(history.findLastIndex(({ f }) => f === 'partition'))
+      .filter(({ f }) => f === 'add');
+    const begun = new Set(adds.filter(({ type }) => type === 'invoke').map(({ value }) => value));
+    return adds.some(({ type, node, value }) => type === 'ok' && node === 'n1' && begun.has(value));
+  }
+
   async function failOver(fault, flags) {
     const file = join(store.path, 'outage.json');
     writeFileSync(
@@ -92,10 +108,7 @@ describe('Redis with Sentinel', () => {
     const run = await failOver('kill', ['--rate', '30']);
     // Replication is asynchronous, so the kill itself may lose a write.
     assert.ok(run.exitCode === 0 || run.exitCode === 1, String(run.stderr));
-    const history = readFileSync(join(latest(store.path), 'history.jsonl'), 'utf8')
-      .trim()
-      .split('\n')
-      .map((line) => JSON.parse(line));
+    const history = latestHistory();
     const healed = history.findIndex(({ f }) => f === 'heal-kill');
     const served = history
       .slice(healed)
@@ -109,7 +122,11 @@ describe('Redis with Sentinel', () => {
 
   it('loses acknowledged writes when its primary is isolated and a replica is promoted', async () => {
     const lightLoad = ['--clients', '6', '--rate', '20', '--op-timeout', '5000', '--seed', '1'];
-    const run = await failOver({ kind: 'partition', shape: 'isolate' }, lightLoad);
+    const isolate = () => failOver({ kind: 'partition', shape: 'isolate' }, lightLoad);
+    let run = await isolate();
+    // A busy host may stall the clients until the failover, and then there is no write to lose.
+    for (let left = 2; left > 0 && !hasIsolatedWrite(); left -= 1) run = await isolate();
+    assert.ok(hasIsolatedWrite(), String(run.stderr));
     assert.equal(run.exitCode, 1, String(run.stderr));
     const results = JSON.parse(String(run.stdout)) as Results;
     assert.deepEqual(

@@ -18,8 +18,15 @@ int main(int argc, char **argv) {
   if (is("overflow")) count = 2147483647 + argc;
   if (is("race")) {
     pthread_t thread;
-    pthread_create(&thread, nullptr, add, nullptr);
-    for (int i = 0; i < 1000000; i++) add(nullptr);
+    // The sanitizer can miss simultaneous accesses. A relaxed flag orders them without synchronizing.
+    static int done;
+    pthread_create(&thread, nullptr, [](void *) -> void * {
+      add(nullptr);
+      __atomic_store_n(&done, 1, __ATOMIC_RELAXED);
+      return nullptr;
+    }, nullptr);
+    while (!__atomic_load_n(&done, __ATOMIC_RELAXED)) sched_yield();
+    add(nullptr);
     pthread_join(thread, nullptr);
   }
 }
