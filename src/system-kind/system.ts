@@ -211,6 +211,8 @@ export interface SystemDescription<Options> {
   readonly file?: string;
   /** Whether Dissent provides the network, disk and clock of a user's algorithm. */
   readonly isStepped?: true;
+  /** For stepped nodes: hunts may neither reorder nor duplicate their messages. */
+  readonly needsFifo?: boolean;
   /** Whether each of its clients is a process. */
   readonly hasClientProgram?: boolean;
   /** Replace the defaults of a test. */

@@ -13,6 +13,7 @@ import (
 )
 
 // Node is one incarnation of a node. With WriteAsync, it also needs a method Synced().
+// An optional Flush() is called after each batch of its inputs.
 type Node interface {
 	Tick()
 	Receive(from string, body json.RawMessage)
@@ -174,17 +175,22 @@ func Serve(start func(*IO, Start) Node) {
 			return
 		}
 		steppedEffects = append(steppedEffects[:0], '[')
-		for _, input := range Decode[[]steppedInput](line) {
+		inputs := Decode[[]steppedInput](line)
+		last := map[string]int{}
+		for i, input := range inputs {
+			last[input.Node] = i
+		}
+		for i, input := range inputs {
 			if input.Type == "start" {
 				nodes[input.Node] = &IO{Name: input.Node, pending: map[uint64]bool{}}
 			}
-			nodes[input.Node].step(input, start)
+			nodes[input.Node].step(input, start, i == last[input.Node])
 		}
 		Must(output.Write(append(steppedEffects, "]\n"...)))
 	}
 }
 
-func (io *IO) step(input steppedInput, start func(*IO, Start) Node) {
+func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool) {
 	defer func() {
 		if reason := recover(); reason != nil {
 			// Without the frames of this handler.
@@ -211,6 +217,9 @@ func (io *IO) step(input steppedInput, start func(*IO, Start) Node) {
 		io.node.Request(request)
 	case input.Type == "synced":
 		io.node.(interface{ Synced() }).Synced()
+	}
+	if node, ok := io.node.(interface{ Flush() }); ok && isLast {
+		node.Flush()
 	}
 }
 

@@ -2,7 +2,7 @@ name: etcd-raft
 build: go build -o etcd-raft .
 stepped:
   command: ./etcd-raft
-  operations: [read, write, cas, delete, add, append, transfer, membership]
+  operations: [read, write, cas, delete, add, append, transfer, membership, learners, rejoin]
 electionTimeoutMs: 1000 # ten ticks
 events: { messages: etcd }
 options: { snapshotEvery: 1000, batchBytes: 65536, preVote: false }

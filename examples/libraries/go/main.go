@@ -72,10 +72,17 @@ func (n *node) setMembers(members pb.ConfState) {
 	n.Members(names)
 }
 
-func (n *node) Tick()                                  { n.raft.Tick(); n.advance() }
-func (n *node) Receive(_ string, body json.RawMessage) { _ = n.raft.Step(decode(body)); n.advance() }
+func (n *node) Tick() { n.raft.Tick() }
+func (n *node) Receive(from string, body json.RawMessage) {
+	m := decode(body)
+	// The library ignores a stale candidate. One that this node does not know may never learn its term.
+	if s, _, _ := n.log.InitialState(); m.Type == pb.MsgVote && m.Term < s.Term && !slices.Contains(n.members.Voters, m.From) {
+		n.Send(from, Must((&pb.Message{Type: pb.MsgVoteResp, From: m.To, To: m.From, Term: s.Term, Reject: true}).Marshal()))
+	}
+	_ = n.raft.Step(m)
+}
 
-var changes = map[string]pb.ConfChangeType{"add-member": pb.ConfChangeAddNode, "remove-member": pb.ConfChangeRemoveNode}
+var changes = map[string]pb.ConfChangeType{"add-member": pb.ConfChangeAddNode, "remove-member": pb.ConfChangeRemoveNode, "demote-member": pb.ConfChangeAddLearnerNode}
 
 func (n *node) Request(r Request) {
 	if status := n.raft.BasicStatus(); status.RaftState != raft.StateLeader {
@@ -90,10 +97,9 @@ func (n *node) Request(r Request) {
 	} else if n.raft.Propose(Encode(r)) != nil {
 		n.Refuse(r.ID, "")
 	}
-	n.advance()
 }
 
-func (n *node) advance() {
+func (n *node) Flush() {
 	for n.raft.HasReady() {
 		ready, s := n.raft.Ready(), n.raft.BasicStatus()
 		if !raft.IsEmptyHardState(ready.HardState) || len(ready.Entries)+len(ready.CommittedEntries) > 0 {

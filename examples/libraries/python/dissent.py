@@ -1,7 +1,7 @@
 """The glue between Dissent and a stepped node, for version 1 of docs/stepped-nodes.md.
 
 It needs no edits. A node has the methods tick(), receive(sender, body) and request(request), and
-with write_async also synced().
+with write_async also synced(). An optional flush() is called after each batch of its inputs.
 """
 
 import json
@@ -112,7 +112,7 @@ def _step(running: dict, start, given: dict) -> None:
             node.receive(given["from"], given["body"])
         elif kind == "request":
             node.request(given["body"])
-        else:
+        elif kind != "flush" or hasattr(node, kind):
             getattr(node, kind)()
     except Exception:
         running.pop(name, None)
@@ -124,7 +124,9 @@ def serve(start) -> None:
     output, sys.stdout = sys.stdout, sys.stderr
     running = {}
     for line in sys.stdin.buffer:
-        for given in json.loads(line):
+        inputs = json.loads(line)
+        flushes = {given["node"]: {**given, "type": "flush"} for given in inputs}
+        for given in [*inputs, *flushes.values()]:
             _step(running, start, given)
         output.write(f"[{','.join(_effects)}]\n")
         output.flush()

@@ -2,6 +2,7 @@ name: omnipaxos
 build: cargo build
 stepped:
   command: target/debug/omni-paxos
+  fifo: true
   operations: [read, write, cas, delete, add, append]
 electionTimeoutMs: 1000 # ten ticks
 options: { batch: 1 }

@@ -10,6 +10,8 @@ export interface Node<Message> {
   request(request: Request): unknown;
   /** Called once for each `writeAsync`, in order. */
   synced?(): unknown;
+  /** Called after each batch of the node's inputs. */
+  flush?(): unknown;
 }
 
 export interface Start<Stored> {
@@ -138,7 +140,7 @@ export class Store {
 
 type Input<Message, Stored> = { readonly node: string; readonly now: number } & (
   | (Start<Stored> & { readonly type: 'start'; readonly version: number })
-  | { readonly type: 'tick' | 'synced' }
+  | { readonly type: 'tick' | 'synced' | 'flush' }
   | { readonly type: 'message'; readonly from: string; readonly body: Message }
   | { readonly type: 'request'; readonly body: Request }
 );
@@ -158,7 +160,10 @@ export function serve<Message, Stored>(
     return running.set(input.node, { io, node: await start(io, input) });
   }
   return async (inputs) => {
-    for (const input of inputs) {
+    const flushes = new Map(
+      inputs.map(({ node, now }) => [node, { type: 'flush', node, now } as const]),
+    );
+    for (const input of [...inputs, ...flushes.values()]) {
       try {
         await step(input);
       } catch (error) {

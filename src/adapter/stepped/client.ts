@@ -87,7 +87,10 @@ export function clientSideOf(
   { operations = ['read', 'write'] }: Stepped,
   access: Access,
   timeoutMsOf: (at: At) => number,
-): Pick<System, 'connect' | 'transfer' | 'add' | 'remove' | 'members'> {
+): Pick<
+  System,
+  'connect' | 'transfer' | 'add' | 'remove' | 'members' | 'demote' | 'promote' | 'rejoin'
+> {
   const connect = connector(access);
   const operate = async (at: At | undefined, f: string, { node }: At): Promise<void> => {
     if (at === undefined) throw new Error('no other member is running');
@@ -110,6 +113,13 @@ export function clientSideOf(
         if (configuration === undefined) throw new Error('it has returned no `members` effect');
         return configuration.members;
       },
+    }),
+    ...(operations.includes('learners') && {
+      demote: (at, leader) => operate(leader, 'demote-member', at),
+      promote: (at, leader) => operate(leader, 'add-member', at),
+    }),
+    ...(operations.includes('rejoin') && {
+      rejoin: (at, leader) => operate(leader, 'add-member', at),
     }),
   };
 }

@@ -35,6 +35,7 @@ export interface SteppedSystem {
   readonly system: System;
   readonly file: string;
   readonly program: Program;
+  readonly needsFifo: boolean;
   settings(options: Options): SimProgram;
   clientSide(access: Access): ReturnType<typeof clientSideOf>;
 }
@@ -118,7 +119,7 @@ export function steppedSystem(value: unknown, file: string): SteppedSystem {
     ...serverOf(program, settings),
     ...clientSide(realAccess),
   };
-  return { system, file, program, settings, clientSide };
+  return { system, file, program, needsFifo: stepped.fifo === true, settings, clientSide };
 }
 
 export function steppedKind(stepped: SteppedSystem, file: string): SystemKind {
@@ -127,6 +128,7 @@ export function steppedKind(stepped: SteppedSystem, file: string): SystemKind {
   return {
     ...kind,
     isStepped: true,
+    needsFifo: stepped.needsFifo,
     endsWithNode: true,
     faults: shippedKinds.filter((one) => !ofDissentsIo.includes(one)),
     simulation: {

@@ -15,12 +15,15 @@ const operations = [
   'append',
   'transfer',
   'membership',
+  'learners',
+  'rejoin',
 ] as const;
 
 export interface Stepped {
   readonly command?: string | readonly (string | number)[];
   readonly module?: string;
   readonly tickMs?: number;
+  readonly fifo?: boolean;
   readonly operations?: readonly (typeof operations)[number][];
 }
 
@@ -57,11 +60,20 @@ export const steppedSchema = fieldsOf(
       command: systemData.decoder,
       module: allowed(z.string().regex(/\.[cm]?[jt]s$/), 'a TypeScript or JavaScript file'),
       tickMs: allowed(z.number().min(10).max(60_000), 'a number from 10 to 60000'),
+      fifo: allowed(z.boolean(), 'true or false'),
       operations: allowed(z.array(z.enum(operations)), `a list out of ${operations.join(', ')}`),
-    }).refine(
-      ({ command, module }) => (command === undefined) !== (module === undefined),
-      'either `command` or `module`',
-    ),
+    })
+      .refine(
+        ({ command, module }) => (command === undefined) !== (module === undefined),
+        'either `command` or `module`',
+      )
+      .refine(
+        ({ operations: given }) =>
+          !Array.isArray(given) ||
+          given.includes('membership') ||
+          !given.some((one) => one === 'learners' || one === 'rejoin'),
+        '`membership` beside `learners` or `rejoin`',
+      ),
     hunt: huntData,
     logs: fieldsOf(logPatternFields),
     consistencyModel: allowed(z.string(), 'the name of a model'),

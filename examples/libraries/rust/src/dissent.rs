@@ -17,6 +17,8 @@ pub trait Node {
     fn request(&mut self, io: &mut Io, request: Request);
     /// Called once for each `write_async`, in order.
     fn synced(&mut self, _io: &mut Io) {}
+    /// Called after each batch of the node's inputs.
+    fn flush(&mut self, _io: &mut Io) {}
 }
 
 pub struct Start {
@@ -218,7 +220,15 @@ pub fn serve<N: Node>(mut start: impl FnMut(&mut Io, Start) -> N) {
     let mut nodes = BTreeMap::<String, (Io, Option<N>)>::new();
     for line in stdin().lines().map_while(Result::ok) {
         let mut effects = Vec::new();
-        for input in parse::<Vec<Input>>(line) {
+        let mut inputs = parse::<Vec<Input>>(line);
+        let clocks: BTreeMap<_, _> = inputs.iter().map(|input| (input.node.clone(), input.now)).collect();
+        inputs.extend(clocks.into_iter().map(|(node, now)| Input {
+            r#type: "flush".into(),
+            node,
+            now,
+            ..Input::default()
+        }));
+        for input in inputs {
             let (io, node) = nodes.entry(input.node.clone()).or_default();
             if catch_unwind(AssertUnwindSafe(|| step(io, node, input, &mut start))).is_err() {
                 io.emit("panic", &[("text", encode(LAST_PANIC.take()))]);
@@ -249,6 +259,7 @@ fn step<N: Node>(io: &mut Io, node: &mut Option<N>, input: Input, start: impl Fn
             node.request(io, request);
         }
         ("synced", Some(node)) => node.synced(io),
+        ("flush", Some(node)) => node.flush(io),
         _ => {}
     }
 }

@@ -42,13 +42,12 @@ fn start(io: &mut Io, Start { nodes, records, options, .. }: Start) -> Replica {
 }
 
 impl Node for Replica {
-    fn tick(&mut self, io: &mut Io) {
+    fn tick(&mut self, _io: &mut Io) {
         self.node.tick();
-        self.advance(io);
     }
 
     /// The library needs FIFO links, and must be told where they have lost messages.
-    fn receive(&mut self, io: &mut Io, from: &str, body: Value) {
+    fn receive(&mut self, _io: &mut Io, from: &str, body: Value) {
         let (sequence, (_, last)) = (decode(&body["sequence"]), self.links.entry(number(from)).or_default());
         if *last > 0 && *last + 1 < sequence {
             self.node.reconnected(number(from));
@@ -56,21 +55,17 @@ impl Node for Replica {
         if *last < sequence {
             *last = sequence;
             self.node.handle_incoming(decode(&body["message"]));
-            self.advance(io);
         }
     }
 
     fn request(&mut self, io: &mut Io, request: Request) {
         match self.node.get_current_leader() {
             Some((leader, true)) if name(leader) == io.name => self.node.append(request).unwrap(),
-            other => io.refuse(request.id, other.map(|(leader, _)| name(leader))),
+            other => io.refuse(request.id, other.and_then(|(leader, is_synced)| is_synced.then(|| name(leader)))),
         }
-        self.advance(io);
     }
-}
 
-impl Replica {
-    fn advance(&mut self, io: &mut Io) {
+    fn flush(&mut self, io: &mut Io) {
         self.disk.0.borrow_mut().save(io);
         let (ballot, mut messages) = (self.node.get_promise(), Vec::new());
         let leads = self.node.get_current_leader() == Some((number(&io.name), true));

@@ -4,7 +4,7 @@ mod dissent;
 use base64::{prelude::BASE64_STANDARD as BASE64, Engine};
 use dissent::{decode, encode, name, number, parse, Io, Node, Request, Start, Store, Value};
 use protobuf::Message as Protobuf;
-use raft::{prelude::*, storage::MemStorage, StateRole::Leader};
+use raft::{prelude::MessageType::*, prelude::*, storage::MemStorage, Error::StepPeerNotFound, StateRole::Leader};
 
 struct Replica {
     node: RawNode<MemStorage>,
@@ -50,14 +50,18 @@ fn load(log: &MemStorage, store: &mut Store, mut record: Message) {
 }
 
 impl Node for Replica {
-    fn tick(&mut self, io: &mut Io) {
+    fn tick(&mut self, _io: &mut Io) {
         self.node.tick();
-        self.advance(io);
     }
 
-    fn receive(&mut self, io: &mut Io, _from: &str, body: Value) {
-        let _ = self.node.step(unpack(&body));
-        self.advance(io);
+    fn receive(&mut self, _io: &mut Io, _from: &str, body: Value) {
+        let (m, RaftState { hard_state, conf_state }) = (unpack(&body), self.node.store().initial_state().unwrap());
+        // The library ignores a stale candidate. One that this node does not know may never learn its term.
+        if m.msg_type == MsgRequestVote && m.term < hard_state.term && !conf_state.voters.contains(&m.from) {
+            let vote = Message { msg_type: MsgRequestVoteResponse, from: m.to, to: m.from, ..Message::new() };
+            self.node.raft.msgs.push(Message { term: hard_state.term, reject: true, ..vote });
+        }
+        self.node.step(m).unwrap_or_else(|error| assert_eq!(error, StepPeerNotFound));
     }
 
     fn request(&mut self, io: &mut Io, r: Request) {
@@ -66,33 +70,16 @@ impl Node for Replica {
             _ if self.node.raft.state != Leader => io.refuse(r.id, Some(name(self.node.raft.leader_id))),
             "transfer" => io.respond(r.id, self.node.transfer_leader(number(&r.node))),
             "add-member" => drop(self.node.propose_conf_change(vec![], change(ConfChangeType::AddNode))),
+            "demote-member" => drop(self.node.propose_conf_change(vec![], change(ConfChangeType::AddLearnerNode))),
             "remove-member" => drop(self.node.propose_conf_change(vec![], change(ConfChangeType::RemoveNode))),
             // The library drops reads until the leader has committed an entry of its term.
             "read" if !self.node.raft.commit_to_current_term() => io.refuse(r.id, None),
             "read" => self.node.read_index(encode(&r).into()),
             _ => self.node.propose(vec![], encode(&r).into()).unwrap_or_else(|_| io.refuse(r.id, None)),
         }
-        self.advance(io);
-    }
-}
-
-impl Replica {
-    fn save(&mut self, io: &mut Io, snapshot: Snapshot, entries: Vec<Entry>) {
-        let write = if snapshot.is_empty() { Io::write } else { Io::replace };
-        let context = self.node.raft.hard_state().write_to_bytes().unwrap().into();
-        let record = Message { context, snapshot: Some(snapshot).into(), entries: entries.into(), ..Message::new() };
-        write(io, BASE64.encode(record.write_to_bytes().unwrap()));
-        load(self.node.store(), &mut self.store, record);
     }
 
-    fn snapshot(&self) -> Snapshot {
-        let (index, term) = (self.applied, self.node.store().term(self.applied).unwrap());
-        let conf_state = Some(self.node.store().initial_state().unwrap().conf_state).into();
-        let metadata = Some(SnapshotMetadata { index, term, conf_state, ..Default::default() }).into();
-        Snapshot { data: encode(&self.store).into(), metadata, ..Snapshot::new() }
-    }
-
-    fn advance(&mut self, io: &mut Io) {
+    fn flush(&mut self, io: &mut Io) {
         while self.node.has_ready() {
             let mut ready = self.node.ready();
             if ready.must_sync() {
@@ -120,6 +107,23 @@ impl Replica {
                 io.send(&name(message.to), BASE64.encode(message.write_to_bytes().unwrap()));
             }
         }
+    }
+}
+
+impl Replica {
+    fn save(&mut self, io: &mut Io, snapshot: Snapshot, entries: Vec<Entry>) {
+        let write = if snapshot.is_empty() { Io::write } else { Io::replace };
+        let context = self.node.raft.hard_state().write_to_bytes().unwrap().into();
+        let record = Message { context, snapshot: Some(snapshot).into(), entries: entries.into(), ..Message::new() };
+        write(io, BASE64.encode(record.write_to_bytes().unwrap()));
+        load(self.node.store(), &mut self.store, record);
+    }
+
+    fn snapshot(&self) -> Snapshot {
+        let (index, term) = (self.applied, self.node.store().term(self.applied).unwrap());
+        let conf_state = Some(self.node.store().initial_state().unwrap().conf_state).into();
+        let metadata = Some(SnapshotMetadata { index, term, conf_state, ..Default::default() }).into();
+        Snapshot { data: encode(&self.store).into(), metadata, ..Snapshot::new() }
     }
 
     fn apply(&mut self, io: &mut Io, entry: &Entry) {
