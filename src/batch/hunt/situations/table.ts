@@ -106,7 +106,7 @@ const table = {
       workload: 'sensitive',
       finalChecks: { replication: 1 },
     },
-    turns: { own: 18, stepped: 320, shipped: 3, real: 3 },
+    turns: { own: 18, stepped: 200, shipped: 3, real: 3 },
     sign: is.some(is.of('partition'), is.onLeader, is.duringWrite()),
   },
   operations: {
@@ -117,7 +117,7 @@ const table = {
       workload: 'sensitive',
       finalChecks: { replication: 1, transfers: 1, reconfiguration: 3, pauses: 5 },
     },
-    turns: { own: 12, stepped: 80, real: 2 },
+    turns: { own: 12, stepped: 200, real: 2 },
   },
   // A comparison of the replicas shows an entry that was skipped or applied twice.
   maintenance: {
