@@ -130,6 +130,10 @@ describe('a stepped node', () => {
     const load = (more) => () => steppedSystem({ name: 'x', ...more }, 'x.yaml');
     assert.throws(load({ stepped: {} }), /either `command` or `module`/);
     assert.throws(load({ stepped: { command: 'x', operations: ['put'] } }), /read, write, cas/);
+    assert.throws(
+      load({ stepped: { command: 'x', operations: ['rejoin'] } }),
+      /`membership` beside/,
+    );
     assert.throws(load({ stepped: { command: 'x' }, client: {} }), /client/);
   });
 

@@ -1,6 +1,6 @@
 /**
- * Faults in rounds. Each connects another majority, and makes one of its nodes time out. Independent
- * faults at this rate would leave the cluster without a leader for most of the test.
+ * Faults in rounds. Each connects another majority, and makes one of its nodes time out.
+ * Independent faults at this rate would leave the cluster without a leader for most of the test.
  */
 
 import { pick, type Random, shuffle } from '#packages/core/random/random';

@@ -49,6 +49,23 @@ describe('simulated stepped nodes', () => {
     assert.match(await dissent(`${test} --schedule s.json`, 3), /did not recover/);
   });
 
+  it('may ignore a leader below their Paxos promise, but not when a quorum needs them', async () => {
+    const { edit, dissent, schedule } = project('typescript');
+    schedule({ at: 600, for: 10, target: 'follower', fault: { kind: 'kill' } });
+    const stuck =
+      "if (records[0]) this.tick = this.receive = () => io.role('follower', this.term);";
+    edit('raft.ts', 'for (const record of records)', `${stuck} $&`);
+    const run = () => dissent(`${test} --schedule s.json --final-checks replication`, 3);
+    edit(
+      'dissent.yaml',
+      /^events:[\s\S]*/m,
+      'events: { messages: { prepare: { type: RequestVote, ballot: term }, promise: { type: Vote, ballot: term } } }',
+    );
+    assert.match(await run(), /neither stored nor applied/);
+    edit('raft.ts', "io.role('follower', this.term)", "io.role('follower', 999)");
+    assert.match(await run(), /kept failing.*paused/);
+  });
+
   it('get a proposed mapping', async () => {
     const { edit, dissent } = project('typescript');
     edit('dissent.yaml', /^events:[\s\S]*/m, '');
@@ -58,19 +75,28 @@ describe('simulated stepped nodes', () => {
   it("change the members of etcd's Raft, and repeat its random timeouts", async function () {
     needGo(this);
     const { dissent, schedule } = project('go');
+    const changes = ['replace', 'demote', 'restore', 'remove', 'restore'];
     schedule(
-      ...[{ kind: 'transfer' }, { kind: 'membership', change: 'replace' }].map((fault, i) => ({
-        at: 100 + 400 * i,
-        for: 100,
-        target: 'follower',
-        fault,
-      })),
+      ...[{ kind: 'transfer' }, ...changes.map((change) => ({ kind: 'membership', change }))].map(
+        (fault, i) => ({
+          at: 100 + 1200 * i,
+          for: 100,
+          target: 'follower',
+          fault,
+        }),
+      ),
     );
     const run = async () =>
-      JSON.parse(/^\{[\s\S]*\}/m.exec(await dissent(`${test} --schedule s.json --json`))[0]);
+      JSON.parse(
+        /^\{[\s\S]*\}/m.exec(
+          await dissent(`test --seed 1 --nodes 3 --time 8 --rate 4 --schedule s.json --json`),
+        )[0],
+      );
     const [first, second] = [await run(), await run()];
     assert.match(first.traceHash, /^\w{16}$/);
     assert.equal(second.traceHash, first.traceHash);
+    const outcomes = first.faults.map(({ outcome }) => outcome.kind);
+    assert.deepEqual(outcomes, Array(1 + changes.length).fill('installed'));
     const tested = first.claims.filter((one) => one.observation.kind === 'observed');
     for (const name of ['transfer', 'membership', 'commit-quorum'])
       assert.ok(
@@ -119,6 +145,18 @@ describe('the glue that init writes', () => {
     it(`reports a panic with its place, in ${language}`, async () => {
       const { dissent } = await starter(language, panic);
       assert.match(await dissent(test, 1), new RegExp(`✗ .*n1.*boom.*${file}`));
+    });
+  }
+
+  // The Go example does all its work there.
+  for (const [language, hook] of [
+    ['typescript', ['tick() {', 'flush() { throw new Error("flushed"); }, $&']],
+    ['python', ['def tick', 'def flush(self): raise ValueError("flushed")\n    $&']],
+  ]) {
+    it(`calls flush, in ${language}`, async () => {
+      const { dissent, edit } = await starter(language);
+      edit(`dissent-node/${starters[language][0]}`, ...hook);
+      assert.match(await dissent(test, 1), /✗ .*flushed/);
     });
   }
 
