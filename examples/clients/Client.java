@@ -2,6 +2,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.*;
 import java.net.*;
+import java.util.Map;
 import java.util.regex.*;
 
 /** A Dissent client: one JSON operation per line on stdin, one outcome per line on stdout. Adapt execute to your service. */
@@ -10,16 +11,17 @@ public class Client {
   static String execute(String address, String f, String key, String value) throws IOException {
     URL url = URI.create("http://" + address + "/kv/" + URLEncoder.encode(key, UTF_8).replace("+", "%20")).toURL();
     HttpURLConnection request = (HttpURLConnection) url.openConnection();
-    if (f.equals("write")) {
-      request.setRequestMethod("PUT");
+    if (!f.equals("read")) {
+      byte[] bytes = (f.equals("write") ? value : "").getBytes(UTF_8);
+      request.setRequestMethod(Map.of("write", "PUT", "delete", "DELETE").get(f));
       request.setDoOutput(true);
-      request.setFixedLengthStreamingMode(value.getBytes(UTF_8).length); // Turns off retries, which could write twice.
-      try (OutputStream body = request.getOutputStream()) { body.write(value.getBytes(UTF_8)); }
+      request.setFixedLengthStreamingMode(bytes.length); // Turns off retries, which could write twice.
+      try (OutputStream body = request.getOutputStream()) { body.write(bytes); }
     }
     int status = request.getResponseCode();
     String error = "\"error\":\"status " + status + "\"";
     if (status == 421 || status == 503) return "{\"type\":\"fail\",\"retry\":true," + error + "}"; // Not executed.
-    if (status == 404 && f.equals("read")) return "{\"type\":\"ok\",\"value\":null}";
+    if (status == 404 && !f.equals("write")) return "{\"type\":\"ok\",\"value\":null}";
     if (status / 100 != 2) return "{\"type\":\"info\"," + error + "}"; // It may have taken effect.
     String body = new String(request.getInputStream().readAllBytes(), UTF_8).trim();
     return "{\"type\":\"ok\",\"value\":" + (f.equals("read") ? body : "null") + "}";

@@ -20,7 +20,10 @@ type outcome = map[string]any
 var client = http.Client{Transport: &http.Transport{}} // Ignores HTTP_PROXY.
 
 func execute(op operation) outcome {
-	method := map[string]string{"read": "GET", "write": "PUT"}[op.F]
+	method := map[string]string{"read": "GET", "write": "PUT", "delete": "DELETE"}[op.F]
+	if op.F == "delete" {
+		op.Value = nil
+	}
 	address := "http://" + os.Args[1] + ":" + os.Args[2] + "/kv/" + url.PathEscape(op.Key)
 	request, _ := http.NewRequest(method, address, bytes.NewReader(op.Value))
 	response, err := client.Do(request)
@@ -32,7 +35,7 @@ func execute(op operation) outcome {
 	switch status := response.StatusCode; {
 	case status == 421 || status == 503: // Not executed, so another node may be tried.
 		return outcome{"type": "fail", "error": response.Status, "retry": true}
-	case status == 404 && op.F == "read", status < 300 && op.F == "write":
+	case status == 404 && op.F != "write", status < 300 && op.F != "read":
 		return outcome{"type": "ok", "value": nil}
 	case status < 300 && err == nil && json.Valid(body):
 		return outcome{"type": "ok", "value": json.RawMessage(body)}

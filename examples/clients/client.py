@@ -4,18 +4,19 @@ import json
 import sys
 from urllib.parse import quote
 
+METHODS = {"read": "GET", "write": "PUT", "delete": "DELETE"}
 server = http.client.HTTPConnection(sys.argv[1], int(sys.argv[2]))
 
 
 def execute(op):
     is_read = op["f"] == "read"
-    body = None if is_read else json.dumps(op["value"]).encode()
-    server.request("GET" if is_read else "PUT", "/kv/" + quote(op["key"], safe=""), body)
+    body = json.dumps(op["value"]).encode() if op["f"] == "write" else None
+    server.request(METHODS[op["f"]], "/kv/" + quote(op["key"], safe=""), body)
     response = server.getresponse()
     text = response.read().decode()
     if response.status in (421, 503):  # Not executed, so another node may be tried.
         return {"type": "fail", "error": text, "retry": True}
-    if response.status == 404 and is_read:
+    if response.status == 404 and op["f"] != "write":
         return {"type": "ok", "value": None}
     if response.status >= 300:  # It may have taken effect.
         return {"type": "info", "error": text}

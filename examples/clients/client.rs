@@ -5,7 +5,12 @@ type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
 /// `value` is JSON.
 fn execute(address: &str, f: &str, key: &str, value: &str) -> Result<String> {
-    let method = if f == "read" { "GET" } else { "PUT" };
+    let (method, value) = match f {
+        "read" => ("GET", ""),
+        "write" => ("PUT", value),
+        "delete" => ("DELETE", ""),
+        _ => return Err(format!("unknown operation: {f}").into()),
+    };
     let path: String = key.bytes().map(|byte| format!("%{byte:02X}")).collect();
     let request = format!("{method} /kv/{path} HTTP/1.0\r\nContent-Length: {}\r\n\r\n{value}", value.len());
     let mut server = std::net::TcpStream::connect(address)?;
@@ -16,7 +21,7 @@ fn execute(address: &str, f: &str, key: &str, value: &str) -> Result<String> {
     Ok(match (head[9..12].parse::<u16>()?, f) {
         // Not executed, so another node may be tried.
         (status @ (421 | 503), _) => format!(r#"{{"type":"fail","error":"status {status}","retry":true}}"#),
-        (404, "read") | (200..=299, "write") => r#"{"type":"ok","value":null}"#.to_string(),
+        (404, "read" | "delete") | (200..=299, "write" | "delete") => r#"{"type":"ok","value":null}"#.to_string(),
         (200, _) if !body.is_empty() => format!(r#"{{"type":"ok","value":{}}}"#, body.trim()),
         // It may have taken effect.
         (status, _) => format!(r#"{{"type":"info","error":"status {status}"}}"#),

@@ -7,7 +7,7 @@
  *
  * It listens on --host, by default 127.0.0.1.
  *
- *     GET /kv/KEY   PUT /kv/KEY   POST /kv/KEY {"from": ..., "to": ...}   GET /status
+ *     GET, PUT or DELETE /kv/KEY   POST /kv/KEY {"from": ..., "to": ...}   GET /status
  *     421 or 503: definite failure.   409: precondition failed.   500: indeterminate.
  */
 
@@ -166,6 +166,7 @@ setInterval(async () => {
 const changes = {
   GET: () => (value) => value,
   PUT: (value) => () => value,
+  DELETE: () => () => null,
   POST:
     ({ from, to }) =>
     (value) =>

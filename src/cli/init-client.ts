@@ -7,7 +7,7 @@ import { BadInput } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
 import { exampleFile } from '../batch/example-file.ts';
 import type { Project } from './draft/inspect.ts';
-import { lineOf } from './draft/text.ts';
+import { deleteLine, lineOf } from './draft/text.ts';
 
 export interface ClientTemplate {
   readonly file: string;
@@ -58,7 +58,11 @@ export const clientSource = ({ file }: ClientTemplate): string =>
   readFileSync(exampleFile(`examples/clients/${file}`), 'utf8');
 
 /** The adapter's text, with the program in place of its last field, `client`. */
-export const withClient = (adapter: string, program: string): string =>
+export const withClient = (adapter: string, program: string, project?: Project): string =>
   adapter.replace(/^client:.*/ms, () =>
-    stringify({ client: { program: `${program} {host} {port}` } }, { lineWidth: 0 }),
+    [
+      stringify({ client: { program: `${program} {host} {port}` } }, { lineWidth: 0 }).trimEnd(),
+      deleteLine('operations: [read, write, delete]', project),
+      '',
+    ].join('\n'),
   );

@@ -27,7 +27,7 @@ import { exampleFile, withPages } from '../batch/example-file.ts';
 import { eventKinds } from '../system-kind/events/events.ts';
 import { newCommand } from './command.ts';
 import { inspectForCommand, inspectProject, type Project } from './draft/inspect.ts';
-import { clusterList, projectLines } from './draft/text.ts';
+import { clusterList, deleteLine, projectLines } from './draft/text.ts';
 import {
   type ClientTemplate,
   clientBuildIn,
@@ -95,12 +95,12 @@ async function asked(flags: Flags): Promise<Answers> {
 /** A JSON string is also a YAML string. */
 const quoted = (text: string): string => JSON.stringify(text);
 
-const clients: Readonly<Record<string, (path: string) => readonly string[]>> = {
-  http: (path) => [
+const clients: Readonly<Record<string, (path: string, project?: Project) => readonly string[]>> = {
+  http: (path, project) => [
     `  read: { GET: ${quoted(path)}, missing: 404 }     # the response is the value, as JSON. Within an object: field: value`,
     '  #   If the server stores strings, also add: decode: json',
     `  write: { PUT: ${quoted(path)}, body: "{value}" }`,
-    `  # delete: { DELETE: ${quoted(path)} }     # finds deleted keys that return`,
+    deleteLine(`delete: { DELETE: ${quoted(path)} }`, project),
     `  # add: { PATCH: ${quoted(path)}, body: "{delta}" }     # finds commands that are applied twice; so does append`,
     `  # cas: { POST: ${quoted(path)}, body: '{"from":{from},"to":{to}}', no: 409 }`,
     '  #   If the server deduplicates requests, send {clientId} and {requestNumber}.',
@@ -167,7 +167,7 @@ function textOf(head: readonly string[], { protocol, path }: Answers, project?: 
     '',
     'client:',
     ...(project ? [clientTodo] : []),
-    ...client(path),
+    ...client(path, project),
     '',
   ].join('\n');
 }
@@ -338,7 +338,7 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
     : answerLines(answers);
   const base = isExample ? writeExample(file) : textOf(head, answers, project);
   const text =
-    client === undefined ? base : withClient(base, client.program(clientFolder, project));
+    client === undefined ? base : withClient(base, client.program(clientFolder, project), project);
   describedSystem(parse(text), file);
   if (project) printProject(project);
   writeAdapter(file, text, adapterJsonSchema());

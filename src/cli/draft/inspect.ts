@@ -1,7 +1,7 @@
 /** Finds a project's programs, and guesses which of them is the server. */
 
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, extname, join, resolve } from 'node:path';
 import { systems } from '../../systems/index.ts';
 import { cargo } from './cargo.ts';
 import { cmake } from './cmake.ts';
@@ -24,6 +24,8 @@ export interface Project {
   readonly others: readonly Candidate[];
   /** The `.proto` files that define services. */
   readonly protos?: readonly string[];
+  /** A source file that seems to serve HTTP's DELETE for keys. */
+  readonly deletesIn?: string | undefined;
 }
 
 function isReadable(path: string): boolean {
@@ -85,6 +87,17 @@ const servicesIn = (tree: Tree): string[] =>
     (file) => file.endsWith('.proto') && /^[ \t]*service\s/m.test(sourceText(tree, file)),
   );
 
+const deleteRoute =
+  /["']DELETE(?:["']| \/)|MethodDelete|Method(?:::|\.)DELETE|do_DELETE|@Delete(?:Mapping)?\b|[.[](?:delete|Delete|DELETE)\(["'`]\//;
+
+const deletesKeys = (line: string): boolean =>
+  deleteRoute.test(line) && !/\/(?:admin|cluster|member|node|peer)/i.test(line);
+
+const fileWithDeletes = (tree: Tree, { source }: Candidate): string | undefined =>
+  tree.files
+    .filter((file) => extname(file) === extname(source) && !/client/i.test(file))
+    .find((file) => sourceText(tree, file).split('\n').some(deletesKeys));
+
 /** The manifests of other build systems, and sources in languages other than the example's. */
 const projectMarker =
   /^(?:src|(?:GNUm|M|m)akefile|meson\.build|rebar\.config|build\.xml|Gemfile|dune-project|deps\.edn|deno\.json)$|\.(?:bazel|sbt|sln|[cf]sproj|cabal|c|cc|cpp|clj|cs|erl|exs?|go|hs|java|kt|ml|py|rb|rs|scala|swift|zig)$/;
@@ -114,8 +127,10 @@ function inspect(root: string, toolchains: readonly Toolchain[]): Project | unde
         a.source.length - b.source.length ||
         a.source.localeCompare(b.source, 'en'),
     );
-    if (server !== undefined)
-      return { manifest, name, server, others, protos: servicesIn({ root, files }) };
+    if (server !== undefined) {
+      const deletesIn = fileWithDeletes({ root, files }, server);
+      return { manifest, name, server, others, protos: servicesIn({ root, files }), deletesIn };
+    }
     library ??= { manifest, name, server: toolchain.placeholder, others };
   }
   return library;
@@ -129,7 +144,9 @@ export const inspectProject = (root: string): Project | undefined =>
 
 /**
  * For `--command`. Scripts run its adapter unedited, so a further build system must not start to
- * change its `build`, `peers` and `world`.
+ * change its `build`, `peers` and `world`, and it gets no further operation.
  */
-export const inspectForCommand = (root: string): Project | undefined =>
-  inspect(root, [cargo, go, maven, python]);
+export function inspectForCommand(root: string): Project | undefined {
+  const project = inspect(root, [cargo, go, maven, python]);
+  return project && { ...project, deletesIn: undefined };
+}

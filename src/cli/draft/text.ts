@@ -37,6 +37,12 @@ const protoLines = ({ protos = [] }: Project): readonly string[] =>
         "#   read: { rpc: Get, body: { key: '{key}' }, field: value, decode: json }",
       ];
 
+/** A server without deletes might take one for a write, and be blamed for it. */
+export const deleteLine = (field: string, project?: Project): string =>
+  project?.deletesIn === undefined
+    ? `  # ${field}     # finds deleted keys that return`
+    : `  ${field}     # ${plain(project.deletesIn)} handles DELETE; remove this line if keys cannot be deleted`;
+
 export const clusterList =
   "lists: { cluster: { each: '{number}={host}:{port}' } }     # {cluster}: all nodes in one word, with commas; or add `of: others`";
 

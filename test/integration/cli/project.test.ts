@@ -171,6 +171,21 @@ describe('a project', () => {
     assert.match(stderr, /no dissent\.yaml in .*\nnext: .*dissent init/);
   });
 
+  for (const [route, flags, declares] of [
+    ['"DELETE /kv/{key}"', '', true],
+    ['http.MethodDelete', ' --client go', true],
+    ['"DELETE /members/{id}"', '', false],
+    ['"DELETE /kv/{key}"', ' dissent.yaml --command kv', false],
+  ] as const) {
+    it(`gets ${declares ? 'a' : 'no'} delete from init${flags} for ${route}`, async () => {
+      writeFileSync(at('src/go.mod'), 'module kv\n');
+      writeFileSync(at('src/main.go'), `package main\nfunc main() { handle(${route}) }\n`);
+      assert.equal((await dissent(`init${flags}`)).exitCode, 0);
+      const draft = readFileSync(at('src/dissent.yaml'), 'utf8');
+      assert.equal(/^ {2}(?:delete:|operations: .*delete])/m.test(draft), declares, draft);
+    });
+  }
+
   it('is drafted without overwriting anything, and --command keeps its file', async () => {
     writeFileSync(at('src/go.mod'), 'module kv\nrequire github.com/hashicorp/raft v1.7.0\n');
     writeFileSync(at('src/main.go'), 'package main\nfunc main() {}\n');

@@ -4,12 +4,40 @@
  */
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { dirname, join } from 'node:path';
 import { execa } from 'execa';
+import { parse } from 'yaml';
 import { executableIn } from '#packages/core/executable';
 import { dissentInProcess } from '#test/support/command';
 import { skip } from '#test/support/skip';
 import { temporaryStore } from '../../safety/support.ts';
+
+/** A short test may have no delete. */
+async function assertDeletes(adapter: string): Promise<void> {
+  const requests: string[] = [];
+  await using server = createServer(async (request, response) => {
+    requests.push(`${request.method} ${Buffer.concat(await request.toArray())}`.trim());
+    response.writeHead(requests.length === 1 ? 204 : 404).end();
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { program, operations } = parse(readFileSync(adapter, 'utf8')).client;
+  assert(operations.includes('delete'));
+  const command = program.replace('{host} {port}', `127.0.0.1 ${server.address().port}`);
+  const input = '{"f":"delete","key":"k","value":null}\n'.repeat(2);
+  const { stdout } = await execa('sh', ['-c', command], {
+    cwd: dirname(adapter),
+    input,
+    lines: true,
+  });
+  assert.deepEqual(requests, ['DELETE', 'DELETE']);
+  assert.deepEqual(
+    stdout.map((line) => JSON.parse(line).type),
+    ['ok', 'ok'],
+  );
+}
 
 describe('a generated client', () => {
   const store = temporaryStore();
@@ -27,9 +55,11 @@ describe('a generated client', () => {
       const init = await dissentInProcess(['init', file, '--client', language]);
       const [, build = 'true'] = /^next: (?:(.*) && )?npx dissent adapter/m.exec(init.stdout);
       await execa('sh', ['-c', build]);
+      writeFileSync(file, readFileSync(file, 'utf8').replace('# operations:', 'operations:'));
       const size = ['--nodes', '2', '--clients', '2', '--time', '1', '--rate', '50', '--seed', '1'];
       const run = await dissentInProcess(['test', file, ...size, '--out', store.path]);
       assert.equal(run.exitCode, 0, run.stdout + run.stderr);
+      await assertDeletes(file);
     });
   }
 });
