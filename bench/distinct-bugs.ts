@@ -45,6 +45,19 @@ const sets: Readonly<Record<string, readonly [Server, ...string[]]>> = {
   ],
 };
 
+/** Each forbids the very step that the bug takes, which decides among several needed bugs. */
+const ownRules: Readonly<Record<string, string>> = {
+  'match-index-kept': 'commit-within-match',
+  'heartbeat-commits-tail': 'commit-within-match',
+  'votes-kept': 'election-quorum',
+  'stale-vote-counted': 'election-quorum',
+  'figure-8': 'commit-own-term',
+  'commit-on-two': 'commit-quorum',
+  'vote-ignores-length': 'up-to-date-vote',
+  'recovery-lowers-promise': 'I8 monotone-term',
+  'accept-below-promise': 'I26 promise-respected',
+};
+
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
@@ -88,6 +101,8 @@ async function neededBy({ spec, failure }: Repro, bugs: readonly string[]): Prom
     const others = needed.filter((one) => one !== bug);
     if (await fails(others)) needed = others;
   }
+  const named = needed.find((bug) => ownRules[bug] === failure.name);
+  if (named !== undefined) return [named];
   for (let seed = 1; seed <= 10 && needed.length > 1; seed += 1)
     for (const bug of needed) if (await fails([bug], seed)) return [bug];
   return needed;

@@ -38,6 +38,7 @@ const ofPrograms = [
   'goroutines',
   'followsEvents',
   'stopsAtAnomaly',
+  'continuesPast',
   'startDate',
 ] as const;
 
@@ -62,6 +63,7 @@ export const modelledOptions = {
     ...withDatagrams,
     'followsEvents',
     'stopsAtAnomaly',
+    'continuesPast',
     'startDate',
     'statusMs',
     'startMs',

@@ -112,6 +112,10 @@ export const simOptionsSchema = z.strictObject({
     .boolean()
     .exactOptional()
     .describe("whether an anomaly cuts a program's recovery short; hunts set it"),
+  continuesPast: z
+    .array(z.string())
+    .exactOptional()
+    .describe('protocol rules whose violation does not end the test; `hunt --failures` sets it'),
   startMs: spread
     .default({ min: 20, mean: 60 })
     .describe('time from the start of a process until it is ready'),

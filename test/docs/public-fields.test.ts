@@ -19,6 +19,7 @@ import { regenerated } from '../../tools/docs/pages.ts';
 /** The page of each field that is new since `surface.txt`. */
 const documented: Readonly<Record<string, string>> = {
   stepMs: 'stepped-nodes.md',
+  continuesPast: 'options.md',
   stopsAtAnomaly: 'options.md',
   startCrash: 'formats.md',
   sharedStart: 'hunt-reference.md',

@@ -1,6 +1,8 @@
 /** What makes two failures one bug. */
 
+import { protocolRules } from '#checkers/protocol/all';
 import { sourcePlacesIn } from '#packages/core/stable-text';
+import { isRule } from '#reports/hunt/entries';
 
 /** Unrelated bugs crash at the same line of such a file. */
 const helperFile =
@@ -11,6 +13,41 @@ export function bugOf(signature: string): string {
   const place = signature.startsWith('crash:') ? sourcePlacesIn(signature).at(-1) : undefined;
   const isItsPlace = place && signature.endsWith(`${place})`) && !helperFile.test(place);
   return isItsPlace ? `crash at ${place}` : signature;
+}
+
+const isOutage = (signature: string): boolean => /^liveness: .*-serves$/.test(signature);
+
+const linearizability = 'checker linearizable: ';
+
+/**
+ * Whether two vague signatures describe one symptom. An outage is named after the check that came
+ * upon it, and an anomaly without a class may be of any.
+ */
+export function isSameSymptom(...pair: readonly [string, string]): boolean {
+  if (pair[0] === pair[1] || pair.every(isOutage)) return true;
+  return (
+    pair.includes(`${linearizability}nonlinearizable`) &&
+    pair.every((one) => one.startsWith(linearizability))
+  );
+}
+
+/** The name of the protocol rule, if the signature is that of one. */
+export const protocolRuleOf = (signature = ''): string | undefined =>
+  protocolRules.keys().find((name) => signature === `invariant: ${name}`);
+
+/**
+ * The signature of another bug in a test that continued past these protocol rules. A further rule
+ * judges a node by what it had received, whoever erred before. A crash, a stall or a violated
+ * invariant is more likely the harm that the first bug did, and explains any anomaly too.
+ */
+export function causeBeyond(
+  rules: readonly string[],
+  signatures: readonly string[],
+): string | undefined {
+  const rest = signatures.filter((one) => !rules.includes(protocolRuleOf(one) ?? ''));
+  const next = rest.find((one) => isRule(one));
+  if (protocolRuleOf(next) !== undefined) return next;
+  return rest.every((one) => one.startsWith('checker ')) ? rest[0] : undefined;
 }
 
 /** Within a family, one kind of fault can mostly stand in for another. */

@@ -107,7 +107,7 @@ export interface HuntWorld extends FailureKeeper {
   /** Omits the seeds whose run was interrupted. */
   attempt(seeds: readonly number[]): Promise<readonly Attempt[]>;
   /** Applies to the tests that start from now on. */
-  avoid?(avoided: Avoided): void;
+  avoid?(avoided: Avoided, continuesPast: string[]): void;
   /** What its tests are chosen from. */
   readonly space: SearchSpace;
   /** The events that were observed so far, and the faults that were injected at each. */
@@ -256,7 +256,8 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
 
   async run(seeds: readonly number[]): Promise<HuntCounts | undefined> {
     let counts = noCounts;
-    this.#where.avoid?.(this.#triage.recurrences.avoidedAfter(this.#counts.runs));
+    const { recurrences, faultlessRules } = this.#triage;
+    this.#where.avoid?.(recurrences.avoidedAfter(this.#counts.runs), faultlessRules);
     const tried = await this.#where.attempt(seeds);
     for (const one of tried) counts = sumOf(counts, await this.#count(one));
     const crashPoints = this.#changedCrashPoints();

@@ -26,6 +26,7 @@ export function startsAnew(subject: HuntSubject): boolean {
 
 export class SimulatedTests {
   avoided: Avoided = [];
+  continuesPast: string[] = [];
   readonly #subject: HuntSubject;
   readonly #options: AttemptOptions;
   readonly #workers: Workers;
@@ -74,9 +75,12 @@ export class SimulatedTests {
   }
 
   #steered(test: Origin): Origin {
-    if (this.avoided.length === 0) return test;
+    const { avoided, continuesPast } = this;
+    if (avoided.length + continuesPast.length === 0) return test;
     const generate = (seed: number) => drawTest(this.#subject, seed);
-    return { ...test, spec: avoiding(this.avoided, test.spec ?? generate(test.seed), generate) };
+    const spec = avoiding(avoided, test.spec ?? generate(test.seed), generate);
+    if (!spec.sim?.followsEvents || continuesPast.length === 0) return { ...test, spec };
+    return { ...test, spec: { ...spec, sim: { ...spec.sim, continuesPast } } };
   }
 
   async #verified(seed: number): Promise<Attempt | undefined> {

@@ -109,7 +109,7 @@ export async function openSimulated(
       const attempts = await (searched(seeds) ?? generated(seeds));
       return withFailed(await Promise.all(attempts.map(keep)), failed, runner);
     },
-    avoid: (avoided) => (runner.avoided = avoided),
+    avoid: (avoided, rules) => ([runner.avoided, runner.continuesPast] = [avoided, rules]),
     save: (attempt: Attempt<SimulatedOutcome>, wanted) =>
       saveSimulated(attempt, wanted, workers, { ...options, knownFailures }, startsAnew(subject)),
     [Symbol.asyncDispose]: async () => points?.[Symbol.asyncDispose](),

@@ -10,7 +10,7 @@ import { type HuntCounts, type HuntFailure, noCounts } from '../formats/hunt-res
 import { runBatch } from '../run-batch.ts';
 import type { Attempt } from './attempt.ts';
 import { Recurrences } from './avoidance.ts';
-import { bugOf, familiesOf } from './grouping.ts';
+import { bugOf, causeBeyond, familiesOf, isSameSymptom, protocolRuleOf } from './grouping.ts';
 import { newSymptoms } from './known/match.ts';
 import type { SavedFailure, SaveRequest } from './repro/save-failure.ts';
 
@@ -95,6 +95,13 @@ export class Triage {
     return this.found >= this.#options.failuresMax;
   }
 
+  /** The protocol rules that are violated without faults, and so would end most tests. */
+  get faultlessRules(): string[] {
+    return [...this.#saved.values()].flatMap(({ signatures = [], faultKinds }) =>
+      faultKinds?.length === 0 ? (protocolRuleOf(signatures[0]) ?? []) : [],
+    );
+  }
+
   restore({ failures }: HuntCounts): void {
     for (const failure of failures) this.#saved.set(failure.seed, failure);
   }
@@ -105,7 +112,7 @@ export class Triage {
    * has a crash or an assertion that was not `seen` before.
    */
   async take(tried: Attempt, seen: readonly string[]): Promise<HuntCounts | undefined> {
-    const [first, ...others] = newSignaturesOf(tried);
+    const [first, ...others] = this.#signaturesOf(tried);
     if (first === undefined || this.isFull) return undefined;
     const kinds = kindsOf(tried);
     const alike = this.#alike(first, tried);
@@ -134,6 +141,13 @@ export class Triage {
     return error ?? runAll([...this.#doubtful.values()], 1);
   }
 
+  /** The likeliest cause first. */
+  #signaturesOf(tried: Attempt): readonly string[] {
+    const [all, rules] = [newSignaturesOf(tried), this.faultlessRules];
+    const cause = rules.includes(protocolRuleOf(all[0]) ?? '') && causeBeyond(rules, all);
+    return cause ? [cause, ...all] : all;
+  }
+
   /** The saved failures that may have the same bug. */
   #alike(signature: string, tried: Attempt): HuntFailure[] {
     const families = familiesOf(kindsOf(tried));
@@ -146,9 +160,9 @@ export class Triage {
       const isRenamed =
         (this.#workloads.get(seed) ?? workload) !== workload &&
         [signature, signatures[0]].every((one) => one?.startsWith('checker '));
-      return (
-        (isRenamed || signatures.includes(signature)) && (faultKinds.length === 0 || sharesFault)
-      );
+      const isShown =
+        signatures.includes(signature) || isSameSymptom(signature, signatures[0] ?? '');
+      return (isRenamed || isShown) && (faultKinds.length === 0 || sharesFault);
     });
   }
 

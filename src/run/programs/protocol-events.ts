@@ -29,10 +29,11 @@ export function violationWatch(spec: TestSpec): (event: LogEvent) => boolean {
     effect: erasesStorage(spec) ? 'erases' : 'delays',
   };
   const invariants = new LogInvariants([worst]);
+  // The run goes on to show whether entries applied out of order make replicas diverge.
+  const passed = [applyOrder, ...(spec.sim?.continuesPast ?? [])];
   return (event) => {
     if (!event.mayBeSpliced) invariants.observe(event);
-    // The run goes on to show whether entries applied out of order make replicas diverge.
-    return invariants.conflicts.some(({ name }) => name !== applyOrder);
+    return invariants.conflicts.some(({ name }) => !passed.includes(name));
   };
 }
 

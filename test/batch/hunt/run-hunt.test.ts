@@ -266,6 +266,19 @@ describe('a hunt', () => {
     assert.deepEqual(await seedsOf(world(undefined, verdicts)), [1, 3, 4, 5]);
   });
 
+  it('lists an outage once, and no anomaly without a class beside one that has it', async () => {
+    const verdicts = [
+      undefined,
+      under('kill', 'liveness: healed-cluster-serves'),
+      under('kill', 'liveness: majority-serves'),
+      under('kill', 'liveness: nodes-end-alike'),
+      under('kill', 'checker linearizable: stale-read'),
+      under('kill', 'checker linearizable: nonlinearizable'),
+      under('clock', 'liveness: majority-serves'),
+    ];
+    assert.deepEqual(await seedsOf(world(undefined, verdicts)), [1, 3, 4, 6]);
+  });
+
   it('counts an anomaly again only under another family of faults', async () => {
     const verdicts = [
       undefined,
@@ -306,6 +319,22 @@ describe('a hunt', () => {
     const avoided = [];
     await seedsOf({ ...world(undefined, verdicts), avoid: (traits) => avoided.push(traits) });
     assert.deepEqual(avoided.slice(1, 3), [[], [['workload register', 'nodes 3', 'fault kill']]]);
+  });
+
+  it('continues past a rule that needs no fault, and lists other causes but not its harm', async () => {
+    const past = (...others) => showing('invariant: commit-within-match', ...others);
+    const verdicts = {
+      1: { ...past(), faults: {} },
+      3: past('checker a', 'invariant: I5 state-machine-safety', 'invariant: candidate-log'),
+      4: past('checker a', 'crash: out of range'),
+      6: past('checker a', 'invariant: election-quorum'),
+      7: past('invariant: election-quorum', 'invariant: commit-quorum'),
+      8: past('checker b'),
+    };
+    let passed: string[] = [];
+    const where = { ...world(undefined, verdicts), avoid: (_, rules) => (passed = rules) };
+    assert.deepEqual(await seedsOf(where), [1, 6, 8]);
+    assert.deepEqual(passed, ['commit-within-match']);
   });
 
   it('passes with known failures, unless another checker was inconclusive', async () => {

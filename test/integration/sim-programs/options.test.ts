@@ -50,6 +50,7 @@ const cases = {
 const checks = [
   'auditsRecovery',
   'clientRestartMs',
+  'continuesPast',
   'followsEvents',
   'shortFinalPhase',
   'startDate',

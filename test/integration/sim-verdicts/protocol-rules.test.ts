@@ -86,6 +86,20 @@ describe('protocol rules', () => {
     });
   }
 
+  it('end a test, unless it continues past them', async () => {
+    const design = 'raft+messages+bug:overstates-log';
+    const system = await loadDesigns([design], join(store(), 'design'));
+    const reachesItsEnd = async (continuesPast) => {
+      const request = { system, systemOptions: { design }, schedule: restart, time: 3, rate: 10 };
+      const spec = buildSpec({ ...request, sim: { ...sim, continuesPast }, world: 'sim' }, 1);
+      const { verdict, history } = await runInMemory(spec);
+      assert.equal(verdict.signature, 'invariant: candidate-log');
+      return history.some(({ type, time }) => type === 'invoke' && time > 2.5e9);
+    };
+    assert.equal(await reachesItsEnd(['commit-quorum']), false);
+    assert.equal(await reachesItsEnd(['candidate-log']), true);
+  });
+
   it('all hold for the built-in Raft and Multi-Paxos', async () => {
     const unchecked = new Set(protocolRules.keys());
     for (let seed = 1; seed <= 20 && unchecked.size > 0; seed += 1) {

@@ -28,7 +28,7 @@ function changed(given: unknown, defaults: unknown): string[] {
 
 /** Hunts set these for their own cost and checks. They say nothing about the failure. */
 const harnessOption =
-  /^(?:followsEvents|stopsAtAnomaly|shortFinalPhase|statusMs|healsBandwidth|auditsRecovery)=/;
+  /^(?:followsEvents|stopsAtAnomaly|continuesPast|shortFinalPhase|statusMs|healsBandwidth|auditsRecovery)[.=]/;
 
 const sizeOf = (faults: number, operations: number): string =>
   `${plural(faults, 'fault')}, ${plural(operations, 'operation')}`;

@@ -56,7 +56,7 @@ const without = (spec: TestSpec, fields: readonly (keyof TestSpec)[]) => ({
 /** With `startSeed`, the options that a hunt varies take effect only once the cluster serves. */
 export function startOptionsOf({ startSeed, sim = defaultSimOptions }: TestSpec): SimOptions {
   if (startSeed === undefined) return sim;
-  const { clientRestartMs: _, goroutines, network, disk, ...rest } = sim;
+  const { clientRestartMs: _, continuesPast: __, goroutines, network, disk, ...rest } = sim;
   return {
     ...rest,
     clients: defaultSimOptions.clients,
