@@ -11,6 +11,7 @@ import {
   statusText,
 } from '../kit/claim-text.ts';
 import { grouped } from '../kit/text.ts';
+import { explanationSummary } from '../verdict/evidence.ts';
 import { failureTitle } from '../verdict/failure-title.ts';
 import { huntHeadline, huntNotes, replayLine, reproductionText, reproSize } from './console.ts';
 import { coveredText, dimensionsOf } from './coverage.ts';
@@ -23,19 +24,19 @@ type LinkTo = (page: string) => string;
 const worlds = { sim: 'in simulation', real: 'on real clusters' };
 const words = { true: 'Valid', false: 'Failure found', unknown: 'Inconclusive' };
 
-function failureCard(failure: FailureRow, linkTo: LinkTo): Card {
+function failureCard(failure: FailureRow, linkTo: LinkTo, isOnly: boolean): Card {
   const { seed, headline, explanation, liveness = [], logged = [], page, again, trouble } = failure;
   const [signature] = failure.signatures ?? [];
   const name = signature
     ? entryOf(signature, failure.faultKinds)
     : failureTitle({ ...failure, name: failure.invariant });
   const size = [reproSize(failure), ...(again ? [reproductionText(again)] : [])].join('; ');
+  const evidence = [...explanation.split('\n'), ...liveness, ...logged];
   const [title = '', ...lines] = [
     headline,
     `Seed ${seed}: ${name}`,
-    ...explanation.split('\n'),
-    ...liveness,
-    ...logged,
+    // A list should show several failures at a glance, and each has its own report.
+    ...(isOnly || !page ? evidence : [explanationSummary(explanation)]),
     trouble,
     failure.repro && `Repro: ${size}`,
   ].flatMap((line) => line || []);
@@ -48,7 +49,9 @@ function failureCard(failure: FailureRow, linkTo: LinkTo): Card {
 }
 
 function failureSections({ failures, signatures = [] }: HuntReportData, linkTo: LinkTo): Section[] {
-  const cards = simplestFirst(failures).map((one) => failureCard(one, linkTo));
+  const cards = simplestFirst(failures).map((one) =>
+    failureCard(one, linkTo, failures.length === 1),
+  );
   return [
     ...(cards.length > 0 ? [{ id: 'failures', title: 'Failures', cards }] : []),
     ...tableSection(

@@ -172,6 +172,12 @@ export const circumstancesOf = (
   sinceMs?: number,
 ): readonly string[] => [faultsThen(around.faults, span, sinceMs), ...leadersThen(around, span)];
 
+/** For a violating protocol event: a fault that began at the same instant was triggered by it. */
+export const faultsBefore = <F extends Pick<FaultFigures, 'begunMs' | 'startMs'>>(
+  faults: readonly F[],
+  eventMs = Infinity,
+): F[] => faults.filter((one) => onsetMs(one) < eventMs);
+
 /** The fault after which a crashed node last started. What it lost there may show much later. */
 export const restartBefore = <F extends Pick<FaultFigures, 'startMs' | 'strikes'>>(
   { node, timeMs = -Infinity }: Partial<Crash>,

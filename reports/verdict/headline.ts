@@ -11,7 +11,7 @@ import { duration, grouped, listed, plain, plural, shorten } from '../kit/text.t
 import type { Crash, Extent, Harm } from '../run/results.ts';
 import type { Verdict } from '../run/types.ts';
 import { anomalyName, isStaleRead } from './anomaly-name.ts';
-import { restartBefore } from './circumstances.ts';
+import { faultsBefore, restartBefore } from './circumstances.ts';
 import { type Checkers, harmOf, worstChecker } from './harm.ts';
 
 export type Headline = Pick<Verdict, 'word' | 'sentence'>;
@@ -222,8 +222,9 @@ function headlineOf(
   if (first?.lostBetweenMs !== undefined || (harm.kind === 'lost-write' && isTimed))
     return lostWrite(harm, faults);
   const own = internal.get(name);
+  const causes = name === 'invariants' ? faultsBefore(faults, harm.betweenMs?.[1]) : faults;
   if (own !== undefined)
-    return { ...own(first), sentence: `${own(first).sentence}${after(harm, faults)}` };
+    return { ...own(first), sentence: `${own(first).sentence}${after(harm, causes)}` };
   // The transaction checkers list the violated ones among the requested models in `reason`.
   const violated = result.reason?.replace(/^not /, '').split(', ') ?? [];
   const models = modelsOf(name, result).filter(

@@ -13,7 +13,7 @@ import { duration, listed, plain, plural, seconds, shorten } from '../kit/text.t
 import { shapeOf } from '../run/event-window.ts';
 import type { EvidenceStep, Harm } from '../run/results.ts';
 import type { EvidenceOperation, RunEvent, RunEvents } from '../run/types.ts';
-import { type RunContext, restartBefore } from './circumstances.ts';
+import { faultsBefore, type RunContext, restartBefore } from './circumstances.ts';
 import { logText } from './log-text.ts';
 import { hasMessageChain, type Place } from './message-chain.ts';
 import { withoutTracebacks } from './tracebacks.ts';
@@ -322,8 +322,17 @@ export interface RecordedFacts extends RunContext {
 }
 
 export function stepsOf(harm: Harm, facts: RecordedFacts): EvidenceStep[] {
-  const { faults, events, endMs } = facts;
+  const { events, endMs } = facts;
   const [fromMs, toMs] = harm.betweenMs ?? [0, endMs];
+  const isEvent =
+    !harm.observed &&
+    !harm.crash &&
+    harm.kind === 'other' &&
+    events.list.some(({ isWitness }) => isWitness);
+  const faults = isEvent ? faultsBefore(facts.faults, toMs) : facts.faults;
+  const earlier = isEvent
+    ? events.list.filter(({ kind, timeMs }) => kind !== 'disk' || timeMs < toMs)
+    : events.list;
   const near = [
     ...new Set([
       ...restartBefore(harm.crash ?? {}, faults),
@@ -336,7 +345,7 @@ export function stepsOf(harm: Harm, facts: RecordedFacts): EvidenceStep[] {
   return [
     ...faultSteps(near, toMs),
     ...leaderSteps(facts, [sinceMs, toMs]),
-    ...eventSteps(events.list, [sinceMs, toMs], harm),
+    ...eventSteps(earlier, [sinceMs, toMs], harm),
     ...crashSteps(harm),
     ...protocolSteps(events.list, toMs),
     ...operationSteps(harm, faults),

@@ -43,6 +43,14 @@ describe('the report of a saved failure', () => {
     assert.match(story.under, /n1 was the leader.* n2 /);
   });
 
+  it('blames no fault that the violation itself triggered', async () => {
+    const schedule = [{ ...fault(300, 'power-loss'), on: { event: 'becomeLeader' } }];
+    const story = await reported('invariant', 'leads', { schedule, sim: { followsEvents: true } });
+    assert.match(story.under, /power-loss/);
+    assert.doesNotMatch(story.headline, /power loss/);
+    assert.deepEqual(story.faults, []);
+  });
+
   it('names one crashed node throughout, and its last restart', async () => {
     const schedule = [fault(100, 'kill'), fault(500, 'pause')];
     const { headline, seen, faults } = await reported('crash', 'panics', { schedule });

@@ -51,6 +51,16 @@ const result = resultOf(
 describe('reports: hunt', function () {
   const { complaints, open } = pagesInBrowser(this);
 
+  it('leaves the evidence of several failures to their own reports', async () => {
+    const one = { ...result.failures[0], explanation: 'n1 exited\nits stack' };
+    const failures = [one, { ...one, page: undefined }];
+    const page = await open(renderHunt({ ...result, failures }, String));
+    await page.locator('#seeds').waitFor();
+    const [linked, unlinked] = await page.locator('#failures .card').allTextContents();
+    assert.match(linked, /n1 exited(?!.*its stack)/s);
+    assert.match(unlinked, /its stack/);
+  });
+
   it('shows the signatures, what was not tested, and every seed', async () => {
     const page = await open(renderHunt(result, (path) => `../../${path}`));
     const texts = (selector) => page.locator(selector).allTextContents();
