@@ -154,7 +154,7 @@ async function measure(subject: Subject, mode: Mode, seed: number): Promise<Hunt
   const hunted = await hunt({
     dissent: resolve(values.against ?? join(import.meta.dirname, '..'), 'bin', 'dissent.js'),
     adapter:
-      values.against && !usesMutants && server === 'operations'
+      values.against && !usesMutants && !values.mode && server === 'operations'
         ? adapterAgainst(folderOf(subject), resolve(values.against))
         : join(folderOf(subject), adapterName(server, mode)),
     bug: name,
