@@ -36,9 +36,22 @@ export const protocolRuleOf = (signature = ''): string | undefined =>
   protocolRules.keys().find((name) => signature === `invariant: ${name}`);
 
 /**
- * The signature of another bug in a test that continued past these protocol rules. A further rule
- * judges a node by what it had received, whoever erred before. A crash, a stall or a violated
- * invariant is more likely the harm that the first bug did, and explains any anomaly too.
+ * Whether it names a wrong step of one node, whoever erred before. Acknowledgements do not: they
+ * depend on a log that an earlier wrong step may have damaged.
+ */
+const isWrongStep = (signature = ''): boolean =>
+  /^invariant: I\d+ (?:monotone-term|promise-respected)$/.test(signature) ||
+  protocolRuleOf(signature)?.startsWith('acknowledged-') === false;
+
+/** A test may show a violated invariant before the wrong step that explains it. */
+export function wrongStepBehind([first, ...others]: readonly string[]): string | undefined {
+  const isHarm = isRule(first) && !isWrongStep(first) && protocolRuleOf(first) === undefined;
+  return isHarm ? others.find((one) => isWrongStep(one)) : undefined;
+}
+
+/**
+ * The signature of another bug in a test that continued past these protocol rules. A crash, a stall
+ * or any violation but a wrong step is more likely their harm, and explains an anomaly too.
  */
 export function causeBeyond(
   rules: readonly string[],
@@ -46,7 +59,7 @@ export function causeBeyond(
 ): string | undefined {
   const rest = signatures.filter((one) => !rules.includes(protocolRuleOf(one) ?? ''));
   const next = rest.find((one) => isRule(one));
-  if (protocolRuleOf(next) !== undefined) return next;
+  if (isWrongStep(next)) return next;
   return rest.every((one) => one.startsWith('checker ')) ? rest[0] : undefined;
 }
 

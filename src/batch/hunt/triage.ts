@@ -10,7 +10,14 @@ import { type HuntCounts, type HuntFailure, noCounts } from '../formats/hunt-res
 import { runBatch } from '../run-batch.ts';
 import type { Attempt } from './attempt.ts';
 import { Recurrences } from './avoidance.ts';
-import { bugOf, causeBeyond, familiesOf, isSameSymptom, protocolRuleOf } from './grouping.ts';
+import {
+  bugOf,
+  causeBeyond,
+  familiesOf,
+  isSameSymptom,
+  protocolRuleOf,
+  wrongStepBehind,
+} from './grouping.ts';
 import { newSymptoms } from './known/match.ts';
 import type { SavedFailure, SaveRequest } from './repro/save-failure.ts';
 
@@ -144,6 +151,8 @@ export class Triage {
   /** The likeliest cause first. */
   #signaturesOf(tried: Attempt): readonly string[] {
     const [all, rules] = [newSignaturesOf(tried), this.faultlessRules];
+    const step = wrongStepBehind(all);
+    if (step !== undefined && this.#alike(step, tried).length > 0) return [step, ...all];
     const cause = rules.includes(protocolRuleOf(all[0]) ?? '') && causeBeyond(rules, all);
     return cause ? [cause, ...all] : all;
   }

@@ -330,10 +330,13 @@ describe('a hunt', () => {
       6: past('checker a', 'invariant: election-quorum'),
       7: past('invariant: election-quorum', 'invariant: commit-quorum'),
       8: past('checker b'),
+      9: past('invariant: acknowledged-durable'),
+      10: showing('invariant: I4 leader-completeness', 'invariant: election-quorum'),
+      11: past('invariant: I26 promise-respected'),
     };
     let passed: string[] = [];
     const where = { ...world(undefined, verdicts), avoid: (_, rules) => (passed = rules) };
-    assert.deepEqual(await seedsOf(where), [1, 6, 8]);
+    assert.deepEqual(await seedsOf(where), [1, 6, 8, 11]);
     assert.deepEqual(passed, ['commit-within-match']);
   });
 
