@@ -18,8 +18,8 @@ import { temporaryStore } from '../../safety/support.ts';
 /** A short test may have no delete. */
 async function assertDeletes(adapter: string): Promise<void> {
   const requests: string[] = [];
-  await using server = createServer(async (request, response) => {
-    requests.push(`${request.method} ${Buffer.concat(await request.toArray())}`.trim());
+  await using server = createServer((request, response) => {
+    requests.push(`${request.method} of ${request.headers['content-length'] ?? 0} bytes`);
     response.writeHead(requests.length === 1 ? 204 : 404).end();
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -32,7 +32,7 @@ async function assertDeletes(adapter: string): Promise<void> {
     input,
     lines: true,
   });
-  assert.deepEqual(requests, ['DELETE', 'DELETE']);
+  assert.deepEqual(requests, ['DELETE of 0 bytes', 'DELETE of 0 bytes']);
   assert.deepEqual(
     stdout.map((line) => JSON.parse(line).type),
     ['ok', 'ok'],
