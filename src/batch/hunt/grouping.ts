@@ -36,8 +36,8 @@ export const protocolRuleOf = (signature = ''): string | undefined =>
   protocolRules.keys().find((name) => signature === `invariant: ${name}`);
 
 /**
- * Whether it names a wrong step of one node, whoever erred before. Acknowledgements do not: they
- * depend on a log that an earlier wrong step may have damaged.
+ * Whether it names a wrong step of one node, even after another error. Acknowledgements do not:
+ * they depend on a log that an earlier wrong step may have damaged.
  */
 const isWrongStep = (signature = ''): boolean =>
   /^invariant: I\d+ (?:monotone-term|promise-respected)$/.test(signature) ||
