@@ -2,26 +2,10 @@
 // and no optional tool.
 const { availableParallelism } = require('node:os');
 const { isTestPath } = require('./test/support/paths.cjs');
+const { v8Flags } = require('./test/support/v8-flags.cjs');
 
 // esbuild and TypeScript are Go programs. This trades memory for CPU time.
 process.env.GOGC ??= '400';
-
-const workerFlags = [
-  // Most code is hot for one file only, so eager optimization costs more CPU time than it saves.
-  'invocation-count-for-maglev=1000',
-  'invocation-count-for-turbofan=25000',
-  'max-inlined-bytecode-size-cumulative=150',
-  'max-maglev-inlined-bytecode-size-cumulative=200',
-  'no-turbo-loop-peeling',
-  'no-turboshaft-loop-unrolling',
-  'no-concurrent-sparkplug',
-  // Fewer collections. Marking stays incremental, because some tests run in real time.
-  'min-semi-space-size=16',
-  'initial-old-space-size=512',
-  'no-parallel-scavenge',
-  'no-memory-reducer',
-  'no-flush-bytecode',
-];
 
 // The safety suites mostly wait, so they start first and overlap with the rest.
 const all = [
@@ -49,8 +33,7 @@ module.exports = {
     './test/support/worker-title.ts',
     './test/support/costs/ledger.ts',
   ],
-  // Another V8 may reject one of them.
-  'node-option': process.version.startsWith('v24.') ? workerFlags : [],
+  'node-option': v8Flags,
   reporter: './test/support/reporter.ts',
   // One file needs no worker.
   parallel: !(paths.length === 1 && /^[^*{]+\.ts$/.test(paths[0])),

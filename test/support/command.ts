@@ -4,11 +4,11 @@ import { Readable, Writable } from 'node:stream';
 import { serialQueue } from '#packages/core/serial-queue';
 import { runCommandLine } from '#src/cli/command-line';
 import { runClock } from './run-clock.ts';
-import { warmWorker } from './warm-worker.ts';
+import { spareWorker, warmWorker } from './warm-worker.ts';
 
 export interface CommandOptions {
   readonly cwd?: string;
-  /** Added to the environment, which restarts the warm worker. `undefined` removes a variable. */
+  /** Added to the environment, which costs a new worker. `undefined` removes a variable. */
   readonly env?: NodeJS.ProcessEnv;
   /** Aborting it acts as Ctrl-C. */
   readonly signal?: AbortSignal;
@@ -63,7 +63,8 @@ async function run(args: readonly string[], options: CommandOptions) {
       }),
   );
   const { cwd, signal = new AbortController().signal } = options;
-  const worker = options.hasOwnWorkers ? undefined : warmWorker;
+  const shared = Object.keys(options.env ?? {}).length === 0 ? warmWorker : spareWorker;
+  const worker = options.hasOwnWorkers ? undefined : shared;
   const clock = options.msPerRun === undefined ? undefined : runClock(options.msPerRun);
   const exitCode = await runCommandLine(args, { cwd, stdout, stderr, signal, worker, clock });
   return { ...output, exitCode };

@@ -18,6 +18,11 @@ export class SharedWorker {
   #process: SimWorker | undefined;
   #env = '';
   #uses = 0;
+  readonly #v8Flags: readonly string[];
+
+  constructor(v8Flags: readonly string[] = []) {
+    this.#v8Flags = v8Flags;
+  }
 
   /** Until the result is disposed of, simulations run here, and workers' jobs in this thread. */
   use(): Disposable {
@@ -37,7 +42,8 @@ export class SharedWorker {
     const env = JSON.stringify(Object.entries(process.env).sort());
     if (env !== this.#env) this.#process?.[Symbol.dispose]();
     this.#env = env;
-    if (!this.#process?.isAlive) this.#process = new SimWorker({ isShortLived: true });
+    if (!this.#process?.isAlive)
+      this.#process = new SimWorker({ isShortLived: true, v8Flags: this.#v8Flags });
     let run: ProgramRun | undefined;
     try {
       run = await this.#process.run(job, observers);

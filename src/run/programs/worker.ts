@@ -30,6 +30,7 @@ export interface WorkerOptions {
   readonly hasGdbPipe?: boolean;
   /** Prefers a quick start to the speed of many runs. */
   readonly isShortLived?: boolean;
+  readonly v8Flags?: readonly string[];
 }
 
 export interface Observers {
@@ -91,10 +92,10 @@ export class SimWorker {
   #isAlive = true;
   #busyLoop: ProgramJob['busyLoop'];
 
-  constructor({ inspectPort, hasGdbPipe, isShortLived }: WorkerOptions = {}) {
+  constructor({ inspectPort, hasGdbPipe, isShortLived, v8Flags = [] }: WorkerOptions = {}) {
     const inspect = inspectPort === undefined ? [] : [`--inspect-wait=127.0.0.1:${inspectPort}`];
     this.#child = fork(fileURLToPath(import.meta.resolve('#src/run/programs/worker-main')), {
-      execArgv: [...nodeFlags, ...(isShortLived ? [] : longLivedFlags), ...inspect],
+      execArgv: [...nodeFlags, ...(isShortLived ? [] : longLivedFlags), ...v8Flags, ...inspect],
       env: { ...process.env, ...fixedEnvironment },
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'pipe', 'ipc', hasGdbPipe ? 'pipe' : 'ignore'],
