@@ -21,7 +21,7 @@ export const logSourcesOf = (system: System): EventSources => ({
   parsesRoles: system.roleIn !== undefined,
 });
 
-export function eventOfferOf(system: System, world?: string): EventOffer {
+function offerIn(system: System, world?: string): EventOffer {
   const mapped = world === 'sim' ? mappedIn(system.events) : [];
   const patterns = patternsOf(system.events);
   if (system.roleIn !== undefined)
@@ -31,4 +31,14 @@ export function eventOfferOf(system: System, world?: string): EventOffer {
     };
   const offer = offerOf(patterns, hasLeads(system) ? [roleEvents.leader] : [], mapped);
   return { ...offer, pollsLeaders: hasLeads(system) && !offer.logsLeaders };
+}
+
+/** Generating one test asks many times. */
+const offers = new WeakMap<System, Map<string | undefined, EventOffer>>();
+
+export function eventOfferOf(system: System, world?: string): EventOffer {
+  const byWorld = offers.get(system) ?? new Map<string | undefined, EventOffer>();
+  const offer = byWorld.get(world) ?? offerIn(system, world);
+  offers.set(system, byWorld.set(world, offer));
+  return offer;
 }

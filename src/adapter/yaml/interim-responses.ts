@@ -3,8 +3,10 @@
  * Continue instead, and has no option for that.
  */
 
-import { maxHeaderSize } from 'node:http';
 import { Socket } from 'node:net';
+
+// An import would also load Node's own copy of undici.
+const { maxHeaderSize } = process.getBuiltinModule('node:http');
 
 /** 101 Switching Protocols is final. */
 const interimStatus = /^HTTP\/1\.\d 1(?!01)/;
