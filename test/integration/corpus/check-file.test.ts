@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { checkFile } from '#src/check/check-file';
+import { useCpuClock } from '#test/support/clock';
 import { corpusFolder, filesBelow } from '#test/support/corpus';
 
 /** Far more than any file outside `hard` needs, so that machine load does not matter. */
@@ -42,6 +43,7 @@ const verdicts = new Map<unknown, string>([
 ]);
 
 describe('checkFile', () => {
+  useCpuClock();
   describe('gives the expected verdicts on the corpus', () => {
     let folder = '';
     before(function () {

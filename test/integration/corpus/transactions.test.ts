@@ -10,6 +10,7 @@ import { BadInput } from '#packages/core/errors';
 import { readHistory } from '#packages/core/history/index';
 import type { History } from '#packages/core/history/operation';
 import { stream } from '#packages/core/random/random';
+import { useCpuClock } from '#test/support/clock';
 import { corpusFolder } from '#test/support/corpus';
 import { concurrent, registerSteps, sequential } from '../../checkers/transactions/histories.ts';
 import { plant, simulate, simulation } from '../../checkers/transactions/simulate.ts';
@@ -24,6 +25,7 @@ const names = (result: TransactionsResult): readonly string[] =>
   Object.keys(result.anomalyCounts).toSorted();
 
 describe('list-append', () => {
+  useCpuClock();
   it('is inconclusive without reads, but valid without dependencies', () => {
     for (const history of [[], concurrent(['ax1', 'ay1']), concurrent(['ax1!', 'rx?'])]) {
       assert.equal(lists(history).valid, 'unknown');
@@ -204,6 +206,7 @@ describe('list-append', () => {
 });
 
 describe('rw-register', () => {
+  useCpuClock();
   const check = (texts: string[], options: Parameters<typeof rwRegister>[0] = {}) =>
     rwRegister(options).check({
       history: sequential(texts, registerSteps),

@@ -14,8 +14,7 @@ import { addSystem, type RunningSystem } from '#src/systems/index';
 
 const file = 'examples/systems/kv.ts';
 
-describe("an adapter's node", function () {
-  this.timeout(60_000);
+describe("an adapter's node", () => {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-own-'));
   after(() => rmSync(folder, { recursive: true, force: true }));
   let kv: System;

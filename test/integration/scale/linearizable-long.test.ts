@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { linearizable } from '#checkers/linearizable/linearizable';
 import type { Operation } from '#packages/core/history/operation';
+import { useCpuClock } from '#test/support/clock';
 
 /** More keys than fit in one batch. Each is written once and read twice. */
 const keys = 17_000;
@@ -26,6 +27,7 @@ const check = (lines: readonly Operation[], timeLimitMs = 60_000) =>
   linearizable({ model: 'register' }).check({ history: lines, timeLimitMs });
 
 describe('linearizability across several batches of keys', () => {
+  useCpuClock();
   it('counts every key', async () => {
     const { valid, keys: found, keysDecided, checkedOperations } = await check(history());
     assert.deepEqual([valid, found, keysDecided, checkedOperations], [true, keys, keys, 3 * keys]);

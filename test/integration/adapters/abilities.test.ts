@@ -20,8 +20,7 @@ client:
   write: { PUT: '/kv/{key}', body: '{value}' }
 `;
 
-describe('clients that only read and write', function () {
-  this.timeout(60_000);
+describe('clients that only read and write', () => {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-abilities-'));
   const file = join(folder, 'plain.yaml');
   before(async () => {

@@ -12,9 +12,9 @@ import {
   type SetOutput,
   set,
   type TakeOutput,
-} from '../src/index.ts';
-import { large } from './oracle/large.ts';
-import { random } from './oracle/random.ts';
+} from '../../src/index.ts';
+import { large } from '../oracle/large.ts';
+import { random } from '../oracle/random.ts';
 
 const operations = 6000 * Number(process.env['DISSENT_FUZZ'] ?? 1);
 

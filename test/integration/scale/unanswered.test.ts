@@ -4,10 +4,11 @@ import assert from 'node:assert/strict';
 import { linearizable } from '#checkers/linearizable/linearizable';
 import type { History } from '#packages/core/history/operation';
 import { stream } from '#packages/core/random/random';
-import { registers, store } from './unanswered/plans.ts';
-import { simulated } from './unanswered/simulate.ts';
-import { withAnomaly } from './unanswered/spoil.ts';
-import { withStoreAnomaly } from './unanswered/spoil-store.ts';
+import { registers, store } from '#test/checkers/unanswered/plans';
+import { simulated } from '#test/checkers/unanswered/simulate';
+import { withAnomaly } from '#test/checkers/unanswered/spoil';
+import { withStoreAnomaly } from '#test/checkers/unanswered/spoil-store';
+import { useCpuClock } from '#test/support/clock';
 
 const size = { operations: 1000, unanswered: 100, clients: 10 };
 
@@ -17,6 +18,7 @@ async function verdictOf(model: string, history: History): Promise<unknown> {
 }
 
 describe('a history with many indeterminate operations', () => {
+  useCpuClock();
   for (const together of [1, 3]) {
     it(`gets a verdict for transactions on up to ${together} of five registers`, async () => {
       const plan = registers({ names: 5, together });

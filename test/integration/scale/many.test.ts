@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import type { Operation } from '#packages/core/history/operation';
 import { checkerFor } from '#src/check/models';
+import { useCpuClock } from '#test/support/clock';
 
 const many = 130_000;
 
@@ -87,8 +88,8 @@ const cases: readonly (readonly [
   ],
 ];
 
-describe('a very long, repetitive history', function () {
-  this.timeout(60_000);
+describe('a very long, repetitive history', () => {
+  useCpuClock();
   for (const [name, model, valid, steps] of cases) {
     it(`is checked in time: ${name}`, async () => {
       const context = { history: history(steps()), timeLimitMs: 60_000 };

@@ -10,8 +10,9 @@ import { judge } from '#checkers/transactions/judge';
 import { consistencyModel } from '#checkers/transactions/models';
 import { registerTransactions } from '#checkers/transactions/rw-register';
 import { stream } from '#packages/core/random/random';
-import { concurrent, registerSteps } from './histories.ts';
-import { simulate, simulation } from './simulate.ts';
+import { concurrent, registerSteps } from '#test/checkers/transactions/histories';
+import { simulate, simulation } from '#test/checkers/transactions/simulate';
+import { useCpuClock } from '#test/support/clock';
 
 const registers = (settings) =>
   simulate(stream(1, 'long'), { ...simulation, kind: 'register', transactions: 2000, ...settings });
@@ -19,6 +20,7 @@ const focused = (history, model, checker = rwRegister) =>
   checker({ consistencyModels: [model], focusFrom: 0 }).check({ history, timeLimitMs: 60_000 });
 
 describe('transactions: long histories', () => {
+  useCpuClock();
   for (const clients of [1, 10, 30]) {
     it(`finds a serial order of ${clients} clients without a graph`, () => {
       const history = registers({ clients, transactions: 6000 });

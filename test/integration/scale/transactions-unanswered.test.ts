@@ -3,7 +3,14 @@ import { listAppend } from '#checkers/list-append';
 import { rwRegister } from '#checkers/rw-register';
 import type { History } from '#packages/core/history/operation';
 import { stream } from '#packages/core/random/random';
-import { type Planted, plant, type Simulation, simulate, simulation } from './simulate.ts';
+import {
+  type Planted,
+  plant,
+  type Simulation,
+  simulate,
+  simulation,
+} from '#test/checkers/transactions/simulate';
+import { useCpuClock } from '#test/support/clock';
 
 /** About a tenth of the transactions are indeterminate. */
 const unanswered: Simulation = { ...simulation, transactions: 2500, troubleOneIn: 5 };
@@ -27,6 +34,7 @@ const verdict = (history: History, kind: Simulation['kind'], model?: string): un
 };
 
 describe('transactions: hundreds of indeterminate outcomes', () => {
+  useCpuClock();
   for (const kind of ['list', 'register'] as const) {
     for (const [name, settings] of loads) {
       it(`${kind}, ${name}: accepts a correct store and detects a stale read`, function () {

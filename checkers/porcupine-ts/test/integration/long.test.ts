@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { casRegister, check } from '../src/index.ts';
-import { registerHistory, type Shape } from './support/generated.ts';
+import { casRegister, check } from '../../src/index.ts';
+import { registerHistory, type Shape } from '../support/generated.ts';
 
 const mix = { read: 0.4, write: 0.4 } as const;
 
