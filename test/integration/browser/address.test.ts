@@ -10,8 +10,8 @@ import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
 import { syntheticReport } from '../../reports/support/synthetic.ts';
 import { syntheticCompare } from '../../reports/support/synthetic-compare.ts';
 
-describe('reports: view state in the URL', function () {
-  const { complaints, open } = pagesInBrowser(this);
+describe('reports: view state in the URL', () => {
+  const { complaints, open } = pagesInBrowser();
 
   /** Waits until the URL fragment contains `part`, or no longer does, and returns the URL. */
   async function waitForFragment(page: Page, part: string, has = true): Promise<string> {

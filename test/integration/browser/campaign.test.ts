@@ -27,8 +27,8 @@ const sample = (): Campaign =>
     notRun: ['real raft storm'],
   });
 
-describe('reports: campaign report in a browser', function () {
-  const { complaints, open: openPage } = pagesInBrowser(this);
+describe('reports: campaign report in a browser', () => {
+  const { complaints, open: openPage } = pagesInBrowser();
 
   const open = (data: Campaign, width: number): Promise<Page> =>
     openPage(renderCampaignHtml(summaryOf(data, 'store/chaos/1')), {

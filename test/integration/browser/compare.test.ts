@@ -186,8 +186,8 @@ describe('reports: comparison HTML', () => {
   });
 });
 
-describe('reports: comparison report in a browser', function () {
-  const { complaints, open: openPage } = pagesInBrowser(this);
+describe('reports: comparison report in a browser', () => {
+  const { complaints, open: openPage } = pagesInBrowser();
 
   async function open(data: CompareReportData, options: BrowserContextOptions = {}): Promise<Page> {
     const page = await openPage(renderCompareHtml(data), options);

@@ -8,9 +8,9 @@ import { compareAcross } from '#src/batch/compare/vary/vary';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { pagesInBrowser } from '../../reports/support/browser.ts';
 
-describe('the capacity of a simulated server with a known service time', function () {
+describe('the capacity of a simulated server with a known service time', () => {
   useWarmWorker();
-  const pages = pagesInBrowser(this);
+  const pages = pagesInBrowser();
   let store = '';
   let varied: Awaited<ReturnType<typeof compareAcross>>;
   const read = (...path) => readFileSync(join(varied.folder, ...path), 'utf8');

@@ -44,8 +44,8 @@ const result: FailoverResult = {
   report: 'store/report.html',
 };
 
-describe('reports: failover', function () {
-  const { complaints, open } = pagesInBrowser(this);
+describe('reports: failover', () => {
+  const { complaints, open } = pagesInBrowser();
 
   it('shows failover times, and a lower bound where there was no recovery', () => {
     const text = failoverSummary(result);

@@ -54,9 +54,9 @@ const rowsOf = async (page, table: string): Promise<Record<string, string[]>> =>
         shown?.textContent.includes('…') ? title.split('\\n')[0] : shown?.textContent)])`),
   );
 
-describe('the report of a failure', function () {
+describe('the report of a failure', () => {
   useWarmWorker();
-  const { open, complaints } = pagesInBrowser(this);
+  const { open, complaints } = pagesInBrowser();
   const viewport = { width: 1400, height: 900 };
   let [home, folder, page] = ['', '', undefined];
   before(async () => {

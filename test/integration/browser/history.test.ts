@@ -27,8 +27,8 @@ function checked(step: number, result: Partial<CheckResult> = {}): CheckedHistor
   return { title: `x${attack}`, model: 'set-full', history, result: { ...found, ...result } };
 }
 
-describe('reports: report of a checked history in a browser', function () {
-  const pages = pagesInBrowser(this);
+describe('reports: report of a checked history in a browser', () => {
+  const pages = pagesInBrowser();
 
   it('names and draws the anomaly, shows the timeline, and escapes strings from the history', async () => {
     const page = await pages.open(renderHistoryHtml(checked(1e6)));

@@ -88,8 +88,8 @@ describe('reports: html', () => {
   });
 });
 
-describe('reports: html in a browser', function () {
-  const { complaints, open: openPage } = pagesInBrowser(this);
+describe('reports: html in a browser', () => {
+  const { complaints, open: openPage } = pagesInBrowser();
 
   /** The report of a valid run, shared by the tests that do not change its state. */
   let shared: Promise<Page> | undefined;

@@ -48,8 +48,8 @@ const result = resultOf(
   { seconds: 60, interrupted: false },
 );
 
-describe('reports: hunt', function () {
-  const { complaints, open } = pagesInBrowser(this);
+describe('reports: hunt', () => {
+  const { complaints, open } = pagesInBrowser();
 
   it('leaves the evidence of several failures to their own reports', async () => {
     const one = { ...result.failures[0], explanation: 'n1 exited\nits stack' };

@@ -32,8 +32,8 @@ const level = {
   report: '../run/report.html',
 };
 
-describe('reports: the isolation table, in a browser', function () {
-  const { complaints, open } = pagesInBrowser(this);
+describe('reports: the isolation table, in a browser', () => {
+  const { complaints, open } = pagesInBrowser();
 
   it('links an observed cell to its SQL, and shows errors of the server as text', async () => {
     const table = { system: 'postgres', systemOptions: {}, seed: 1, levels: [level] };

@@ -12,8 +12,8 @@ import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
 
 const html = (): string => renderPlayground({ title: 'Playground', endMs: 0, atMs: 0, cuts: [] });
 
-describe('reports: the playground @nightly', function () {
-  const { complaints, open } = pagesInBrowser(this);
+describe('reports: the playground @nightly', () => {
+  const { complaints, open } = pagesInBrowser();
 
   /** Loads the page with this URL fragment and waits until it is ready. */
   async function at(page: Page, hash: string): Promise<void> {

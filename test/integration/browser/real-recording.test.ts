@@ -70,8 +70,8 @@ describe('run: messages inferred from traces', () => {
   }
 });
 
-describe('run: the report of a failed run', function () {
-  const pages = pagesInBrowser(this);
+describe('run: the report of a failed run', () => {
+  const pages = pagesInBrowser();
   const out = mkdtempSync(join(tmpdir(), 'dissent-recording-'));
   after(() => rmSync(out, { recursive: true }));
 

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { compare } from '#src/index';
 import { pagesInBrowser } from '../../reports/support/browser.ts';
 
-describe('reports: regions and resources', function () {
-  const pages = pagesInBrowser(this);
+describe('reports: regions and resources', () => {
+  const pages = pagesInBrowser();
   const open = (file) => pages.open(readFileSync(file, 'utf8'));
 
   it('are shown for a comparison and its runs, with what was not measured', async () => {

@@ -26,8 +26,8 @@ const experiment: ReproducedExperiment = {
   },
 };
 
-describe('reports: published measurements, in a browser', function () {
-  const { complaints, open } = pagesInBrowser(this);
+describe('reports: published measurements, in a browser', () => {
+  const { complaints, open } = pagesInBrowser();
 
   it('shows published and measured results side by side, and explains differences', async () => {
     const page = await open(renderReproduced([experiment]));

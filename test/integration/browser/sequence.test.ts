@@ -43,8 +43,8 @@ function report(): string {
   return renderHtml({ ...data, verdict: { ...data.verdict, sentence: crash.message } });
 }
 
-describe('the sequence diagram of a report', function () {
-  const { open, complaints } = pagesInBrowser(this);
+describe('the sequence diagram of a report', () => {
+  const { open, complaints } = pagesInBrowser();
   afterEach(() => assert.deepEqual(complaints, []));
 
   it('draws arrows between the lifelines, marks their fates, and unfolds by keyboard', async () => {

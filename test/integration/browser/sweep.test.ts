@@ -27,8 +27,8 @@ const result: SweepResult = {
   report: 'store/report.html',
 };
 
-describe('reports: sweep', function () {
-  const { complaints, open } = pagesInBrowser(this);
+describe('reports: sweep', () => {
+  const { complaints, open } = pagesInBrowser();
 
   it('states the threshold in the direction of increasing severity', () => {
     assert.match(thresholdInWords(result), /tolerates slow-cpu on all nodes down to 13 %/);

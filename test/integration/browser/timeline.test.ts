@@ -38,8 +38,8 @@ function report(more = []): string {
   return renderHtml(reportData({ ...run, results, events }));
 }
 
-describe('the timeline of a report', function () {
-  const { open: openPage, complaints } = pagesInBrowser(this);
+describe('the timeline of a report', () => {
+  const { open: openPage, complaints } = pagesInBrowser();
   const select = (page, name) => page.getByRole('tab', { name }).click();
   async function open(html, options = {}) {
     const page = await openPage(html, options);

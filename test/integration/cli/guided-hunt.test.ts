@@ -9,8 +9,8 @@ import { dissentInProcess } from '#test/support/command';
 import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
 import { temporaryStore } from '../../safety/support.ts';
 
-describe('dissent hunt --guided @nightly', function () {
-  const { complaints, open } = pagesInBrowser(this);
+describe('dissent hunt --guided @nightly', () => {
+  const { complaints, open } = pagesInBrowser();
   const store = temporaryStore();
   after(() => store.remove());
 

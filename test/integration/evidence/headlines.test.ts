@@ -27,8 +27,8 @@ client:
 /** All clients share one key. */
 const manyReads = '{"activeKeys":1,"operationsPerKey":600,"readShare":0.8}';
 
-describe('the headline of a failure @nightly', function () {
-  const pages = pagesInBrowser(this);
+describe('the headline of a failure @nightly', () => {
+  const pages = pagesInBrowser();
   let store = '';
   beforeEach(() => {
     store = mkdtempSync(join(tmpdir(), 'dissent-headlines-'));

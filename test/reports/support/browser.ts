@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { closePages, sharedBrowser } from '#checkers/porcupine-ts/test/support/browser';
+import { closePages, patienceMs, sharedBrowser } from '#checkers/porcupine-ts/test/support/browser';
 
 /** `CHROMIUM` or Debian's default path; undefined if it does not exist. */
 export function chromiumPath(): string | undefined {
@@ -52,8 +52,7 @@ export interface Pages {
  * Call inside `describe` to open pages, which last as long as the suite. Skips the suite if
  * Chromium is missing.
  */
-export function pagesInBrowser(suite: Mocha.Suite): Pages {
-  suite.timeout(240_000);
+export function pagesInBrowser(): Pages {
   const complaints: string[] = [];
   let browser: Browser | undefined;
   let folder: string | undefined;
@@ -80,6 +79,7 @@ export function pagesInBrowser(suite: Mocha.Suite): Pages {
       const url = pathToFileURL(file).href;
       writeFileSync(file, html);
       const page = await browser.newPage({ viewport: { width: 1200, height: 900 }, ...options });
+      page.setDefaultTimeout(patienceMs);
       page.on('console', (message) => complaints.push(`console: ${message.text()}`));
       page.on('pageerror', (error) => complaints.push(`error: ${error.message}`));
       page.on('request', (request) => {

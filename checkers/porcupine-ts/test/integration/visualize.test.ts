@@ -21,7 +21,7 @@ import { decode, encode } from '../../src/visualize/columns.ts';
 import { layout, moments } from '../../src/visualize/viewer/layout.ts';
 import * as built from '../../src/visualize/viewer-built.ts';
 import { buildViewer } from '../../tools/build-viewer.ts';
-import { closePages, drawn, sharedBrowser } from '../support/browser.ts';
+import { closePages, drawn, patienceMs, sharedBrowser } from '../support/browser.ts';
 
 type Op = Operation<Keyed<CasRegisterInput<unknown>>, RegisterOutput<unknown>>;
 
@@ -291,6 +291,7 @@ describe('the visualization in Chromium', () => {
     const context = await browser?.newContext({ viewport: { width: 1300, height: 900 } });
     assert.ok(context !== undefined);
     const page = await context.newPage();
+    page.setDefaultTimeout(patienceMs);
     const complaints: string[] = [];
     page.on('console', (message) => complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(error.message));

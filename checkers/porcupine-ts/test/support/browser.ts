@@ -7,6 +7,9 @@ import { skip } from '../../../../test/support/skip.ts';
 /** It has no windows, and so opens a page in a third of the CPU time. */
 const headlessShell = '/usr/bin/chromium-headless-shell';
 
+/** Only ends a hang. On a busy machine, Playwright's 30 s would fail a sound page. */
+export const patienceMs = 300_000;
+
 export const launch = (executablePath: string): Promise<Browser> =>
   chromium.launch({
     executablePath,
