@@ -6,6 +6,7 @@
 
 import './compile-cache.ts';
 import './bundle/setup.ts';
+import './once-per-suite.ts';
 import { globSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { relative } from 'node:path';
@@ -16,7 +17,9 @@ import { isTestPath } from './paths.cjs';
 
 /** The longest files start first, so that no worker is left alone with one at the end. */
 const all = [
-  'test/integration/{compatibility,examples,package,systems}',
+  // These build what `package/real` uses much later.
+  'test/integration/package/*.test.ts',
+  'test/integration/{compatibility,examples,systems}',
   'test/integration/{faults,sim-*}',
   'checkers/porcupine-ts/test/integration',
   'test/integration',

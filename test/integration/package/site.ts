@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
+import { patienceMs } from '#checkers/porcupine-ts/test/support/browser';
 import { skip } from '#test/support/skip';
 import { buildSite } from '../../../tools/site/main.ts';
 import { chromiumPath, launch } from '../../reports/support/browser.ts';
@@ -29,7 +30,7 @@ export function describeSite(folder: () => string): void {
     before(async function () {
       browser = await launch(chromiumPath() ?? skip(this, 'needs Chromium'));
       page = await browser.newPage({ offline: true, reducedMotion: 'reduce' });
-      page.setDefaultTimeout(120_000);
+      page.setDefaultTimeout(patienceMs);
       page.on('pageerror', (error) => problems.push(error.message));
       page.on('requestfailed', (request) => {
         if (request.failure()?.errorText !== 'net::ERR_ABORTED') problems.push(request.url());

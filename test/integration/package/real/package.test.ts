@@ -1,44 +1,10 @@
-/**
- * The package, installed by npm in an empty project: its commands, its exports, and loading of user
- * files.
- */
+/** The installed package starts real clusters. */
 
 import assert from 'node:assert/strict';
-import { hash } from 'node:crypto';
-import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { stripTypeScriptTypes } from 'node:module';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { mustRun, olderNode, run, tool } from '#checkers/porcupine-ts/test/support/installed';
-import { skip } from '#test/support/skip';
-import { cloneSources, gitUrl, install, pack } from '../install.ts';
-
-interface Manifest {
-  readonly name: string;
-  readonly types?: string;
-  readonly typesVersions?: Record<string, Record<string, string[]>>;
-  readonly engines?: object;
-  readonly exports: Readonly<Record<string, string>>;
-  readonly scripts?: Readonly<Record<string, string>>;
-}
-
-const manifestOf = (folder: string): Manifest =>
-  JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-
-const entryPoints = Object.keys(manifestOf('.').exports)
-  .filter((entryPoint) => !entryPoint.endsWith('.json'))
-  .map((entryPoint) => `dissent${entryPoint.slice(1)}`);
-
-/** The first TypeScript example on a page of the manual. */
-const example = (page: string): string =>
-  /```ts\n([\s\S]*?)```/.exec(readFileSync(`docs/${page}.md`, 'utf8'))?.[1] ?? '';
-
-const history = [
-  { process: 0, type: 'invoke', f: 'write', value: 1 },
-  { process: 0, type: 'ok', f: 'write', value: 1 },
-  { process: 0, type: 'invoke', f: 'read', value: null },
-  { process: 0, type: 'ok', f: 'read', value: 2 },
-];
+import { mustRun, tool } from '#checkers/porcupine-ts/test/support/installed';
+import { example, installations, runInstalled } from '../install.ts';
 
 const suite = `
 import assert from 'node:assert/strict';
@@ -47,237 +13,43 @@ import { type Analyzed, buildSpec, runTest } from 'dissent';
 describe('raft', function () {
   this.timeout(60_000);
   it('survives the loss of its leader', async () => {
-    const spec = buildSpec({ system: 'raft', nemesis: ['kill'], nodes: 3, time: 3 }, 42);
+    const spec = buildSpec({ system: 'raft', nemesis: ['kill'], nodes: 3, rate: 40, time: 3 }, 42);
     const { results }: Analyzed = await runTest(spec, { store: 'store' });
     assert.equal(results.valid, true);
   });
 });
 `;
 
-const imports = entryPoints
-  .map((entryPoint, i) => `import * as door${i} from '${entryPoint}';`)
-  .join('\n');
-const everyDoor = `${imports}
-const doors: readonly object[] = [${entryPoints.map((_, i) => `door${i}`).join(', ')}];
-console.log(doors.map((door) => Object.keys(door).length > 0).join());
-`;
-
-/** Loads as Jest does: in another context, and with a `require` that knows no ES modules. */
-const sandboxed = `
-const { readFileSync } = require('node:fs');
-const { runInNewContext } = require('node:vm');
-Promise.all(process.argv.slice(1).map(async (name) => {
-  const [__filename, module] = [require.resolve(name), {}];
-  const globals = { require: process.getBuiltinModule, process: { versions: process.versions } };
-  runInNewContext(readFileSync(__filename, 'utf8'), { ...globals, __filename, module });
-  return module.exports === (await import(name));
-})).then((same) => console.log(same.join()));
-`;
-
-function writeFiles(app: string): void {
-  writeFileSync(
-    join(app, 'history.jsonl'),
-    history.map((line) => `${JSON.stringify(line)}\n`).join(''),
-  );
-  writeFileSync(join(app, 'own.test.ts'), suite);
-  writeFileSync(join(app, 'every-door.ts'), everyDoor);
-  writeFileSync(join(app, 'tickets.ts'), example('write-a-workload'));
-  writeFileSync(join(app, 'hang-up.ts'), example('write-a-fault'));
-  writeFileSync(join(app, 'kv.ts'), example('adapter-code'));
-}
-
-/** Files below a folder, with their sizes. */
-const filesOf = (folder: string): ReadonlyMap<string, number> =>
-  new Map(
-    globSync('**/*', { cwd: folder, withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map((entry) => join(entry.parentPath, entry.name))
-      .filter((file) => !file.includes('.cache'))
-      .toSorted()
-      .map((file) => [file.slice(folder.length + 1), statSync(file).size]),
-  );
-
-/** Every installed file, with its content hash. */
-function installedIn(app: string): ReadonlyMap<string, string> {
-  const modules = join(app, 'node_modules');
-  // npm's hidden lock file records where each package came from, and esbuild's script replaces its
-  // command.
-  const differing = ['.package-lock.json', 'esbuild/bin/esbuild'];
-  const files = [...filesOf(modules).keys()].filter((file) => !differing.includes(file));
-  return new Map(files.map((file) => [file, hash('sha1', readFileSync(join(modules, file)))]));
-}
-
-describe('the package', () => {
-  let folder = '';
-  /** From a tarball, without install scripts. */
-  let app = '';
-  let appFromGit = '';
-  before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'dissent-package-'));
-    const clone = cloneSources(folder);
-    appFromGit = install(join(folder, 'from-git'), gitUrl(clone));
-    // Installing from git has built these sources, so packing them only copies that build.
-    const dist = JSON.stringify(join(appFromGit, 'node_modules/dissent/dist'));
-    writeFileSync(
-      join(clone, 'tools/build.ts'),
-      `import { cpSync } from 'node:fs';\ncpSync(${dist}, 'dist', { recursive: true });\n`,
-    );
-    app = install(join(folder, 'from-tarball'), pack(clone), '--ignore-scripts');
-    writeFiles(app);
+describe('the package on real processes', () => {
+  let [app, cwd] = ['', ''];
+  beforeEach(async () => {
+    ({ app } = await installations());
+    // Not inside it, where `init` in the other pool would find these files.
+    cwd = mkdtempSync(`${app}-`);
+    symlinkSync(join(app, 'node_modules'), join(cwd, 'node_modules'));
+    cpSync(join(app, 'package.json'), join(cwd, 'package.json'));
   });
-  after(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const dissent = (words: string) => runInstalled(app, 0, words, cwd);
 
-  // The other tests therefore need to cover only one installation.
-  it('installs identically from a git URL and from a tarball', () => {
-    const installed = installedIn(app);
-    assert.ok(installed.size > 400);
-    assert.deepEqual(installedIn(appFromGit), installed);
-    assert.match(mustRun(appFromGit, 'npx', '--offline', 'dissent', '--version'), /^\d/);
-  });
-
-  it('is small, and has neither tests nor benchmarks nor sources', () => {
-    const files = filesOf(join(app, 'node_modules', 'dissent'));
-    const bytes = [...files.values()].reduce((sum, size) => sum + size, 0);
-    assert.ok(files.size > 100 && bytes < 9_000_000, `${files.size} files, ${bytes} bytes`);
-    const unwanted = /(^|\/)(test|tests|bench|node_modules|tools)\/|\.test\.|(?<!\.d)\.ts$/;
-    // The manual links to the page of measurements, and users copy the stepped nodes.
-    assert.deepEqual(
-      [...files.keys()].filter((file) => unwanted.test(file)),
-      [
-        'bench/README.md',
-        'examples/libraries/starters/typescript/node.ts',
-        'examples/libraries/typescript/dissent.ts',
-        'examples/libraries/typescript/raft.ts',
-      ],
-    );
-  });
-
-  it('needs no install script, nor do its dependencies', () => {
-    const modules = join(app, 'node_modules');
-    const manifests = globSync('{*,@*/*}/package.json', { cwd: modules });
-    assert.ok(manifests.length > 10);
-    for (const file of manifests) {
-      const { name, scripts = {} } = manifestOf(join(modules, file, '..'));
-      const atInstall = ['preinstall', 'install', 'postinstall'].filter((key) => key in scripts);
-      // esbuild's script only speeds up its command line, which Dissent does not use.
-      assert.deepEqual(atInstall, name === 'esbuild' ? ['postinstall'] : [], name);
-      assert.deepEqual(globSync('binding.gyp', { cwd: join(modules, file, '..') }), [], name);
-    }
-  });
-
-  it('names the required version on an older Node', function () {
-    assert.deepEqual(manifestOf(join(app, 'node_modules/dissent')).engines, { node: '>=24' });
-    const node = olderNode();
-    if (node === undefined) {
-      return skip(this, 'no Node 20 to 23 on PATH');
-    }
-    const { status, stderr } = run(app, node, 'node_modules/dissent/bin/dissent.js', '--version');
-    assert.match(stderr, /^dissent needs Node 24 or newer, and this is v2\d[^\n]*\n$/);
-    assert.equal(status, 255);
-    for (const entryPoint of entryPoints) {
-      const program = run(app, node, '--input-type=module', '--eval', `import '${entryPoint}'`);
-      assert.match(
-        program.stderr,
-        /^Error: dissent needs Node 24 or newer, and this is v2/m,
-        entryPoint,
-      );
-    }
-  });
-
-  const dissent = (expected: number, words: string): string => {
-    const { status, stdout, stderr } = run(app, 'node_modules/.bin/dissent', ...words.split(' '));
-    assert.equal(status, expected, `${words}: ${stdout}${stderr}`);
-    return stdout;
-  };
-
-  it('compares systems, tests a real cluster, and replays its run', () => {
-    dissent(
-      0,
-      'compare raft paxos --world sim --nemesis kill --nodes 3 --rate 20 --rounds 1 --time 3 --seed 1',
-    );
-    const results = JSON.parse(
-      dissent(0, 'test paxos --nodes 3 --rate 40 --time 2 --seed 2 --json'),
-    );
+  it('tests a cluster, and replays its run', () => {
+    const results = JSON.parse(dissent('test paxos --nodes 3 --rate 40 --time 2 --seed 2 --json'));
     assert.equal(results.valid, true);
-    assert.match(dissent(0, 'replay store/latest --world sim'), /Same outcome/);
+    assert.match(dissent('replay store/latest --world sim'), /Same outcome/);
   });
 
-  it('tests adapters in YAML and TypeScript, in both worlds, and loads JavaScript', () => {
-    assert.match(dissent(0, 'init'), /next: npx dissent adapter .\/kv.yaml/);
-    const text = readFileSync(join(app, 'kv.ts'), 'utf8');
-    writeFileSync(join(app, 'plain.js'), stripTypeScriptTypes(text));
-    for (const words of ['./kv.yaml --world sim', './kv.ts', './plain.js --dry-run']) {
-      dissent(0, `test ${words} --nodes 1 --clients 3 --rate 40 --time 2 --seed 1`);
-    }
+  it('tests an adapter in TypeScript', () => {
+    dissent('init --example');
+    writeFileSync(join(cwd, 'kv.ts'), example('adapter-code'));
+    dissent('test ./kv.ts --nodes 1 --clients 3 --rate 40 --time 2 --seed 1');
   });
 
-  it('analyzes a run again and renders its reports', () => {
-    dissent(0, 'test raft --world sim --nemesis partition,kill --time 5 --rate 20 --seed 3');
-    dissent(0, 'analyze store/latest');
-    dissent(0, 'report store/latest --json');
-    const page = join(app, 'store', 'latest', 'report.html');
-    assert.match(readFileSync(page, 'utf8'), /^<!doctype html>/);
+  it('tests a stepped node', () => {
+    dissent('init --stepped typescript');
+    assert.match(dissent('test --world real --nodes 1 --time 2 --rate 20'), /✓/);
   });
 
-  it('checks and visualizes a history', () => {
-    const words = 'check history.jsonl --model register --visualize out.html';
-    assert.match(dissent(1, words), /VIOLATION/);
-    assert.ok(statSync(join(app, 'out.html')).size > 10_000);
-  });
-
-  it('finds a known bug in a hunt and replays it', () => {
-    const bug = '{"reads":"local-leader","checkQuorum":false}';
-    dissent(
-      1,
-      `hunt raft --runs 1000 --workers 1 --nodes 3 --workload register --nemesis partition --shrink-budget 0 --system-options ${bug}`,
-    );
-    const [repro = ''] = globSync('store/hunt/*.repro.json', { cwd: app });
-    assert.match(dissent(1, `replay ${repro}`), /trace hash/);
-  });
-
-  it('runs the bundled scenarios and schedules', () => {
-    const scenario = 'examples/scenarios/apple-and-mango.yaml';
-    assert.match(dissent(0, `scenario ${scenario} --html out.html`), /expectations hold/);
-    const schedule = 'examples/schedules/leader-cut-off.json';
-    dissent(0, `test raft --world sim --schedule ${schedule} --time 8 --rate 20 --seed 4`);
-  });
-
-  it('drafts a stepped node, and tests it in both worlds', () => {
-    const own = mkdtempSync(join(app, 'stepped-'));
-    const inOwn = (line) =>
-      mustRun(own, process.execPath, '../node_modules/dissent/bin/dissent.js', ...line.split(' '));
-    inOwn('init --stepped typescript');
-    for (const world of ['sim', 'real'])
-      assert.match(inOwn(`test --world ${world} --nodes 1 --time 2 --rate 20`), /✓/);
-  });
-
-  it('loads a custom workload and a custom fault', () => {
-    const own = '--workload ./tickets.ts --fault ./hang-up.ts --nemesis hang-up';
-    dissent(0, `test raft --world sim ${own} --time 5 --rate 20 --seed 5`);
-  });
-
-  it("loads in Jest's sandbox, and has types for compilers that ignore exports", () => {
-    const printed = mustRun(app, process.execPath, '--eval', sandboxed, ...entryPoints);
-    assert.equal(printed, `${entryPoints.map(() => 'true').join()}\n`);
-    const home = join(app, 'node_modules/dissent');
-    // Jest's `import.meta.resolve` throws for a file that does not exist.
-    assert.ok(statSync(join(home, 'dist/reports/viewers.js')).isFile());
-    const { types, typesVersions } = manifestOf(home);
-    for (const [, subpath] of entryPoints.map((name) => name.split('/')))
-      assert.ok(statSync(join(home, subpath ? typesVersions['*'][subpath][0] : types)).isFile());
-  });
-
-  it("has types for every entry point, and runs in a user's test suite", () => {
-    const all = entryPoints.map(() => 'true').join();
-    assert.equal(mustRun(app, process.execPath, 'every-door.ts'), `${all}\n`);
-    const files = ['every-door.ts', 'tickets.ts', 'hang-up.ts', 'kv.ts'];
-    const options =
-      '--noEmit --checkers 1 --strict --skipLibCheck false --target es2024 --lib esnext';
-    for (const module of ['nodenext', 'preserve']) {
-      mustRun(app, tool('tsc'), ...options.split(' '), '--module', module, ...files);
-    }
-    assert.match(mustRun(app, tool('mocha'), 'own.test.ts'), /1 passing/);
+  it("runs in a user's test suite", () => {
+    writeFileSync(join(cwd, 'own.test.ts'), suite);
+    assert.match(mustRun(cwd, tool('mocha'), 'own.test.ts'), /1 passing/);
   });
 });
