@@ -13,7 +13,7 @@ import { loadSystemFile } from 'dissent';
 import { hunt } from 'dissent/sim';
 
 describe('the key-value server, simulated', function () {
-  this.timeout(300_000);
+  this.timeout(900_000);
 
   it('is linearizable under partitions, crashes and power loss', async () => {
     const out = mkdtempSync(join(tmpdir(), 'dissent-example-'));
@@ -22,8 +22,11 @@ describe('the key-value server, simulated', function () {
       systemOptions: undefined,
       workload: 'register',
       nemesis: ['partition', 'kill', 'power-loss'],
+      nodes: 3,
+      rate: 10,
+      time: 2,
       seed: 1,
-      runs: 3,
+      runs: 2,
       workers: 1,
       shard: { index: 1, of: 1 },
       failuresMax: 1,

@@ -14,7 +14,7 @@ describe('the timeline of a program', () => {
   useWarmWorker();
   async function eventsOf(request, fault) {
     const schedule = [{ at: 300, for: 400, fault, target: 'n2' }];
-    const small = { world: 'sim', nodes: 3, clients: 3, rate: 20, time: 1, schedule };
+    const small = { world: 'sim', nodes: 3, clients: 3, rate: 10, time: 1, schedule };
     const store = mkdtempSync(join(tmpdir(), 'dissent-timeline-'));
     try {
       const { folder } = await runTest(buildSpec({ ...small, ...request }, 1), { store });

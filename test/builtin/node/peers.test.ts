@@ -94,7 +94,7 @@ describe('peer link and port', () => {
     await using port = await startPort();
     using l = startLink(port.address);
     await sendUntilDelivered(l.link, port.got, 'first');
-    const large = `"€😀${'x'.repeat(maxFrameBytes)}`;
+    const large = `"x😀${'€'.repeat(Math.ceil(maxFrameBytes / 3))}`;
     for (const n of [large, 'last']) l.link.send(message(n));
     l.link.flush();
     await until(() => port.got.at(-1)[1] === 'last');

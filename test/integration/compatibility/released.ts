@@ -11,6 +11,7 @@ import { text } from 'node:stream/consumers';
 import { mock } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
+import { runInNewContext } from 'node:vm';
 import { enterCommandScope } from '#packages/core/command-scope';
 import { useBudgetClock } from '#src/batch/budget-clock';
 import { dissentInProcess } from '#test/support/command';
@@ -44,14 +45,37 @@ async function runProgram(file: string, cwd: string) {
   }
 }
 
+/** For `node -e SCRIPT FILE ...`, which reads the file and prints lines. */
+function runScript([script, file, ...more]: readonly string[], cwd: string) {
+  let stdout = '';
+  const log = (line: string) => {
+    stdout += `${line}\n`;
+  };
+  const own = { argv: ['node', join(cwd, file), ...more], exit: () => assert.fail('exited early') };
+  try {
+    runInNewContext(script, {
+      console: { log },
+      process: own,
+      require: (name) => process.getBuiltinModule(name),
+    });
+    return { stdout, stderr: '', exitCode: 0 };
+  } catch (error) {
+    return { stdout, stderr: inspect(error), exitCode: 1 };
+  }
+}
+
+async function runCommand(args: readonly string[], cwd: string) {
+  if (args[0] === '--import') return runProgram(args[1], cwd);
+  if (args[0] === '-e') return runScript(args.slice(1), cwd);
+  return dissentInProcess(args, { cwd, msPerRun });
+}
+
 /** Serves `forward/dissent` until the script ends. Returns the number of commands. */
 async function serveCommands(socket: Socket, exchange: string): Promise<number> {
   let commands = 0;
   for await (const _ of socket) {
     const [cwd, ...args] = readFileSync(join(exchange, 'request'), 'utf8').split('\0').slice(0, -1);
-    const result = await (args[0] === '--import'
-      ? runProgram(args[1], cwd)
-      : dissentInProcess(args, { cwd, msPerRun }));
+    const result = await runCommand(args, cwd);
     for (const name of ['stdout', 'stderr']) writeFileSync(join(exchange, name), result[name]);
     socket.write(`${result.exitCode}\n`);
     commands += 1;

@@ -1,8 +1,10 @@
 /** A one-node key-value store with a choice of storage engines. Each has a classic durability bug, unless it is `fixed`. */
 
 import fs from 'node:fs';
-import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
+
+// An import would also load undici, which doubles the cost of a start.
+const { createServer } = process.getBuiltinModule('node:http');
 
 const [engine, variant, dir, host, port] = process.argv.slice(2);
 const isFixed = variant === 'fixed';

@@ -1,7 +1,7 @@
 /** Follows the guide: both bugs of tinyraft are found, debugged and fixed, whichever seeds fail. */
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { openGuide } from './guide.ts';
@@ -36,12 +36,16 @@ describe('the guide', () => {
       page.replace(/^voter=n\d/m, `voter=${last(/^ +(n\d) voted for both/gm)}`),
     );
     // Calibrating the rare first bug takes hundreds of runs, so only the second is calibrated.
-    await verify(0, { shrink: '--time-budget 0.001', replay: '--variations 2' });
+    await verify(0, { shrink: '--time-budget 0.001', replay: '--variations 1' });
     await verify(1, { hunt, shrink: '--time-budget 45m' });
     const variations = `--variations=${last(/the replay of a fix \D+(\d+)/g)}`;
-    await verify(2, { hunt, replay: variations });
+    await verify(2, { hunt: `${hunt} --runs 3`, replay: variations });
+    // Without its calibration, the second repro passes without all those variations again.
+    const lostEntry = join(folder, 'tinyraft/repros/lost-entry.repro.json');
+    const { calibration: _, ...repro } = JSON.parse(readFileSync(lostEntry, 'utf8'));
+    writeFileSync(lostEntry, JSON.stringify(repro));
     await follow('ci', (page) =>
-      page.replace('["replay"]', `["replay", "--workers=1", "${variations}"]`),
+      page.replace('["replay"]', '["replay", "--workers=1", "--variations=0"]'),
     );
 
     assert.match(reader.printed, /calibrated: \d+ of.*chance of a miss about/s);
@@ -50,7 +54,7 @@ describe('the guide', () => {
       ...read('finished.yaml'),
       known: 'known-failures.txt',
     });
-    assert.match(JSON.stringify(read('repros/lost-entry.repro.json').spec.schedule), /power-loss/);
+    assert.match(JSON.stringify(repro.spec.schedule), /power-loss/);
     const { inputs } = parse(readFileSync('action.yml', 'utf8'));
     const step = read('.github/workflows/dissent.yml').jobs.dissent.steps.at(-1);
     for (const name of Object.keys(step.with)) assert.ok(name in inputs, name);

@@ -10,8 +10,7 @@ const toolsByLanguage = { go: ['go'], java: ['javac', 'mvn'], python: ['python3'
 const smallTests = `--workers 1 --time 4s --rate 40 --clients 6 --workload register --workload-options '{"activeKeys":1,"operationsPerKey":200}'`;
 
 for (const [language, tools] of Object.entries(toolsByLanguage)) {
-  describe(`the quick start for ${language}`, function () {
-    this.timeout(1_200_000);
+  describe(`the quick start for ${language}`, () => {
     let reader: Reader | undefined;
     afterEach(() => {
       reader?.stop();

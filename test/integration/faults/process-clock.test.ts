@@ -161,7 +161,7 @@ describe('clocks of processes', () => {
     const file = await buildGo();
     await using cluster = await startForeign(
       folder.path,
-      printing((port) => ({ file, args: [String(port)] })),
+      printing((port) => ({ file, args: [String(port), 'busy'] })),
     );
     await cluster.clocks.adjust('always', 'n1', { rate: 1.5 });
     for (let round = 0; round < 15; round += 1) {

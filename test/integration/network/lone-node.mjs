@@ -1,7 +1,9 @@
 /** A key-value node that replicates nothing. It listens on its peer port and dials the addresses that it is given. */
 
-import { createServer } from 'node:http';
 import { connect } from 'node:net';
+
+// An import would also load undici, which doubles the cost of a start.
+const { createServer } = process.getBuiltinModule('node:http');
 
 const [host, port, peerPort, ...peers] = process.argv.slice(2);
 const values = new Map();

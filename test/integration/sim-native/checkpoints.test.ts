@@ -78,9 +78,7 @@ function startWorker(env = {}) {
 const resultOf = ({ traceHash, spec, history, faults, probes, sightings, features, logs }) =>
   ({ traceHash, spec, history, faults, probes, sightings, features, logs }) as const;
 
-describe('checkpoints', function () {
-  // Beside the release checks, the gate runs this file up to twenty times slower.
-  this.timeout(1_800_000);
+describe('checkpoints', () => {
   let cwd = '';
   let base: ReturnType<typeof buildSpec>;
   let worker: ReturnType<typeof startWorker>;

@@ -9,7 +9,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chaos, loadSystemFile } from '#src/index';
 import { hunt, readRepro, replayRepro } from '#src/sim-api';
-import { useWarmWorker } from '#test/support/warm-worker';
+import { useWarmWorker, warmWorker } from '#test/support/warm-worker';
 import { writtenTests } from '#test/support/written-tests';
 import {
   assertCommandsAgree,
@@ -125,6 +125,7 @@ describe('all commands agree', () => {
     const limits = { system: 'raft', ...small, runs: 100, workers: 1, out: store };
 
     it('a hunt shrinks and replays the failure of a checker command', async () => {
+      using _ = warmWorker.use();
       const check = `! grep -q '"f":"cas"'`;
       const { failures } = await hunt({
         ...limits,
@@ -152,7 +153,10 @@ describe('all commands agree', () => {
         minutes: 10,
         shrinkBudgetSeconds: 0,
       };
-      assert.equal((await chaos({ ...campaign, ...parts }, untilFirstFailure(store))).exitCode, 1);
+      assert.equal(
+        (await chaos({ ...campaign, ...small, ...parts }, untilFirstFailure(store))).exitCode,
+        1,
+      );
     });
   });
 });

@@ -43,7 +43,7 @@ describe('commands on simulated programs', () => {
   const spawned = (command: string, env = {}) =>
     execa(process.execPath, ['bin/dissent.js', ...command.split(' '), '--out', store], {
       reject: false,
-      timeout: 280_000,
+      timeout: 1_500_000,
       env: { CI: '1', ...env },
     });
   const probe = (verb: string, mode: string) =>

@@ -8,7 +8,7 @@ import { adapterOf } from '#src/systems/index';
 import { skip } from '#test/support/skip';
 import { temporaryStore } from '../../safety/support.ts';
 import { useSharedCluster } from './shared-cluster.ts';
-import { chosen, load, shipped } from './workloads.ts';
+import { chosen, impatienceFor, load, shipped } from './workloads.ts';
 
 /** These run the same code on one node, which starts much faster. */
 const singleNode = ['etcd', 'kafka', 'mongodb', 'redis', 'zookeeper'];
@@ -41,15 +41,16 @@ for (const system of shipped.filter(({ name }) => adapterOf(name))) {
       it(`passes ${workload}`, async () => {
         // Its native client uses the same documents as that of `list-append`.
         if (system.name === 'mongodb' && workload === 'rw-register') await cluster.stop();
-        const run = (time: number) =>
-          runTest(buildSpec({ ...requestOf(system.name, workload), time }, 1), {
+        const run = (changes: object) =>
+          runTest(buildSpec({ ...requestOf(system.name, workload), ...changes }, 1), {
             store: store.path,
           });
-        let { results } = await run(1);
-        // On a busy machine, one second may not suffice for a success of every kind of operation.
-        if (results.valid === 'unknown') {
+        let { results } = await run(impatienceFor(workload));
+        // On a busy machine, one second may not suffice for a success of every kind of operation,
+        // nor two for the recovery.
+        if (results.valid === 'unknown' || (workload === 'lock' && results.exitCode === 3)) {
           await cluster.stop();
-          ({ results } = await run(8));
+          ({ results } = await run({ time: 8 }));
         }
         assert.equal(results.exitCode, 0, results.reasons.join('; '));
         assert.ok(results.counts.ok > 0);

@@ -37,6 +37,9 @@ export const load = {
   rate: 100,
   time: 1,
   opTimeoutMs: 10_000,
-  // The final reads of `lock` retry a lock that is still held for this long.
   recoveryTimeoutMs: 10_000,
 };
+
+/** The final reads of `lock` retry a lock that is still held, for the whole recovery timeout. */
+export const impatienceFor = (workload: string) =>
+  workload === 'lock' ? { recoveryTimeoutMs: 2000 } : {};

@@ -46,7 +46,7 @@ describe('an adapter file', () => {
       wrong,
       text.replace("'{value}'", `'"{value}"'`).replace(', no: 409', ', no: 408'),
     );
-    const found = await dissentInProcess(['adapter', wrong]);
+    const found = await dissentInProcess(['adapter', wrong, '--nodes', '1']);
     assert.equal(found.exitCode, 1, String(found.stdout));
     assert.match(String(found.stdout), /✗ reads return the values that were written/);
     assert.match(String(found.stdout), /✗ compare-and-set/);
@@ -83,14 +83,22 @@ const system`,
       .replace('Object.entries(peers)', 'Object.entries(peersOf(node))');
     const file = join(folder, 'around.ts');
     writeFileSync(file, text);
-    const { exitCode, words } = await run(file, '--time', '5', '--nemesis', 'partition');
+    const { exitCode, words } = await run(
+      file,
+      '--time',
+      '5',
+      '--nodes',
+      '2',
+      '--nemesis',
+      'partition',
+    );
     assert.equal(exitCode, 2, words);
     assert.match(
       words,
       /inconclusive: .*around\.ts: n\d is connected directly to port \d+ of n\d, which bypasses the proxies.*--network namespaces/,
     );
     // Bypassing the proxies is harmless without network faults.
-    const withoutFaults = await run(file, '--time', '3');
+    const withoutFaults = await run(file, '--time', '3', '--nodes', '2');
     assert.equal(withoutFaults.exitCode, 0, withoutFaults.words);
   });
 

@@ -1,9 +1,11 @@
 // Nodes announce their client addresses in heartbeats. n1 sends each write there, on a new
 // connection, and never retries: a replica that is partitioned misses writes for good.
-import http from 'node:http';
 import net from 'node:net';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
+
+// An import would also load undici, which doubles the cost of a start.
+const http = process.getBuiltinModule('node:http');
 
 const [node, client, peer, ...peers] = process.argv.slice(2);
 const parse = (address) => ({ host: address.split(':')[0], port: Number(address.split(':')[1]) });

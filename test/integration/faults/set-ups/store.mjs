@@ -2,9 +2,11 @@
 // its faults, joined by "+".
 import { createSocket } from 'node:dgram';
 import { appendFileSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs';
-import http from 'node:http';
 import { tmpdir } from 'node:os';
 import { text } from 'node:stream/consumers';
+
+// An import would also load undici, which doubles the cost of a start.
+const http = process.getBuiltinModule('node:http');
 
 const [node, dir, client, peer, first] = process.argv.slice(2);
 const has = (word) => process.env.SETUP.split('+').includes(word);

@@ -5,7 +5,7 @@ import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { adapterOf } from '#src/systems/index';
 import { temporaryStore } from '#test/safety/support';
-import { chosen, load, shipped } from '../workloads.ts';
+import { chosen, impatienceFor, load, shipped } from '../workloads.ts';
 
 for (const system of shipped.filter(({ name }) => !adapterOf(name))) {
   describe(`${system.name} without faults`, () => {
@@ -14,7 +14,10 @@ for (const system of shipped.filter(({ name }) => !adapterOf(name))) {
 
     for (const workload of chosen(system)) {
       it(`passes ${workload}`, async () => {
-        const spec = buildSpec({ ...load, system: system.name, workload, world: 'sim' }, 1);
+        const spec = buildSpec(
+          { ...load, ...impatienceFor(workload), system: system.name, workload, world: 'sim' },
+          1,
+        );
         const { results } = await runTest(spec, { store: store.path });
         assert.equal(results.exitCode, 0, results.reasons.join('; '));
         assert.ok(results.counts.ok > 0);
