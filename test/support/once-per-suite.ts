@@ -26,7 +26,8 @@ export async function oncePerSuite(
   name: string,
   fill: (folder: string) => unknown,
 ): Promise<string> {
-  const [folder, done, failure] = ['', '.done', '.failure'].map((end) => join(root, name + end));
+  const folder = join(root, name);
+  const [done, failure] = [`${folder}.done`, `${folder}.failure`];
   // Returns the path only to the process that has created it.
   if (fs.mkdirSync(folder, { recursive: true }) !== undefined) {
     await Promise.try(fill, folder).catch((error) => fs.writeFileSync(failure, inspect(error)));

@@ -31,7 +31,7 @@ function dropUnusedTools(clone: string): void {
 }
 
 /** Creates a repository whose only commit is the working tree, including uncommitted files. */
-function cloneSources(folder: string): string {
+export function cloneSources(folder: string, edit?: (clone: string) => void): string {
   const clone = join(folder, 'repository');
   const list = mustRun(root, 'git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard');
   for (const file of list.split('\0')) {
@@ -39,7 +39,7 @@ function cloneSources(folder: string): string {
     mkdirSync(dirname(join(clone, file)), { recursive: true });
     cpSync(join(root, file), join(clone, file));
   }
-  dropUnusedTools(clone);
+  edit?.(clone);
   mustRun(clone, 'git', 'init', '--quiet');
   mustRun(clone, 'git', 'config', 'core.compression', '0');
   mustRun(clone, 'git', 'config', 'pack.window', '0');
@@ -64,7 +64,7 @@ function linkDependencies(clone: string): void {
 }
 
 /** Packs the clone with a dry run of the release script, and returns the tarball's path. */
-function pack(clone: string): string {
+export function pack(clone: string): string {
   linkDependencies(clone);
   const out = join(clone, '..', 'packed');
   mkdirSync(out);
@@ -76,7 +76,7 @@ function pack(clone: string): string {
 const gitUrl = (clone: string): string => `git+${pathToFileURL(clone).href}`;
 
 /** Installs `what` in a new, empty project at `app`, and returns that path. */
-function install(app: string, what: string, ...flags: string[]): string {
+export function install(app: string, what: string, ...flags: string[]): string {
   mkdirSync(app);
   writeFileSync(join(app, 'package.json'), '{"name": "app", "private": true, "type": "module"}\n');
   mustRun(app, 'npm', 'install', what, '--prefer-offline', ...flags, '--no-audit', '--no-fund');
@@ -84,7 +84,7 @@ function install(app: string, what: string, ...flags: string[]): string {
 }
 
 function installBoth(folder: string): void {
-  const clone = cloneSources(folder);
+  const clone = cloneSources(folder, dropUnusedTools);
   const appFromGit = install(join(folder, 'from-git'), gitUrl(clone));
   // Installing from git has built these sources, so packing them only copies that build.
   const dist = JSON.stringify(join(appFromGit, 'node_modules/dissent/dist'));
