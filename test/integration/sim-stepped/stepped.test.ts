@@ -20,7 +20,11 @@ describe('simulated stepped nodes', () => {
     const system = await loadSystemFile(join(cwd, 'dissent.yaml'));
     const result = await hunt({ system, runs: 4, workers: 1, out: cwd });
     assert.deepEqual(result.failures, []);
-    assert.match(huntSummary(result).join('\n'), /your own I\/O/);
+    const summary = huntSummary(result).join('\n');
+    assert.match(summary, /your own I\/O/);
+    // Only servers have maintenance requests and crash points.
+    assert.match(summary, /return the `snapshot` effect/);
+    assert.doesNotMatch(JSON.stringify(result), /every-replica/);
   });
 
   it('violate a protocol rule in a repro that shrinks and replays', async () => {

@@ -207,9 +207,11 @@ export class CrashPointSearch {
   }
 }
 
-/** Whether the system has an adapter, and the hunt may crash its nodes. */
+/** Whether the system is a server with an adapter, and the hunt may crash its nodes. */
 export const hasCrashPoints = (subject: HuntSubject, kinds: readonly string[]): boolean =>
-  declaredSpace(subject) !== undefined && (kinds.includes('kill') || kinds.includes('power-loss'));
+  declaredSpace(subject) !== undefined &&
+  !isStepped(subject.system) &&
+  (kinds.includes('kill') || kinds.includes('power-loss'));
 
 /**
  * Undefined for a hunt without crash points and follow-ups. Throws BadInput for an unusable corpus.

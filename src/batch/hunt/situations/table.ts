@@ -25,6 +25,7 @@ export interface Situation {
   readonly sign?: is.Sign;
   /** What else may help, if more tests do not. */
   readonly remedy?: string;
+  readonly steppedRemedy?: string;
 }
 
 /** `long`: neither brief nor scripted. `swarm`: neither an election test nor scripted. */
@@ -362,6 +363,7 @@ const table = {
     title: 'an installed snapshot',
     needs: [need.leader, need.snapshotEvent],
     remedy: `give \`hunt.limits\` a low snapshot threshold, or ${need.adding(need.linesToAdd.snapshot)}`,
+    steppedRemedy: 'return the `snapshot` effect, if the node has snapshots',
   },
 } satisfies Record<string, Situation>;
 
