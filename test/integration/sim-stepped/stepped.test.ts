@@ -153,9 +153,9 @@ describe('the glue that init writes', () => {
   }
 
   // The Go example does all its work there.
-  for (const [language, hook] of [
-    ['typescript', ['tick() {', 'flush() { throw new Error("flushed"); }, $&']],
-    ['python', ['def tick', 'def flush(self): raise ValueError("flushed")\n    $&']],
+  for (const [language, ...hook] of [
+    ['typescript', 'tick() {', 'flush() { throw new Error("flushed"); }, $&'],
+    ['python', 'def tick', 'def flush(self): raise ValueError("flushed")\n    $&'],
   ]) {
     it(`calls flush, in ${language}`, async () => {
       const { dissent, edit } = await starter(language);
