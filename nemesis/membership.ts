@@ -128,9 +128,13 @@ async function remove(
 ): Promise<Changed> {
   const change: Change = (members) => {
     const left = members.filter((node) => !targets.includes(node));
-    if (left.length === 0) throw new Unavailable('no member would be left');
-    if (left.length < minMembers)
-      throw new Unavailable(`fewer than ${minMembers} members would be left`);
+    const uncertain = left.filter((node) => operatorOf(changer.world).mayHaveLeft?.(node));
+    const certain = left.length - uncertain.length;
+    if (certain < minMembers) {
+      const count = certain === 0 ? 'no member' : `fewer than ${minMembers} members`;
+      const why = ` without ${uncertain.join(', ')}, whose removal is indeterminate`;
+      throw new Unavailable(`${count} would be left${uncertain.length > 0 ? why : ''}`);
+    }
     return left.length === members.length ? undefined : left;
   };
   return changed(changer, change, { left: targets });

@@ -64,6 +64,7 @@ class UserOperator implements Operator {
   readonly #timing: typeof defaultTiming;
   /** The nodes whose change is in progress, each with whether it is to be a member. */
   readonly #pending = new Map<Node, boolean>();
+  readonly #mayHaveLeft = new Set<Node>();
   /** How each node that was asked to leave can return, in the order of those requests. */
   readonly #returns = new Map<Node, 'promote' | 'rejoin'>();
   /** The last error of `members` in the latest poll. */
@@ -118,6 +119,10 @@ class UserOperator implements Operator {
       !this.#pending.has(node) &&
       this.#cluster.isUp(node);
     return [...this.#returns.keys()].filter(canReturn).reverse();
+  }
+
+  mayHaveLeft(node: Node): boolean {
+    return this.#mayHaveLeft.has(node);
   }
 
   handOverConcurrently(to: Node): Promise<Said> {
@@ -343,6 +348,8 @@ class UserOperator implements Operator {
         hasExited,
       );
       this.#hasUnconfirmedChange ||= outcome.kind !== 'confirmed';
+      if (outcome.kind === 'confirmed') this.#mayHaveLeft.delete(node);
+      else if (!isMember) this.#mayHaveLeft.add(node);
       if (outcome.kind === 'confirmed') this.#confirm(wanted());
       else await this.#refreshMembers();
       return outcome;

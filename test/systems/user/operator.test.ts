@@ -1,6 +1,7 @@
 /** An adapter's administrative operations count only once the nodes confirm them. */
 
 import assert from 'node:assert/strict';
+import { membership } from '#nemesis/membership';
 import { transfer } from '#nemesis/transfer';
 import { MembersInForce } from '#nemesis/world/members-in-force';
 import { Unavailable } from '#nemesis/world/world';
@@ -93,6 +94,29 @@ describe("an adapter's administrative operations", () => {
     await operator.settled();
     assert.deepEqual(members.nodes, ['n1', 'n3']);
   });
+
+  for (const change of ['remove', 'demote']) {
+    it(`do not count on a node after an unconfirmed ${change}, which can be repeated`, async () => {
+      const asked = [];
+      const leave = async ({ node }) => void asked.push(node);
+      const { operator, members } = cluster((state) => ({
+        remove: leave,
+        demote: leave,
+        members: async () => state.members,
+      }));
+      const inject = (node, minMembers) =>
+        membership.inject(
+          { kind: 'membership', change, minMembers },
+          { targets: [node], world: { operator, nodes: members.nodes } },
+        );
+      await assert.rejects(inject('n3', 2), /did not confirm/);
+      await assert.rejects(inject('n2', 2), /fewer than 2 members .* without n3/);
+      await assert.rejects(inject('n3', 2), /did not confirm/);
+      await assert.rejects(inject('n2'), /did not confirm/);
+      await assert.rejects(inject('n1'), /no member would be left without n2, n3/);
+      assert.deepEqual(asked, ['n3', 'n3', 'n2']);
+    });
+  }
 
   it('overlap on request, and confirm both changes', async () => {
     const removal = Promise.withResolvers<void>();
