@@ -75,8 +75,8 @@ func (n *node) setMembers(members pb.ConfState) {
 func (n *node) Tick() { n.raft.Tick() }
 func (n *node) Receive(from string, body json.RawMessage) {
 	m := decode(body)
-	// The library ignores a stale candidate. One that this node does not know may never learn its term.
-	if s, _, _ := n.log.InitialState(); m.Type == pb.MsgVote && m.Term < s.Term && !slices.Contains(n.members.Voters, m.From) {
+	// The library ignores a stale candidate or leader. One that this node does not know may never learn its term.
+	if s, _, _ := n.log.InitialState(); (m.Type == pb.MsgVote || m.Type == pb.MsgHeartbeat) && m.Term < s.Term && !slices.Contains(n.members.Voters, m.From) {
 		n.Send(from, Must((&pb.Message{Type: pb.MsgVoteResp, From: m.To, To: m.From, Term: s.Term, Reject: true}).Marshal()))
 	}
 	_ = n.raft.Step(m)

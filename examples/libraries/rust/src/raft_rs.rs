@@ -56,8 +56,8 @@ impl Node for Replica {
 
     fn receive(&mut self, _io: &mut Io, _from: &str, body: Value) {
         let (m, RaftState { hard_state, conf_state }) = (unpack(&body), self.node.store().initial_state().unwrap());
-        // The library ignores a stale candidate. One that this node does not know may never learn its term.
-        if m.msg_type == MsgRequestVote && m.term < hard_state.term && !conf_state.voters.contains(&m.from) {
+        // The library ignores a stale candidate or leader. One that this node does not know may never learn its term.
+        if matches!(m.msg_type, MsgRequestVote | MsgHeartbeat) && m.term < hard_state.term && !conf_state.voters.contains(&m.from) {
             let vote = Message { msg_type: MsgRequestVoteResponse, from: m.to, to: m.from, ..Message::new() };
             self.node.raft.msgs.push(Message { term: hard_state.term, reject: true, ..vote });
         }
