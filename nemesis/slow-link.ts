@@ -15,6 +15,11 @@ const schema = z.strictObject({
 });
 type SlowLink = z.infer<typeof schema>;
 
+function delayText({ latencyMs, jitterMs }: Partial<SlowLink>): string {
+  if (latencyMs === 0 && jitterMs) return `up to ${jitterMs} ms `;
+  return latencyMs === undefined ? '' : `${latencyMs} ms `;
+}
+
 export const slowLink: ShippedFault<SlowLink> = degraded(
   {
     kind: 'slow-link',
@@ -27,8 +32,8 @@ export const slowLink: ShippedFault<SlowLink> = degraded(
       unit: 'ms',
       of: (latencyMs) => ({ kind: 'slow-link', direction: 'both', latencyMs, jitterMs: 0 }),
     },
-    sentence: (subject, { direction, latencyMs }) =>
-      `${messagesOf(subject, direction)} take ${latencyMs === undefined ? '' : `${latencyMs} ms `}longer`,
+    sentence: (subject, { direction, ...delay }) =>
+      `${messagesOf(subject, direction)} take ${delayText(delay)}longer`,
     plans(nodes, random) {
       const latencyMs = 20 + random.below(180);
       return plansAround(nodes, (way) =>

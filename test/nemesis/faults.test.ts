@@ -91,6 +91,11 @@ describe('faults', () => {
     }
   });
 
+  it('describe a slow link that has only jitter', () => {
+    const jitter = { latencyMs: 0, jitterMs: 20 };
+    assert.match(one('slow-link').sentence({ who: 'n1' }, jitter), /take up to 20 ms longer$/);
+  });
+
   it('have a default for every parameter', () => {
     const partition = { kind: 'partition', shape: 'isolate', direction: 'both', style: 'hold' };
     assert.deepEqual(one('partition').schema.parse({ kind: 'partition' }), partition);
