@@ -4,8 +4,17 @@
  */
 
 import { pick, type Random, shuffle } from '#packages/core/random/random';
-import { between, crash, holding, logUniform, type Slot } from './generate/sequence.ts';
-import { allows, type FaultSpace } from './generate/space.ts';
+import { randomOperations } from './generate/random-faults.ts';
+import {
+  between,
+  crash,
+  type Generate,
+  holding,
+  logUniform,
+  type Placement,
+  type Slot,
+} from './generate/sequence.ts';
+import { allows } from './generate/space.ts';
 
 /**
  * In election timeouts. Slow rounds leave time for an ordinary timeout: a clock jump may be
@@ -28,15 +37,15 @@ function split(random: Random, minority: readonly string[], majority: readonly s
 }
 
 /** `isCalm`: leaders need the time to complete membership changes. */
-export function rounds(random: Random, space: FaultSpace, endMs: number, isCalm: boolean): Slot[] {
-  const { t, nodes } = space;
+function placeRounds(random: Random, space: Placement, isCalm: boolean): Slot[] {
+  const { t, nodes, anchor, endMs = anchor.at + t } = space;
   const quick = isCalm ? 'medium' : 'fast';
   const pace = allows(space, 'clock') && random.below(3) > 0 ? quick : 'slow';
   const [shortest, longest] = lengths[pace];
   const crashes = pick(random, crashesPerTenRounds);
   const slots: Slot[] = [];
   let candidate = '';
-  for (let at = 0; at < endMs; ) {
+  for (let { at } = anchor; at < endMs; ) {
     const ms = logUniform(random, shortest * t, longest * t);
     const majority = shuffle(random, nodes).toSorted(
       (a, b) => +(b === candidate) - +(a === candidate),
@@ -58,3 +67,12 @@ export function rounds(random: Random, space: FaultSpace, endMs: number, isCalm:
   }
   return slots;
 }
+
+export const rounds: Generate = (random, placement) => placeRounds(random, placement, false);
+
+export const operationsInRounds: Generate = (random, placement) => [
+  ...placeRounds(random, placement, true),
+  ...randomOperations(random, placement).filter(
+    ({ fault }) => fault.kind === 'membership' || fault.kind === 'transfer',
+  ),
+];

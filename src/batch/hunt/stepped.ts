@@ -16,7 +16,7 @@ import { isElectionLayout } from './generate/focus.ts';
 import { between } from './generate/sequence.ts';
 import { electionTimeoutOf, type FaultSpace } from './generate/space.ts';
 import type { Strategy } from './generate/strategy.ts';
-import { clockJump, rounds } from './stepped-rounds.ts';
+import { clockJump } from './stepped-rounds.ts';
 import type { HuntSubject } from './subject.ts';
 
 // All durations are in election timeouts.
@@ -75,17 +75,11 @@ function inRounds(spec: TestSpec, space: FaultSpace, random: Random): ScheduleEn
   const endMs = Math.floor(1000 * spec.time);
   const hasOperations = spec.focus === 'operations' && spec.nodes > 2;
   const placement = { ...space, anchor: { at: 0, target: 'leader' }, endMs };
-  const operations = (hasOperations ? place('random-operations', random, placement) : []).filter(
-    ({ fault }) => fault.kind === 'membership' || fault.kind === 'transfer',
-  );
   const jitterMs = Math.ceil(space.t * pick(random, jitters));
   const fault = { kind: 'slow-link', direction: 'both', latencyMs: 0, jitterMs };
   const slow = { at: 0, for: endMs, fault, target: 'all' };
-  return compose(
-    [slow, ...rounds(random, space, endMs, hasOperations), ...operations],
-    space,
-    endMs,
-  );
+  const slots = place(hasOperations ? 'operations-in-rounds' : 'rounds', random, placement);
+  return compose([slow, ...slots], space, endMs);
 }
 
 function adapted(spec: TestSpec, subject: HuntSubject): TestSpec {

@@ -26,9 +26,17 @@ describe('the tests of stepped nodes', () => {
     assert.equal(largest(testsOf({}, fixed)), 9000);
   });
 
+  it('name their rounds, for summaries and shrinking', () => {
+    const tests = testsOf({ operations: ['read', 'write', 'membership'] });
+    const names = new Set(tests.flatMap(({ schedule }) => schedule.map((one) => one.sequence)));
+    assert.ok(names.has('rounds') && names.has('operations-in-rounds'));
+  });
+
   it('have rounds that connect a majority, and time out one of it only if clocks may jump', () => {
     const slotsOf = (nodes, faults) =>
-      [1, 2, 3, 4].map((seed) => rounds(stream(seed, 'x'), { t: 100, nodes, faults }, 3000, false));
+      [1, 2, 3, 4].map((seed) =>
+        rounds(stream(seed, 'x'), { t: 100, nodes, faults, anchor: { at: 0 }, endMs: 3000 }),
+      );
     for (const size of [3, 4, 5]) {
       const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, size);
       assert.ok(
