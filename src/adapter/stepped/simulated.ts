@@ -6,7 +6,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { World } from '#nemesis/world/world';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { PortableCluster } from '../../builtin/sim/cluster.ts';
-import type { LoggedProgress } from '../../system-kind/events/logged-progress.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import { electionTimeoutOf } from '../events.ts';
 import { isLeaderless } from '../groups.ts';
@@ -114,15 +113,6 @@ const statusesOf = async ({ cluster }: SteppedCluster) =>
     commitIndex: undefined,
   }));
 
-/** In Paxos, a node's term is its promise. Its messages need not show one to itself. */
-function progressOf(system: System, { cluster, events }: SteppedCluster): LoggedProgress {
-  const progress = new Map(events.recorder.progress);
-  if (Object(system.events).messages?.promise === undefined) return progress;
-  for (const [node, { commits }] of progress)
-    progress.set(node, { commits, promised: String(cluster.node(node).status()?.term ?? 0) });
-  return progress;
-}
-
 /** Throws BadInput if the cluster does not start. */
 export async function startStepped(
   declared: SteppedSystem,
@@ -157,7 +147,7 @@ export async function startStepped(
     nodes: [...stepped.nodes.values()],
     hasLog: false,
     statuses: () => statusesOf(stepped),
-    loggedProgress: () => progressOf(system, stepped),
+    loggedProgress: () => new Map(events.recorder.progress),
     linkTraffic: () => cluster.linkTraffic(),
     async usage() {
       const nodes = [...stepped.nodes].map(([id, { disk }]) => [

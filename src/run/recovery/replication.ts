@@ -6,6 +6,8 @@
 import { precedes } from '#checkers/invariants/rank';
 import type { Miss } from '#packages/core/observation';
 import type { LoggedProgress } from '../../system-kind/events/logged-progress.ts';
+import { mappedIn } from '../../system-kind/messages/mapping.ts';
+import { adapterOf } from '../../systems/index.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { longestOutageMs, withRecoveryLimit } from './limit.ts';
 import { probeWrite, wait } from './node-probes.ts';
@@ -33,14 +35,24 @@ async function diskCounts({ run }: Recovery): Promise<(node: string) => number |
 const commitsOf = (progress: LoggedProgress | undefined, node: string): number =>
   progress?.get(node)?.commits ?? 0;
 
+/** A Paxos node that logs no promises has one in its term: no message need show it. */
+async function promisesIn({ spec, stage }: Recovery['run']): Promise<Map<string, string>> {
+  const logged = [...(stage.system.loggedProgress?.() ?? [])].flatMap(([node, { promised }]) =>
+    promised === undefined ? [] : [[node, promised] as const],
+  );
+  const isPaxos = mappedIn(adapterOf(spec.system)?.events).some(({ kind }) => kind === 'promise');
+  if (logged.length > 0 || !isPaxos) return new Map(logged);
+  return new Map((await stage.system.statuses()).map(({ node, term }) => [node, String(term)]));
+}
+
 /** A Paxos acceptor may ignore a leader with a lower ballot, and need not tell it. */
-export function hasHigherPromise(
-  progress: LoggedProgress | undefined,
+export async function hasHigherPromise(
+  run: Recovery['run'],
   node: string,
   others: readonly string[],
-): boolean {
-  const promiseOf = (one: string): string => progress?.get(one)?.promised ?? '';
-  return others.some((other) => precedes(promiseOf(other), promiseOf(node)));
+): Promise<boolean> {
+  const promises = await promisesIn(run);
+  return others.some((other) => precedes(promises.get(other) ?? '', promises.get(node) ?? ''));
 }
 
 /**
@@ -61,7 +73,7 @@ async function probeIdleReplica(
   const fromNs = core.clock.nowNs();
   let writes = 0;
   for (; core.clock.nowNs() - fromNs < patient.patience.recoveryTimeoutMs * 1e6; writes += 1) {
-    if (hasHigherPromise(system.loggedProgress?.(), node, active)) return true;
+    if (await hasHigherPromise(run, node, active)) return true;
     if (core.signal.aborted || !(await probeWrite(patient, 'healed', node))) return false;
     await wait(recovery, longWait);
     if (hasCommitted(node) || (await diskCounts(recovery))(node) !== stored(node)) return true;

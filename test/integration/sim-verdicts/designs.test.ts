@@ -180,13 +180,22 @@ describe('designs of Raft and Paxos', () => {
       }
     });
 
-    it('excuses only an acceptor whose promise is higher than that of the others', () => {
+    it('excuses only an acceptor whose promise is higher, by its log or else its term', async () => {
       const promises = Object.entries({ n1: '(9,n1)', n2: '(9,n1)', n3: '(10,n3)', n4: '(8,n4)' });
-      const progress = new Map(promises.map(([node, promised]) => [node, { promised }]));
-      const excused = ['n2', 'n3', 'n4', 'n5'].filter((one) =>
-        hasHigherPromise(progress, one, ['n1']),
-      );
-      assert.deepEqual(excused, ['n3']);
+      const excused = async (switches, logged = []) => {
+        const system = {
+          loggedProgress: () => new Map(logged.map(([node, promised]) => [node, { promised }])),
+          statuses: async () => [4, 5, 4, 3].map((term, i) => ({ node: `n${i + 1}`, term })),
+        };
+        const running = { spec: await design(switches), stage: { system } };
+        const nodes = [];
+        for (const node of ['n2', 'n3', 'n4', 'n5'])
+          if (await hasHigherPromise(running, node, ['n1'])) nodes.push(node);
+        return nodes;
+      };
+      assert.deepEqual(await excused('paxos+logs+messages', promises), ['n3']);
+      assert.deepEqual(await excused('paxos+messages'), ['n2']);
+      assert.deepEqual(await excused('raft+messages'), []);
     });
 
     it('claims nothing for a store without a disk', async () => {
