@@ -78,10 +78,10 @@ const nounOf = ({ kind, strikes }: FaultSpan): string =>
 /** Kinds of faults in a headline; the details below it list the rest. */
 const kindsMax = 3;
 
-/** The kinds of the faults that were in effect at some time in the interval. */
+/** The kinds of the faults in the interval. An aborted one may have taken effect. */
 function kindsBetween(faults: readonly FaultSpan[], fromMs: number, toMs: number): string[] {
   const kinds = faults
-    .filter((one) => one.outcome.kind === 'installed')
+    .filter(({ outcome }) => outcome.kind === 'installed' || outcome.kind === 'aborted')
     .filter((one) => onsetMs(one) <= toMs && one.endMs >= fromMs)
     .map(nounOf);
   return [...new Set(kinds)];

@@ -98,15 +98,23 @@ function faultsAround(faults: readonly FaultFigures[], [fromMs, toMs]: Interval)
   return within.length > 0 ? within : begun.toSorted((a, b) => a.endMs - b.endMs).slice(-1);
 }
 
+/** Such as a membership change that the cluster did not confirm. It may have taken effect. */
+const abortedIn = (faults: readonly FaultFigures[], [fromMs, toMs]: Interval): FaultFigures[] =>
+  faults.filter(
+    (one) => one.outcome.kind === 'aborted' && onsetMs(one) <= toMs && one.endMs >= fromMs,
+  );
+
 function faultSteps(faults: readonly FaultFigures[], toMs: number): EvidenceStep[] {
   const rest = faults.length - most.faults;
   return faults.slice(0, most.faults).map((fault, i) => {
     const more =
       rest > 0 && i === most.faults - 1 ? ` ${plural(rest, 'more fault')} followed.` : '';
-    const isInjected = fault.startMs <= toMs;
-    const state = isInjected
-      ? `until ${duration(fault.endMs)}`
+    const isAborted = fault.outcome.kind === 'aborted';
+    const isInjected = !isAborted && fault.startMs <= toMs;
+    const attempt = isAborted
+      ? `attempted until ${duration(fault.startMs)}, with an indeterminate outcome`
       : `being injected until ${duration(fault.startMs)}`;
+    const state = isInjected ? `until ${duration(fault.endMs)}` : attempt;
     const text = `Fault ${state}: ${plain(firingInWords(fault))}.${more}`;
     return { kind: 'fault', timeMs: isInjected ? fault.startMs : onsetMs(fault), text };
   });
@@ -337,6 +345,7 @@ export function stepsOf(harm: Harm, facts: RecordedFacts): EvidenceStep[] {
     ...new Set([
       ...restartBefore(harm.crash ?? {}, faults),
       ...faultsAround(faults, [fromMs, toMs]),
+      ...abortedIn(faults, [fromMs, toMs]),
     ]),
   ].sort((a, b) => a.startMs - b.startMs);
   // A disk's state is recorded while its fault is being injected, shortly before the fault counts

@@ -88,8 +88,10 @@ export function ineffectiveFaults({ faults }: Results): string[] {
   });
   const rest = others.length - listed.length;
   const more = rest === 0 ? '' : `; and ${rest} more, see the table of faults`;
+  const isDefinite = others.every(({ outcome }) => outcome.kind !== 'aborted');
+  const effect = isDefinite ? 'did not take effect' : 'had no confirmed effect';
   return [
-    `${others.length} of ${plural(faults.length, 'planned fault')} did not take effect: ${listed.join('; ')}${more}.`,
+    `${others.length} of ${plural(faults.length, 'planned fault')} ${effect}: ${listed.join('; ')}${more}.`,
   ];
 }
 

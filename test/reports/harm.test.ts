@@ -169,6 +169,18 @@ describe('the impact and evidence of a failure', () => {
     assert.equal(steps[2], 'Fault being injected until 900 ms: n1 loses power.');
   });
 
+  it('names a fault that was not confirmed, but none that was skipped', async () => {
+    const ended = (kind) =>
+      explained(overwritten, register, [
+        { ...fault('membership', 900, 900), begunMs: 400, outcome: { kind, reason: 'no leader' } },
+      ]);
+    const { headline, steps } = await ended('aborted');
+    assert.match(headline, / during a membership change$/);
+    assert.match(steps[2], /^Fault attempted until 900 ms, with an indeterminate outcome: /);
+    const skipped = await ended('skipped');
+    assert.doesNotMatch(skipped.headline + skipped.steps, /membership/);
+  });
+
   it('spans from a blamed write to the read that contradicts it', () => {
     const history = historyOf(call(1, 'write', 7), idle, call(3, 'read', null));
     const anomaly = {

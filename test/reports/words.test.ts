@@ -55,14 +55,12 @@ function stream(isTTY: boolean, columns = 80) {
 describe('reports: verdict', () => {
   it('mentions skipped faults even if others of their kind took effect', () => {
     const { results } = syntheticRun({ verdict: 'valid' });
-    const skip = (count: number) => ({
+    const skip = (count: number, kind = 'skipped') => ({
       ...results,
       faults: results.faults.map((fault, i) => ({
         ...fault,
         outcome:
-          i < count
-            ? ({ kind: 'skipped', reason: 'n2 is down' } as const)
-            : ({ kind: 'installed' } as const),
+          i < count ? ({ kind, reason: 'n2 is down' } as const) : ({ kind: 'installed' } as const),
       })),
     });
     assert.doesNotMatch(verdictOf(skip(0)).why.join(), /did not take effect/);
@@ -70,6 +68,7 @@ describe('reports: verdict', () => {
     assert.equal(one.kind, 'valid');
     assert.match(one.why.join(), /1 of \d+ planned faults? did not take effect: .*\(n2 is down\)/);
     assert.match(verdictOf(skip(6)).why.join(), /6 of .*; and 2 more, see the table of faults/);
+    assert.match(verdictOf(skip(1, 'aborted')).why.join(), /had no confirmed effect: /);
     assert.match(consoleSummary(skip(1)), /n2 is down/);
   });
 
