@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { executableIn } from '#packages/core/executable';
 import { huntSummary } from '#reports/hunt/console';
 import { hunt } from '#src/batch/hunt/hunt';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { skip } from '#test/support/skip';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { needGo } from '../sim-go/support.ts';
 import { useProjects } from './support.ts';
@@ -113,6 +115,7 @@ describe('simulated stepped nodes', () => {
 const starters = {
   typescript: ['node.mts', 'io.write(request);', "throw new Error('boom');", 'for (;;);'],
   go: ['main.go', 'n.Write(request)', 'panic("boom")', 'for {}'],
+  rust: ['src/main.rs', 'io.write(&request);', 'panic!("boom");'],
   python: ['node.py', 'self.io.write(request)', 'raise ValueError("boom")', 'while True: pass'],
 };
 
@@ -130,9 +133,13 @@ describe('the glue that init writes', () => {
     return created;
   }
 
-  for (const [language, [file, , panic]] of Object.entries(starters)) {
-    it(`serves every operation across a power loss, in ${language}`, async () => {
-      const { dissent, schedule } = await starter(language);
+  for (const [language, [file, write, panic]] of Object.entries(starters)) {
+    it(`serves every operation across a power loss, and locates a panic, in ${language}`, async function () {
+      const { dissent, schedule, edit } = await starter(language);
+      if (language === 'rust') {
+        if (!executableIn(process.env.PATH, 'cargo')) skip(this, 'cargo is not installed');
+        edit('dissent-node/Cargo.toml', 'opt-level = 1', 'debug = false');
+      }
       schedule(powerLoss);
       for (const workload of [
         'register --odd-values',
@@ -144,11 +151,8 @@ describe('the glue that init writes', () => {
           /✓.*`apply` effect/s,
         );
       assert.match(await dissent(`init --stepped ${language}`, 254), /is there already/);
-    });
-
-    it(`reports a panic with its place, in ${language}`, async () => {
-      const { dissent } = await starter(language, panic);
-      assert.match(await dissent(test, 1), new RegExp(`✗ .*n1.*boom.*${file}`));
+      edit(`dissent-node/${file}`, write, panic);
+      assert.match(await dissent(test, 1), new RegExp(`✗ .*n1.*boom.*${basename(file)}`));
     });
   }
 
