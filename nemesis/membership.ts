@@ -132,7 +132,7 @@ async function remove(
     const certain = left.length - uncertain.length;
     if (certain < minMembers) {
       const count = certain === 0 ? 'no member' : `fewer than ${minMembers} members`;
-      const why = ` without ${uncertain.join(', ')}, whose removal is indeterminate`;
+      const why = ` without ${uncertain.join(', ')}, whose membership is indeterminate`;
       throw new Unavailable(`${count} would be left${uncertain.length > 0 ? why : ''}`);
     }
     return left.length === members.length ? undefined : left;

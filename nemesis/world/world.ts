@@ -312,7 +312,7 @@ export interface Operator {
   demote?(change: Change, options?: RequestOptions): Promise<Said>;
   /** The demoted and removed nodes that can become members again, the last to leave first. */
   restorable?(): readonly Node[];
-  /** Whether the node's last request to leave is unconfirmed, and so may still take effect. */
+  /** Whether the node was asked to leave, with any outcome, and no return is confirmed. */
   mayHaveLeft?(node: Node): boolean;
   /**
    * Transfers leadership to `to`, or to a node that the cluster chooses. `successor` is the new

@@ -234,7 +234,7 @@ class UserOperator implements Operator {
     const staying = () => this.#cluster.members.nodes.filter((node) => !this.#pending.has(node));
     const before = staying();
     const wanted = change(before);
-    if (wanted === undefined) return { kind: 'unconfirmed', why: 'it is so already' };
+    if (wanted === undefined) throw new Unavailable('the change is already made or in progress');
     for (const node of wanted.filter((one) => !before.includes(one))) {
       const way = this.#returns.get(node);
       const outcome = await (way
@@ -330,16 +330,19 @@ class UserOperator implements Operator {
     ];
     const certain = (nodes: readonly Node[]) =>
       nodes.filter((one) => one === node || !this.#pending.has(one));
+    // A returning node and a lagging minority may never have seen its removal.
+    const isReturn = isMember && this.mayHaveLeft(node);
+    const isWitness = (one: Node): boolean =>
+      isReturn ? one !== node : this.#pending.get(one) !== false;
     const mismatch = async (): Promise<string | undefined> => {
-      const known = await this.#majorityView(
-        wanted().filter((one) => this.#pending.get(one) !== false),
-      );
+      const known = await this.#majorityView(wanted().filter(isWitness));
       if (hasExited?.()) return 'the new node exits when it joins';
       if (known === undefined) return this.#membersError ?? 'no majority agrees on the members';
       if (sameNodes(certain(known), certain(wanted()))) return undefined;
       return `the nodes name ${known.join(', ') || 'no members'}`;
     };
     this.#pending.set(node, isMember);
+    if (!isMember) this.#mayHaveLeft.add(node);
     try {
       const outcome = await this.#requestAndConfirm(
         request,
@@ -348,8 +351,7 @@ class UserOperator implements Operator {
         hasExited,
       );
       this.#hasUnconfirmedChange ||= outcome.kind !== 'confirmed';
-      if (outcome.kind === 'confirmed') this.#mayHaveLeft.delete(node);
-      else if (!isMember) this.#mayHaveLeft.add(node);
+      if (outcome.kind === 'confirmed' && isMember) this.#mayHaveLeft.delete(node);
       if (outcome.kind === 'confirmed') this.#confirm(wanted());
       else await this.#refreshMembers();
       return outcome;

@@ -118,6 +118,27 @@ describe("an adapter's administrative operations", () => {
     });
   }
 
+  it('do not confirm a return by nodes that never saw the removal', async () => {
+    const { operator } = cluster((state) => ({
+      remove: async () => Object.assign(state, { members: ['n1', 'n2'] }),
+      // n2 has restarted, and has not applied the removal again yet.
+      rejoin: async () => stale.push('n2'),
+      members: async ({ node }) => (stale.includes(node) ? ['n1', 'n2', 'n3'] : state.members),
+    }));
+    const stale = ['n3'];
+    assert.equal((await operator.changeMembers(without('n3'))).kind, 'confirmed');
+    assert.equal((await operator.changeMembers(join('n3'))).kind, 'unconfirmed');
+    assert.ok(operator.mayHaveLeft('n3'));
+  });
+
+  it('skip a change that is already requested', async () => {
+    const { operator } = cluster(() => ({}));
+    await assert.rejects(
+      operator.changeMembers(() => undefined),
+      Unavailable,
+    );
+  });
+
   it('overlap on request, and confirm both changes', async () => {
     const removal = Promise.withResolvers<void>();
     const { operator, members } = cluster((state) => ({
