@@ -1,7 +1,7 @@
 /** Follows the guide: both bugs of tinyraft are found, debugged and fixed, whichever seeds fail. */
 
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { openGuide } from './guide.ts';
@@ -40,12 +40,8 @@ describe('the guide', () => {
     await verify(1, { hunt, shrink: '--time-budget 45m' });
     const variations = `--variations=${last(/the replay of a fix \D+(\d+)/g)}`;
     await verify(2, { hunt: `${hunt} --runs 3`, replay: variations });
-    // Without its calibration, the second repro passes without all those variations again.
-    const lostEntry = join(folder, 'tinyraft/repros/lost-entry.repro.json');
-    const { calibration: _, ...repro } = JSON.parse(readFileSync(lostEntry, 'utf8'));
-    writeFileSync(lostEntry, JSON.stringify(repro));
     await follow('ci', (page) =>
-      page.replace('["replay"]', '["replay", "--workers=1", "--variations=0"]'),
+      page.replace('["replay"]', `["replay", "--workers=1", "${variations}"]`),
     );
 
     assert.match(reader.printed, /calibrated: \d+ of.*chance of a miss about/s);
@@ -54,7 +50,7 @@ describe('the guide', () => {
       ...read('finished.yaml'),
       known: 'known-failures.txt',
     });
-    assert.match(JSON.stringify(repro.spec.schedule), /power-loss/);
+    assert.match(JSON.stringify(read('repros/lost-entry.repro.json').spec.schedule), /power-loss/);
     const { inputs } = parse(readFileSync('action.yml', 'utf8'));
     const step = read('.github/workflows/dissent.yml').jobs.dissent.steps.at(-1);
     for (const name of Object.keys(step.with)) assert.ok(name in inputs, name);

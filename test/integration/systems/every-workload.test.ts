@@ -8,7 +8,7 @@ import { adapterOf } from '#src/systems/index';
 import { skip } from '#test/support/skip';
 import { temporaryStore } from '../../safety/support.ts';
 import { useSharedCluster } from './shared-cluster.ts';
-import { chosen, impatienceFor, load, shipped } from './workloads.ts';
+import { chosen, load, shipped } from './workloads.ts';
 
 /** These run the same code on one node, which starts much faster. */
 const singleNode = ['etcd', 'kafka', 'mongodb', 'redis', 'zookeeper'];
@@ -45,10 +45,9 @@ for (const system of shipped.filter(({ name }) => adapterOf(name))) {
           runTest(buildSpec({ ...requestOf(system.name, workload), ...changes }, 1), {
             store: store.path,
           });
-        let { results } = await run(impatienceFor(workload));
-        // On a busy machine, one second may not suffice for a success of every kind of operation,
-        // nor two for the recovery.
-        if (results.valid === 'unknown' || (workload === 'lock' && results.exitCode === 3)) {
+        let { results } = await run({});
+        // On a busy machine, one second may not suffice for a success of every kind of operation.
+        if (results.exitCode === 2) {
           await cluster.stop();
           ({ results } = await run({ time: 8 }));
         }

@@ -39,7 +39,3 @@ export const load = {
   opTimeoutMs: 10_000,
   recoveryTimeoutMs: 10_000,
 };
-
-/** The final reads of `lock` retry a lock that is still held, for the whole recovery timeout. */
-export const impatienceFor = (workload: string) =>
-  workload === 'lock' ? { recoveryTimeoutMs: 2000 } : {};

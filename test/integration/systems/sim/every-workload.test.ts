@@ -5,7 +5,11 @@ import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { adapterOf } from '#src/systems/index';
 import { temporaryStore } from '#test/safety/support';
-import { chosen, impatienceFor, load, shipped } from '../workloads.ts';
+import { chosen, load, shipped } from '../workloads.ts';
+
+/** The final reads of `lock` retry a lock that is still held, for the whole recovery timeout. */
+const impatienceFor = (workload: string) =>
+  workload === 'lock' ? { recoveryTimeoutMs: 2000 } : {};
 
 for (const system of shipped.filter(({ name }) => !adapterOf(name))) {
   describe(`${system.name} without faults`, () => {
