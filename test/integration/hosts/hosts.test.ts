@@ -95,7 +95,7 @@ describe('hosts over ssh', () => {
   });
 
   it('give an inconclusive run when nodes bypass the proxies and share a host', async () => {
-    const where = ['--hosts', 'h1,h1,h2', '--out', join(store.path, 'around')];
+    const where = ['--hosts', 'h1,h1', '--out', join(store.path, 'around')];
     const run = await hosts.dissent('test', bypassing, '--nemesis', 'partition', ...where);
     assert.equal(run.exitCode, 2, run.stderr);
     assert.match(

@@ -91,13 +91,21 @@ describe('a Go program in the simulator', () => {
   });
 
   it('stalls only at the chosen sites, and logs them if they are few', async () => {
-    const parts = Array.from({ length: 256 }, (_, i) => ({ from: i / 256, to: (i + 1) / 256 }));
-    const runs = await simulate(
-      parts.map((sites) => ({ name: 'orders', goroutines: { yields: 0, stalls: 1, sites } })),
-    );
-    const interleaved = runs.filter(({ stdout }) => !/^(?:(.)\1){3}$/.test(stdout));
-    assert.equal(interleaved.length, 1);
-    assert.match(interleaved[0].stderr, /stalls at sync\S+Lock .* \S+\/goroutines\.go:55 /);
+    /** The only sixteenth of a range whose stalls interleave the goroutines. */
+    async function narrow({ from, to }) {
+      const at = (i: number) => from + (i * (to - from)) / 16;
+      const parts = Array.from({ length: 16 }, (_, i) => ({ from: at(i), to: at(i + 1) }));
+      const runs = await simulate(
+        parts.map((sites) => ({ name: 'orders', goroutines: { yields: 0, stalls: 1, sites } })),
+      );
+      const interleaved = runs
+        .map((run, i) => ({ ...run, ...parts[i] }))
+        .filter(({ stdout }) => !/^(?:(.)\1){3}$/.test(stdout));
+      assert.equal(interleaved.length, 1);
+      return interleaved[0];
+    }
+    const { stderr } = await narrow(await narrow({ from: 0, to: 1 }));
+    assert.match(stderr, /stalls at sync\S+Lock .* \S+\/goroutines\.go:55 /);
   });
 
   it('runs its goroutines in an order that the seed and the rates determine', async () => {

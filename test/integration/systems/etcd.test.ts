@@ -24,6 +24,9 @@ const nodes = ['n1', 'n2', 'n3'];
 /** A load that a slow machine can clear between faults. */
 const lightLoad = ['--nodes', '3', '--clients', '6', '--rate', '50'];
 
+/** Otherwise etcd renders all its metrics for each status request. */
+const noMetrics = ['--system-options', '{"metrics":false}'];
+
 async function start(folder: string, options: object = {}): Promise<RunningSystem> {
   const etcd = systems.get('etcd');
   assert.ok(etcd !== undefined);
@@ -101,7 +104,7 @@ describe('etcd', () => {
     let system: RunningSystem;
     before(async () => {
       folder = mkdtempSync(join(tmpdir(), 'dissent-etcd-'));
-      system = await start(folder);
+      system = await start(folder, { metrics: false });
     });
     after(async () => {
       await system[Symbol.asyncDispose]();
@@ -280,7 +283,7 @@ export default { ...adapter, name: 'unnamed', flags: [], async add(at, members) 
         { at: 4500, for: 1500, fault: { kind: 'disk', mode: 'error' }, target: 'follower' },
         { at: 7500, for: 1500, fault: { kind: 'power-loss' }, target: 'leader' },
       ]);
-      const args = [...lightLoad, '--schedule', file, '--time', '10', '--seed', '6'];
+      const args = [...lightLoad, ...noMetrics, '--schedule', file, '--time', '10', '--seed', '6'];
       const results = await test(join(store.path, 'machine'), args);
       assert.equal(results.valid, true, results.reasons.join('; '));
       for (const { kind, outcome } of results.faults) assert.equal(outcome.kind, 'installed', kind);
@@ -291,7 +294,16 @@ export default { ...adapter, name: 'unnamed', flags: [], async add(at, members) 
         { at: 1500, for: 4000, fault: { kind: 'partition', shape: 'isolate' }, target: 'leader' },
       ]);
       for (let seed = 1; seed <= 5; seed += 1) {
-        const args = [...lightLoad, '--reads', 'serializable', '--schedule', file, '--time', '6'];
+        const args = [
+          ...lightLoad,
+          ...noMetrics,
+          '--reads',
+          'serializable',
+          '--schedule',
+          file,
+          '--time',
+          '6',
+        ];
         const results = await test(join(store.path, 'cut'), [...args, '--seed', String(seed)]);
         if (results.exitCode !== 1) continue;
         const [anomaly] = results.checkers['linearizable']?.anomalies ?? [];

@@ -44,7 +44,8 @@ describe('maintenance of real servers', () => {
   }
 
   it('etcd compacts and defragments, and its replicas agree afterwards', async function () {
-    const { replicas } = (await maintained(this, etcd, 3)).checkers;
+    const noMetrics = ['--system-options', '{"metrics":false}'];
+    const { replicas } = (await maintained(this, etcd, 3, ...noMetrics)).checkers;
     assert.deepEqual(replicas.compared, ['n1', 'n2', 'n3']);
     assert.ok(replicas.responses > 0);
   });

@@ -9,6 +9,7 @@ import { existsSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'n
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { eventually } from '#packages/process-clock/proc';
+import { dissentInProcess } from '#test/support/command';
 import { sideBySide } from '#test/support/side-by-side';
 import { descendantsOf, isStillThere, type Seen } from '../../../safety/support/processes.ts';
 import { dissent, latest, temporaryStore } from '../../../safety/support.ts';
@@ -25,9 +26,12 @@ describe('a termination signal', () => {
       processes: 0,
     },
     compare: { args: ['compare', 'raft', 'paxos', '--time', '100', ...short], processes: 4 },
-    hunt: { args: ['hunt', 'raft', '--time-budget', '100', '--workers', '1'], processes: 0 },
+    hunt: {
+      args: ['hunt', 'raft', '--time-budget', '100', '--workers', '1', ...short],
+      processes: 0,
+    },
     'hunt on real processes': {
-      args: ['hunt', 'raft', '--world', 'real', '--time-budget', '100'],
+      args: ['hunt', 'raft', '--world', 'real', '--time-budget', '100', ...short],
       processes: 4,
     },
     chaos: {
@@ -75,11 +79,14 @@ describe('a termination signal', () => {
     await stopWhileReading(file, ['check', file, '--model', 'register']);
   });
 
+  const recorded = join(store.path, 'recorded');
+  before(async () => {
+    const test = ['test', 'raft', '--world', 'sim', '--time', '2', '--seed', '1', ...short];
+    assert.equal((await dissentInProcess([...test, '--out', recorded])).exitCode, 0);
+  });
+
   it('stops replay and analyze, and leaves stored results unchanged', async () => {
-    const out = join(store.path, 'recorded');
-    const test = ['test', 'raft', '--world', 'sim', '--time', '20', '--seed', '1', ...short];
-    assert.equal((await dissent([...test, '--out', out])).exitCode, 0);
-    const folder = realpathSync(latest(out));
+    const folder = realpathSync(latest(recorded));
     const results = join(folder, 'results.json');
     const before = readFileSync(results, 'utf8');
     rmSync(join(folder, 'history.jsonl'));
@@ -87,7 +94,7 @@ describe('a termination signal', () => {
     assert.equal(readFileSync(results, 'utf8'), before);
 
     const spec = readFileSync(join(folder, 'test.json'), 'utf8');
-    writeFileSync(join(folder, 'test.json'), spec.replace(/"time": 20\b/, '"time": 100000'));
+    writeFileSync(join(folder, 'test.json'), spec.replace(/"time": 2\b/, '"time": 100000'));
     const again = join(store.path, 'again');
     const run = dissent(['replay', folder, '--out', again], { all: true });
     assert.ok(await eventually(() => existsSync(latest(again)), 60_000), 'it has begun');

@@ -16,7 +16,7 @@ const block = (language: string) =>
 /** Later flags override the page's. `test/safety` runs these faults on real processes. */
 const smaller = {
   test: ' --world sim --nodes 3 --rate 20',
-  hunt: ' --runs 2 --workers 1 --nodes 3 --rate 20',
+  hunt: ' --runs 2 --workers 1 --nodes 3 --rate 20 --time 3',
 };
 
 describe('the README', () => {
@@ -62,7 +62,9 @@ describe('the README', () => {
   it('npm start compares both algorithms under partitions, crashes and clock skew', async () => {
     const { start } = JSON.parse(readFileSync('package.json', 'utf8')).scripts;
     const line = start.replace('node bin/dissent.js ', '');
-    const { exitCode, stdout } = await run(`${line} --world sim --rounds 2 --rate 20 --json`);
+    const { exitCode, stdout } = await run(
+      `${line} --world sim --rounds 2 --nodes 3 --rate 20 --json`,
+    );
     assert.equal(exitCode, 0, String(stdout));
     const { systems, table } = JSON.parse(String(stdout));
     assert.deepEqual(systems, ['raft', 'paxos']);
