@@ -54,8 +54,12 @@ for (;;) {
     const message = await describe();
     if (message !== undefined && Atomics.load(heartbeat, 0) === beat) {
       const { writeSync } = await import('node:fs');
-      writeSync(2, `\n${marker}${JSON.stringify(message)}\n`);
-      process.kill(process.pid, 'SIGKILL');
+      try {
+        writeSync(2, `\n${marker}${JSON.stringify(message)}\n`);
+      } finally {
+        // The write fails if the parent has exited.
+        process.kill(process.pid, 'SIGKILL');
+      }
     }
   }
   [beat, since] = [now, process.cpuUsage()];
