@@ -27,6 +27,7 @@ const documented: Readonly<Record<string, string>> = {
   leaseMs: 'clients.md',
   delete: 'adapter-reference.md',
   sigterm: 'adapter-reference.md',
+  mayHaveLeft: 'write-a-fault.md',
 };
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));
