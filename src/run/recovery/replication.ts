@@ -42,7 +42,10 @@ async function promisesIn({ spec, stage }: Recovery['run']): Promise<Map<string,
   );
   const isPaxos = mappedIn(adapterOf(spec.system)?.events).some(({ kind }) => kind === 'promise');
   if (logged.length > 0 || !isPaxos) return new Map(logged);
-  return new Map((await stage.system.statuses()).map(({ node, term }) => [node, String(term)]));
+  const statuses = await stage.system.statuses();
+  // If nodes report no terms, leaders have a count of leaderships and the others have 0.
+  if (statuses.every(({ role, term }) => role === 'leader' || term === 0)) return new Map();
+  return new Map(statuses.map(({ node, term }) => [node, String(term)]));
 }
 
 /** A Paxos acceptor may ignore a leader with a lower ballot, and need not tell it. */

@@ -182,10 +182,15 @@ describe('designs of Raft and Paxos', () => {
 
     it('excuses only an acceptor whose promise is higher, by its log or else its term', async () => {
       const promises = Object.entries({ n1: '(9,n1)', n2: '(9,n1)', n3: '(10,n3)', n4: '(8,n4)' });
-      const excused = async (switches, logged = []) => {
+      const excused = async (switches, logged = [], terms = [4, 5, 4, 3]) => {
         const system = {
           loggedProgress: () => new Map(logged.map(([node, promised]) => [node, { promised }])),
-          statuses: async () => [4, 5, 4, 3].map((term, i) => ({ node: `n${i + 1}`, term })),
+          statuses: async () =>
+            terms.map((term, i) => ({
+              node: `n${i + 1}`,
+              term,
+              role: i === 1 ? 'leader' : 'follower',
+            })),
         };
         const running = { spec: await design(switches), stage: { system } };
         const nodes = [];
@@ -196,6 +201,7 @@ describe('designs of Raft and Paxos', () => {
       assert.deepEqual(await excused('paxos+logs+messages', promises), ['n3']);
       assert.deepEqual(await excused('paxos+messages'), ['n2']);
       assert.deepEqual(await excused('raft+messages'), []);
+      assert.deepEqual(await excused('paxos+messages', [], [0, 1, 0, 0]), [], 'a counted term');
     });
 
     it('claims nothing for a store without a disk', async () => {
