@@ -44,9 +44,8 @@ export class Claims<Effect> {
    * `finish`, so that a failed heal can be retried.
    */
   withdraw(owner: string): readonly string[] {
-    const resources = [...this.#claims].flatMap(([resource, claims]) =>
-      claims.has(owner) ? [resource] : [],
-    );
+    const resources: string[] = [];
+    for (const [resource, claims] of this.#claims) if (claims.has(owner)) resources.push(resource);
     for (const resource of resources) this.#claims.get(resource)?.set(owner, []);
     for (const resource of resources) this.#onChange?.(resource, this.on(resource));
     return resources;

@@ -22,8 +22,27 @@ import { messageOf } from './mistakes.ts';
 import { Poll } from './poll.ts';
 import type { At, Options, System } from './system.ts';
 
+interface Time {
+  nowMs(): number;
+  /** Without `ref`, the wait does not keep the process alive. */
+  sleep(ms: number, ref?: boolean): Promise<void>;
+}
+
+export interface OperatorTiming {
+  readonly patienceMs: number;
+  readonly pauseMs: number;
+  readonly rejoinMs: number;
+  /** By default that of the thread's timers. */
+  readonly time?: Time;
+}
+
+const ownTime: Time = {
+  nowMs: () => performance.now(),
+  sleep: (ms, ref = true) => delay(ms, undefined, { ref }),
+};
+
 /** Long enough for an election, or for a new member to catch up. */
-const defaultTiming = { patienceMs: 10_000, pauseMs: 100, rejoinMs: 1000 };
+const defaultTiming: OperatorTiming = { patienceMs: 10_000, pauseMs: 100, rejoinMs: 1000 };
 /** Short, so that `changing` catches a membership change in progress. */
 const pollMs = 5;
 /** The timeout of `members`. */
@@ -61,7 +80,8 @@ class UserOperator implements Operator {
   readonly #all: ReadonlySet<Node>;
   readonly #serialize = serial();
   readonly #upgraded = new Set<Node>();
-  readonly #timing: typeof defaultTiming;
+  readonly #timing: OperatorTiming;
+  readonly #time: Time;
   /** The nodes whose change is in progress, each with whether it is to be a member. */
   readonly #pending = new Map<Node, boolean>();
   readonly #mayHaveLeft = new Set<Node>();
@@ -71,13 +91,9 @@ class UserOperator implements Operator {
   #membersError: string | undefined;
   #hasUnconfirmedChange = false;
 
-  constructor(
-    system: System,
-    nodes: OperatorHooks,
-    cluster: Cluster,
-    timing: typeof defaultTiming,
-  ) {
+  constructor(system: System, nodes: OperatorHooks, cluster: Cluster, timing: OperatorTiming) {
     this.#timing = timing;
+    this.#time = timing.time ?? ownTime;
     this.maintenance = maintenanceOf(
       system,
       (node) => nodes.at(node),
@@ -182,7 +198,7 @@ class UserOperator implements Operator {
   async changing(signal: AbortSignal): Promise<Node | undefined> {
     while (!signal.aborted) {
       if (this.#pending.size > 0) return (await this.#cluster.leaders())[0];
-      await delay(pollMs);
+      await this.#time.sleep(pollMs);
     }
     return undefined;
   }
@@ -190,17 +206,17 @@ class UserOperator implements Operator {
   settled(): Promise<void> {
     return this.#serialize('', async () => {
       const { joins } = this.#nodes;
-      const deadlineMs = performance.now() + this.#timing.patienceMs;
+      const deadlineMs = this.#time.nowMs() + this.#timing.patienceMs;
       // The cluster may already count these nodes towards its quorums.
-      while (joins.exited.length > 0 && performance.now() < deadlineMs) {
+      while (joins.exited.length > 0 && this.#time.nowMs() < deadlineMs) {
         await Promise.allSettled(joins.exited.map((node) => this.#startJoining(node)));
-        await delay(this.#timing.rejoinMs);
+        await this.#time.sleep(this.#timing.rejoinMs);
       }
       if (this.#hasUnconfirmedChange) {
         // The next leader may still commit it.
-        while ((await this.#leader()) === undefined && performance.now() < deadlineMs)
-          await delay(this.#timing.pauseMs);
-        await delay(this.#timing.rejoinMs);
+        while ((await this.#leader()) === undefined && this.#time.nowMs() < deadlineMs)
+          await this.#time.sleep(this.#timing.pauseMs);
+        await this.#time.sleep(this.#timing.rejoinMs);
       }
       await this.#refreshMembers();
     });
@@ -372,9 +388,8 @@ class UserOperator implements Operator {
     hasExited?: () => boolean,
   ): Promise<Said> {
     const { pauseMs, rejoinMs } = this.#timing;
-    const deadlineMs = performance.now() + patienceMs;
-    const deadline = () =>
-      delay(Math.max(0, deadlineMs - performance.now()), undefined, { ref: false });
+    const deadlineMs = this.#time.nowMs() + patienceMs;
+    const deadline = () => this.#time.sleep(Math.max(0, deadlineMs - this.#time.nowMs()), false);
     let why: string | undefined;
     // The last attempt has only the time that is left, and its timeout would hide the reason.
     const timeout = () =>
@@ -391,9 +406,9 @@ class UserOperator implements Operator {
       }
       const seen = await mismatch();
       if (seen === undefined) return { kind: 'confirmed' };
-      if (performance.now() > deadlineMs) return { kind: 'unconfirmed', why: why ?? seen };
+      if (this.#time.nowMs() > deadlineMs) return { kind: 'unconfirmed', why: why ?? seen };
       if (hasExited?.()) isAccepted = false;
-      await delay(hasExited?.() ? rejoinMs : pauseMs);
+      await this.#time.sleep(hasExited?.() ? rejoinMs : pauseMs);
     }
   }
 

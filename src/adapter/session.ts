@@ -12,9 +12,8 @@ import { largeIntegerNote, withoutBigInts } from '#packages/core/large-integers'
 import type { Marker, NativeWorkload } from '#workloads/native';
 import type { Session, StartContext } from '../system-kind/system.ts';
 import { connectUser, type Dialler, type Invoker } from './client.ts';
-import { keyValueInvoker, keyValueMarker } from './kv/invoker.ts';
+import { keyValueAbilities, keyValueInvoker } from './kv/invoker.ts';
 import { LockOwners } from './kv/lock-owners.ts';
-import { canServe, emulationOf } from './kv/requests.ts';
 import { leaderOnly } from './leader-only.ts';
 import { adapterError, describeWithStack, isAdapterBug, Mistake, messageOf } from './mistakes.ts';
 import { watchReplicas } from './replicas.ts';
@@ -143,20 +142,12 @@ export async function keyValueSession(target: Target): Promise<AdapterSession<Ca
     );
   };
   const dialler = diallerOf(target, dial);
-  const marker = keyValueMarker(first);
-  const probes: readonly Call[] = marker
-    ? [marker.write(1), marker.read]
-    : [{ f: 'read', key: 'progress' }];
   return {
+    ...keyValueAbilities(first),
     dial,
-    marker,
-    client: 'key-value',
     replicaEvidence: () => replicas.evidence(),
     ...(external ? { prefix } : {}),
-    requests: probes.filter((call) => canServe(first, call)),
     connect: (node) => connectUser(node, dialler),
-    serves: (call) => canServe(first, call),
-    emulation: (call) => emulationOf(first, call),
     [Symbol.asyncDispose]: async () => undefined,
   };
 }

@@ -5,8 +5,8 @@ import module from 'node:module';
 import { parentPort, Worker } from 'node:worker_threads';
 import { HarnessFailure } from '#packages/core/errors';
 import { skipBuilds } from '../adapter/build.ts';
+import { reapChildren } from '../cluster/unreaped.ts';
 import { fromSentError, type SentError, toSentError } from '../run/execute/sent-error.ts';
-import { reapSimWorkers } from '../run/programs/worker.ts';
 
 /** A worker's reply to the message with a job. */
 export type Reply<Answer> =
@@ -25,7 +25,7 @@ export function serveJobs(respond: (job: never) => Promise<unknown>): void {
   module.flushCompileCache();
   const send = (reply: Reply<unknown>): void => parentPort?.postMessage(reply);
   parentPort?.on('message', (job: unknown) => {
-    if (job === stopRequest) return void reapSimWorkers().then(() => process.exit());
+    if (job === stopRequest) return void reapChildren().then(() => process.exit());
     respond(job as never).then(
       (answer) => send({ kind: 'answer', answer }),
       (error: unknown) => send({ kind: 'error', error: toSentError(error, 'in a worker thread') }),

@@ -133,6 +133,10 @@ export class Link<Message> {
     return this.#isStream;
   }
 
+  get isCut(): boolean {
+    return this.#cut !== undefined;
+  }
+
   get isConnected(): boolean {
     return this.#connected;
   }

@@ -68,6 +68,7 @@ export const modelledOptions = {
     'statusMs',
     'startMs',
     'stepMs',
+    'stepLoop',
   ],
   // Its router has latency options of its own.
   Maelstrom: ofPrograms,

@@ -124,6 +124,7 @@ export class SimTimeline {
   readonly #turns: Turns;
   #nowNs = 0;
   #touched = false;
+  #awaited: Promise<unknown> | undefined;
   #events = 0;
   #limit: EventLimit | undefined;
   /** The end of the current counting window, and the event count at its start. */
@@ -189,6 +190,14 @@ export class SimTimeline {
     this.#touched = true;
   }
 
+  /**
+   * From an event: time stands still until this real I/O has ended. If it fails, so does `until`.
+   */
+  waitFor(work: Promise<unknown>): void {
+    this.#awaited = work;
+    this.#touched = true;
+  }
+
   /** As in `Clock`: resolves at `ns`, or when the signal is aborted. */
   sleepUntil(ns: number, signal: AbortSignal): Promise<void> {
     if (signal.aborted || ns <= this.#nowNs) {
@@ -229,7 +238,10 @@ export class SimTimeline {
         return;
       }
       pauses += 1;
-      if (pauses % pausesPerTurn === 0 || !this.#touched) this.#turns.next(pump);
+      const awaited = this.#awaited;
+      this.#awaited = undefined;
+      if (awaited !== undefined) void awaited.then(afterPromises, reject);
+      else if (pauses % pausesPerTurn === 0 || !this.#touched) this.#turns.next(pump);
       else void resolved.then(afterPromises);
     };
     const afterPromises = (): void => this.#turns.afterPromises(pump);

@@ -27,6 +27,8 @@ export interface SimulatedContext
   readonly followsEvents: boolean;
   /** It must not start timers or I/O: it may run in an event of a node. */
   readonly onEvent?: (event: LogEvent) => void;
+  /** For a program that need not log what it does: gets its effects and message types, in words. */
+  readonly onActivity?: ((node: string, what: string) => void) | undefined;
   /** Decodes the traffic between the nodes' sockets. The result tells why some was not decoded. */
   readonly watchMessages?: ((sink: MessageSink) => () => readonly string[]) | undefined;
   /**

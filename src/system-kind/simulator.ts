@@ -12,6 +12,8 @@ import type { MessageFormat } from './message-format.ts';
 import type { SimulatedContext, SimulatedSystem } from './simulated-system.ts';
 import type { TestSpec } from './spec.ts';
 import type { Control, Stage } from './stage.ts';
+import type { StepLoop } from './step-loop.ts';
+import type { RunningSystem } from './system.ts';
 
 export type Simulator = InProcessSimulator | ProgramSimulator;
 
@@ -27,6 +29,12 @@ export interface ProgramSimulator {
   readonly hasSockets?: true;
   /** The events that can trigger faults. */
   readonly triggers: readonly TriggerSource[];
+  /** Whether a whole test costs less than a checkpoint, or than a message to another thread. */
+  readonly isCheap?: true;
+  /** What its clients serve, if that needs no trial. Their values are strings. */
+  readonly abilities?: Pick<RunningSystem, 'serves' | 'emulation'>;
+  /** For tests with the simulator option `stepLoop`, which need no worker process. */
+  readonly loop?: StepLoop;
   messageFormat?(): Promise<MessageFormat>;
   /**
    * Called in the worker before each run. Its result starts the cluster within the run. `print`

@@ -25,6 +25,7 @@ export interface Stage {
     | 'marker'
     | 'hasLog'
     | 'loggedProgress'
+    | 'appliedIndices'
     | 'replicaEvidence'
     | 'startClients'
     | 'clientStartupMs'
@@ -43,6 +44,11 @@ export interface Stage {
   readonly clock: Clock;
   /** Whether waiting for a cluster that does not serve takes long, in real time or in CPU time. */
   readonly isWaitingCostly?: boolean;
+  /**
+   * Whether the final phase reads each key at one node only, and probes with one write. For one of
+   * thousands of tests, which are shorter than a whole final phase.
+   */
+  readonly isBrief?: boolean;
   /** The time between two polls of the nodes' statuses, if it is not the usual one. */
   readonly sampleEveryMs?: number | undefined;
   /** Only in real time. */

@@ -11,6 +11,7 @@ import type { AlgorithmKind } from '../builtin/consensus/algorithm-kind.ts';
 import { algorithms } from '../builtin/consensus/algorithms.ts';
 import { checkedMachine, isMachine } from '../builtin/machine/machine.ts';
 import { ownSystem } from '../builtin/own.ts';
+import type { ProgramSimulator } from '../system-kind/simulator.ts';
 import type { SystemKind } from '../system-kind/system.ts';
 import * as all from './all.ts';
 import { simulatedAdapterFile } from './simulated.ts';
@@ -103,7 +104,14 @@ export function offeredByAll(names: readonly string[]): readonly string[] {
   return first.filter((kind) => others.every((offers) => offers.includes(kind)));
 }
 
-export const isStepped = (system: string): boolean => systems.get(system)?.isStepped === true;
+/** False if Dissent provides the network, disk and clock of a user's algorithm. */
+export const hasOwnIo = (system: string): boolean => systems.get(system)?.hasOwnIo !== false;
+
+/** Undefined unless it is a program that can be simulated. */
+export function programSimulatorOf(system: string): ProgramSimulator | undefined {
+  const simulator = systems.get(system)?.simulation;
+  return simulator?.runs === 'in-worker' ? simulator : undefined;
+}
 
 /** The built-in algorithm that a system's nodes run, if any. */
 export const algorithmOf = (system: string): AlgorithmKind | undefined =>

@@ -4,12 +4,12 @@ import assert from 'node:assert/strict';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import type { NodeStatus } from '#src/builtin/node/protocol';
 import type { SimCluster } from '#src/builtin/sim/index';
-import { nodeTurns } from '#src/builtin/sim/node-parts';
 import { stalls } from '#src/run/analyze/rule-findings';
 import { simulate } from '#src/run/execute/simulate';
 import { probeConvergence, probeIdleLeader, probeService } from '#src/run/recovery/progress';
 import { evidenceIn, rules } from '#src/run/rules/all';
 import { buildSpec } from '#src/run/spec/build-spec';
+import { nodeTurns } from '#src/sim/node-turns';
 import { SimTimeline } from '#src/sim/timeline';
 import type { Core, Stall } from '#src/system-kind/stall';
 

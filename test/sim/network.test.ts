@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import type { PeerMessage } from '#src/builtin/consensus/replica';
 import { redialMsMax, redialMsMin } from '#src/builtin/node/limits';
 import { labelOf } from '#src/builtin/sim/events';
-import { nodeTurns } from '#src/builtin/sim/node-parts';
 import type { SimEvent } from '#src/sim/events';
 import { Network } from '#src/sim/network';
+import { nodeTurns } from '#src/sim/node-turns';
 import { type SimOptions, simOptionsSchema } from '#src/sim/test-options';
 import { SimTimeline } from '#src/sim/timeline';
 

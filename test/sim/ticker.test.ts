@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { tickMs } from '#src/builtin/node/limits';
-import { nodeTurns } from '#src/builtin/sim/node-parts';
 import { Ticker } from '#src/builtin/sim/ticker';
 import { NodeClock } from '#src/sim/clock';
+import { nodeTurns } from '#src/sim/node-turns';
 import { Deadline, SimTimeline } from '#src/sim/timeline';
 
 /** A replica's deadlines on its own clock, and the changes made to that clock. */

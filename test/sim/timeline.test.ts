@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { nodeTurns } from '#src/builtin/sim/node-parts';
+import { nodeTurns } from '#src/sim/node-turns';
 import { EventQueue } from '#src/sim/queue';
 import { SimTimeline } from '#src/sim/timeline';
 

@@ -5,6 +5,7 @@ with write_async also synced(). An optional flush() is called after each batch o
 """
 
 import json
+import random
 import sys
 import traceback
 
@@ -122,12 +123,17 @@ def _step(running: dict, start, given: dict) -> None:
 def serve(start) -> None:
     """Runs all nodes. It calls start(io, input) for each of them, and again after every crash."""
     output, sys.stdout = sys.stdout, sys.stderr
-    running = {}
+    running, seeds = {}, {}
     for line in sys.stdin.buffer:
-        inputs = json.loads(line)
-        flushes = {given["node"]: {**given, "type": "flush"} for given in inputs}
-        for given in [*inputs, *flushes.values()]:
-            _step(running, start, given)
+        batches = {}
+        for given in json.loads(line):
+            batches.setdefault(given["node"], []).append(given)
+        for name, batch in batches.items():
+            # The module random then follows each node's own seed.
+            seeds[name] = batch[0]["seed"] << 32 if "seed" in batch[0] else seeds[name] + 1
+            random.seed(seeds[name])
+            for given in [*batch, {**batch[-1], "type": "flush"}]:
+                _step(running, start, given)
         output.write(f"[{','.join(_effects)}]\n")
         output.flush()
         _effects.clear()

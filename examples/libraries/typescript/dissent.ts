@@ -35,8 +35,17 @@ export interface Request {
 
 const effects: object[] = [];
 
-/** The node may change an object after it has sent or written it. */
-const copy = (value: unknown): unknown => JSON.parse(JSON.stringify(value ?? null));
+/**
+ * The node may change an object after it has sent or written it. What JSON cannot encode stays, so
+ * that Dissent can name it.
+ */
+function copy(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(copy);
+  if (value instanceof Set || value instanceof Map) return value;
+  if ('toJSON' in value) return JSON.parse(JSON.stringify(value));
+  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, copy(one)]));
+}
 
 /** A node's network, disk and clock. Messages and records are anything that JSON can encode. */
 export class IO<Message = unknown, Stored = unknown> {
@@ -49,22 +58,22 @@ export class IO<Message = unknown, Stored = unknown> {
   }
 
   send(to: string, body: Message): void {
-    effects.push({ node: this.name, type: 'send', to, body: copy(body) });
+    effects.push({ node: this.name, type: 'send', to, body: copy(body ?? null) });
   }
 
   /** Appends a record. Whatever the node does afterwards waits until that is durable. */
   write(record: Stored): void {
-    effects.push({ node: this.name, type: 'write', record: copy(record) });
+    effects.push({ node: this.name, type: 'write', record: copy(record ?? null) });
   }
 
   /** A write that also deletes all earlier records, atomically. */
   replace(record: Stored): void {
-    effects.push({ node: this.name, type: 'write', record: copy(record), replace: true });
+    effects.push({ node: this.name, type: 'write', record: copy(record ?? null), replace: true });
   }
 
   /** A write that delays nothing. */
   writeAsync(record: Stored): void {
-    effects.push({ node: this.name, type: 'write', record: copy(record), async: true });
+    effects.push({ node: this.name, type: 'write', record: copy(record ?? null), async: true });
   }
 
   /** Does nothing unless this node has received the request. */

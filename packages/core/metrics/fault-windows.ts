@@ -104,6 +104,12 @@ function windowOf(
   };
 }
 
+/** The analysis of one run asks many times, and a history only grows. */
+const latest = new WeakMap<
+  History,
+  { readonly length: number; readonly last: unknown; readonly windows: readonly FaultWindow[] }
+>();
+
 /**
  * One window per `info` operation that reports an injection, in chronological order. It ends at the
  * `info` of its healing, at the end of the history if it was not healed, or at its own start if it
@@ -111,6 +117,14 @@ function windowOf(
  * are ignored.
  */
 export function faultWindowsOf(history: History): FaultWindow[] {
+  const known = latest.get(history);
+  if (known?.length === history.length && known.last === history.at(-1)) return [...known.windows];
+  const windows = windowsIn(history);
+  latest.set(history, { length: history.length, last: history.at(-1), windows });
+  return [...windows];
+}
+
+function windowsIn(history: History): FaultWindow[] {
   const historyEndNs = history.at(-1)?.time ?? 0;
   const givenUp = givenUpIn(history);
   const healed = new Map<unknown, Operation>();

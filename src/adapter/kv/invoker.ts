@@ -8,7 +8,7 @@ import type { Marker } from '#workloads/native';
 import type { Invoker } from '../client.ts';
 import type { Client } from '../system.ts';
 import { LockOwners } from './lock-owners.ts';
-import { canServe, perform } from './requests.ts';
+import { canServe, emulationOf, perform } from './requests.ts';
 
 export function prefixed(call: Call, prefix: string): Call {
   if (call.f === 'read-many') return { ...call, keys: call.keys.map((key) => prefix + key) };
@@ -59,5 +59,20 @@ export function keyValueMarker(client: Client): Marker<Call> | undefined {
     write: (value) => ({ f, key, value }),
     read: { f: 'read', key },
     shows: (result, value) => [result].flat().includes(value),
+  };
+}
+
+/** What follows from the methods of a client, for its `Session`. */
+export function keyValueAbilities(client: Client) {
+  const marker = keyValueMarker(client);
+  const probes: readonly Call[] = marker
+    ? [marker.write(1), marker.read]
+    : [{ f: 'read', key: markerKey }];
+  return {
+    marker,
+    client: 'key-value' as const,
+    requests: probes.filter((call) => canServe(client, call)),
+    serves: (call: Call) => canServe(client, call),
+    emulation: (call: Call) => emulationOf(client, call),
   };
 }

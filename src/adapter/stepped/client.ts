@@ -1,5 +1,6 @@
 /** The clients and the operator of stepped nodes, over a real or a simulated connection. */
 
+import { withoutStack } from '#packages/core/errors';
 import type { Command } from '#packages/core/kv/command';
 import { show } from '#reports/kit/text';
 import type { Status } from '../../builtin/consensus/algorithm.ts';
@@ -12,6 +13,10 @@ export interface Access {
   readonly open: (address: Address, node: string) => Transport;
   status(at: At): Promise<Status>;
 }
+
+export const refusedByNode = 'the node refused the request';
+
+const usualOperations = ['read', 'write'] as const;
 
 /** The caller's own timeout is shorter, and closes the connection. */
 const requestTimeoutMs = 600_000;
@@ -50,11 +55,12 @@ function connector({ open }: Access): (address: Address, at: At) => Connection {
           const body = { session, sequence: ++lastId, command: command as Command };
           line.ask({ kind: 'command', ...body }, timeoutMs, (reply) => {
             if (reply.kind === 'not-sent') return reject(refused(reply.error));
-            if (reply.kind === 'no-answer') return reject(new Error(reply.error));
+            if (reply.kind === 'no-answer')
+              return reject(withoutStack(() => new Error(reply.error)));
             const { response } = reply;
             if (response.kind === 'ok') resolve(response.result);
             else if (response.code !== 'no-leader') reject(new Error(response.detail));
-            else reject(refused('the node refused the request', response.detail));
+            else reject(refused(refusedByNode, response.detail));
           });
         }),
       close() {
@@ -66,7 +72,10 @@ function connector({ open }: Access): (address: Address, at: At) => Connection {
   };
 }
 
-function clientOver({ request, close }: Connection, operations: readonly string[]): Client {
+export function clientOver(
+  { request, close }: Connection,
+  operations: readonly string[] = usualOperations,
+): Client {
   const all = {
     read: (key: string) => request({ f: 'read', key }).then(decoded),
     write: (key: string, value: unknown) => request({ f: 'write', key, value: encoded(value) }),
@@ -84,7 +93,7 @@ function clientOver({ request, close }: Connection, operations: readonly string[
 
 /** The fields of an adapter that talk to its nodes. */
 export function clientSideOf(
-  { operations = ['read', 'write'] }: Stepped,
+  { operations = [...usualOperations] }: Stepped,
   access: Access,
   timeoutMsOf: (at: At) => number,
 ): Pick<

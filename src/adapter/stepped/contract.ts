@@ -2,6 +2,7 @@
 
 import { show } from '#reports/kit/text';
 import { parseJson } from '#reports/trace/message-text';
+import { Payload, payloadTexts, textOf } from './payload.ts';
 
 export const contractVersion = 1;
 
@@ -34,10 +35,10 @@ export type Input = { readonly node: string; readonly now: number } & (
 const roles = ['leader', 'candidate', 'follower'] as const;
 
 export type Effect = { readonly node: string } & (
-  | { readonly type: 'send'; readonly to: string; readonly body: unknown }
+  | { readonly type: 'send'; readonly to: string; readonly body: Payload }
   | {
       readonly type: 'write';
-      readonly record: unknown;
+      readonly record: Payload;
       readonly replace?: boolean;
       readonly async?: boolean;
     }
@@ -53,10 +54,16 @@ export type Effect = { readonly node: string } & (
 
 /** A mistake in the glue, which says nothing about the algorithm. */
 export class ContractError extends Error {
+  readonly parts: readonly [problem: string, next: string];
+
   constructor(problem: string, next = 'see docs/stepped-nodes.md') {
     super(`the stepped program ${problem}\nnext: ${next}`);
+    this.parts = [problem, next];
   }
 }
+
+/** With this field, the process of a module reports a ContractError instead of effects. */
+export const problemField = 'dissent:problem';
 
 type Check = readonly [what: string, holds: (value: unknown, nodes: readonly unknown[]) => boolean];
 
@@ -108,24 +115,49 @@ export const strayOutput = (line: string): ContractError =>
     'stdout is only for effects; print to stderr, or return a `log` effect',
   );
 
-/** A rounded hash or timestamp would make a correct node look wrong. */
-function refuseRounded(_: string, value: unknown, { source = '' } = {}): unknown {
-  if (!/^-?\d{16,}$/.test(source) || String(value) === source) return value;
-  const problem = `returned the integer ${source.slice(0, 40)}, which a double cannot hold`;
-  throw new ContractError(problem, 'encode it, or the whole body or record, as a string');
+function malformed(line: string): ContractError {
+  if (!/^\s*(\[\s*\{|\{|null\s*$)/.test(line)) return strayOutput(line);
+  const [, word] = /[:,[]\s*(-?Infinity|NaN|[+-]?[Ii]nf)\s*[,\]}]/.exec(line) ?? [];
+  return word === undefined
+    ? new ContractError(`returned a malformed line, which is no JSON array: ${show(line)}`)
+    : new ContractError(
+        `returned ${word}, which JSON cannot encode: ${show(line)}`,
+        'use a finite number or null instead',
+      );
 }
 
 /** `nodes` includes those that may join. Throws ContractError. */
 export function effectsIn(line: string, nodes: readonly string[]): readonly Effect[] {
   const effects = parseJson(line);
-  if (!Array.isArray(effects)) {
-    if (!/^\s*(\[\s*\{|\{|null\s*$)/.test(line)) throw strayOutput(line);
-    throw new ContractError(`returned a malformed line, which is no JSON array: ${show(line)}`);
-  }
-  if (/[:,[]\s*-?\d{16}/.test(line)) JSON.parse(line, refuseRounded);
+  const { [problemField]: reported } = Object(effects);
+  if (Array.isArray(reported)) throw new ContractError(String(reported[0]), String(reported[1]));
+  if (!Array.isArray(effects)) throw malformed(line);
   for (const effect of effects) {
     const problem = problemOf(Object(effect), nodes);
     if (problem) throw new ContractError(`returned the effect ${show(effect)}, but ${problem}`);
   }
+  for (const [i, { body = '', record = '' }] of payloadTexts(line).entries()) {
+    const effect = effects[i];
+    if (effect.type === 'send') effect.body = new Payload(body, effect.body);
+    else if (effect.type === 'write') effect.record = new Payload(record, effect.record);
+  }
   return effects;
+}
+
+/** The JSON of an input. */
+export function inputText(input: Input): string {
+  const head = `{"type":"${input.type}","node":"${input.node}","now":${input.now}`;
+  switch (input.type) {
+    case 'message':
+      return `${head},"from":"${input.from}","body":${textOf(input.body)}}`;
+    case 'request':
+      return `${head},"body":${JSON.stringify(input.body)}}`;
+    case 'start': {
+      const { version, nodes, records, options, seed } = input;
+      const stored = `"records":[${records.map(textOf).join()}]`;
+      return `${head},"version":${version},"nodes":${JSON.stringify(nodes)},${stored},"options":${JSON.stringify(options)},"seed":${seed}}`;
+    }
+    default:
+      return `${head}}`;
+  }
 }

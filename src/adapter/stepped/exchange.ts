@@ -9,6 +9,7 @@ import {
   type Effect,
   effectsIn,
   type Input,
+  inputText,
   maxLineLength,
   strayOutput,
 } from './contract.ts';
@@ -26,6 +27,8 @@ export interface ExchangeParts {
   /** Has `flush` called later, so that more inputs can collect. */
   schedule(): void;
   write(line: string): void;
+  /** Called after the effects of each line. */
+  readonly onResponse?: (() => void) | undefined;
 }
 
 export class Exchange {
@@ -48,9 +51,22 @@ export class Exchange {
     return this.#sent !== undefined;
   }
 
+  get hasInputs(): boolean {
+    return this.#queued.length > 0;
+  }
+
+  get hasOnlyTicks(): boolean {
+    return this.#queued.every(({ type }) => type === 'tick');
+  }
+
   /** Drops the inputs of the node's previous incarnation. */
   attach(node: string, receiver: Receiver): void {
     this.#receivers = new Map(this.#receivers).set(node, receiver);
+    this.detach(node);
+  }
+
+  /** Drops the inputs of a node that has crashed. */
+  detach(node: string): void {
     this.#queued = this.#queued.filter((input) => input.node !== node);
   }
 
@@ -64,7 +80,7 @@ export class Exchange {
     this.#isScheduled = false;
     this.#queued = [];
     this.#sent = { inputs, receivers: this.#receivers };
-    if (this.#crash === undefined) this.#parts.write(`${JSON.stringify(inputs)}\n`);
+    if (this.#crash === undefined) this.#parts.write(`[${inputs.map(inputText).join()}]\n`);
     else this.crash(this.#crash);
   }
 
@@ -106,6 +122,7 @@ export class Exchange {
       receiver.receive(effect);
     }
     for (const receiver of receivers.values()) receiver.wake();
+    this.#parts.onResponse?.();
     this.#schedule();
   }
 

@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import type { NodeConfig } from '../../builtin/node/config.ts';
 import { RunningNode } from '../../builtin/node/node.ts';
 import { ContractError } from './contract.ts';
+import { eventLine } from './events.ts';
 import { Exchange } from './exchange.ts';
 import { lineHandlerOf } from './module.ts';
 import { SteppedReplica } from './replica.ts';
@@ -71,7 +72,8 @@ const exchange: Exchange = new Exchange({
 
 await new RunningNode({
   config: { ...node, seed: Date.now() },
-  createReplica: (setup, wake) => new SteppedReplica(setup, { exchange, wake, log }),
+  createReplica: (setup, wake) =>
+    new SteppedReplica(setup, { exchange, wake, log, onEvent: (event) => log(eventLine(event)) }),
   log,
   onFatal({ message }) {
     // A panic is in the log already.

@@ -1,13 +1,64 @@
 /** A stepped program that is a module: its default export maps inputs to effects. */
 
-import { ContractError } from './contract.ts';
+import { mix, unit } from '../../sim/mix.ts';
+import { ContractError, type Input } from './contract.ts';
+
+type Step = (inputs: readonly Input[]) => unknown;
+
+/** The first value that JSON would silently change, and its path. */
+function unencodable(value: unknown): string | undefined {
+  if (typeof value === 'bigint') return ' is a BigInt';
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : ` is ${value}`;
+  if (typeof value !== 'object' || value === null || 'toJSON' in value) return undefined;
+  const tag = Object(value)[Symbol.toStringTag];
+  if (tag === 'Set' || tag === 'Map') return ` is a ${tag}`;
+  for (const name in value) {
+    const problem = unencodable(value[name as keyof object]);
+    if (problem !== undefined) return `.${name}${problem}`;
+  }
+  return undefined;
+}
+
+function lineOf(effects: unknown): string {
+  for (const effect of Array.isArray(effects) ? effects : []) {
+    const problem = unencodable(effect);
+    if (problem === undefined) continue;
+    throw new ContractError(
+      `returned a \`${Object(effect).type}\` effect that JSON cannot encode: ${problem.slice(1)}`,
+      'use arrays, plain objects, strings and finite numbers',
+    );
+  }
+  return `${JSON.stringify(effects ?? null)}\n`;
+}
+
+/** Calls it for one node at a time, while `Math.random` follows the `seed` of that node. */
+function withSeededRandom(step: Step): Step {
+  const generators = new Map<string, () => number>();
+  return async (inputs) => {
+    const [original, effects] = [Math.random, [] as unknown[]];
+    for (const [node, own] of Map.groupBy(inputs, (input) => input.node)) {
+      const [first] = own;
+      let drawn = 0;
+      if (first?.type === 'start') generators.set(node, () => unit(mix(first.seed, ++drawn)));
+      Math.random = generators.get(node) ?? original;
+      const result = await Promise.try(step, own).finally(() => (Math.random = original));
+      if (!Array.isArray(result)) return result;
+      for (const effect of result) effects.push(effect);
+    }
+    return effects;
+  };
+}
 
 /** It gets JSON like any other program, so that nodes share no objects. Throws ContractError. */
-export function lineHandlerOf(exports: unknown): (line: string) => Promise<string> {
+export function lineHandlerOf(
+  exports: unknown,
+  seedsRandom = false,
+): (line: string) => Promise<string> {
   const exported = Object(exports).default;
   // CommonJS that was compiled from an ES module has one more level.
-  const step: unknown = Object(exported).default ?? exported;
-  if (typeof step !== 'function')
+  const own: unknown = Object(exported).default ?? exported;
+  if (typeof own !== 'function')
     throw new ContractError('is a module whose default export is no function');
-  return async (line) => `${JSON.stringify((await step(JSON.parse(line))) ?? null)}\n`;
+  const step = seedsRandom ? withSeededRandom(own as Step) : (own as Step);
+  return async (line) => lineOf(await step(JSON.parse(line)));
 }

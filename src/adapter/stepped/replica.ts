@@ -1,7 +1,7 @@
 /**
- * A stepped node as a `Replica`, so that the driver, transport and write-ahead log of the built-in
- * algorithms run it, in both worlds. Its program responds later and in batches, so a step only
- * submits its input. The effects are returned by the tick that `wake` asks for.
+ * A stepped node as a `Replica`, which the step loop runs, and in both worlds the driver, transport
+ * and write-ahead log of the built-in algorithms. Its program responds later and in batches, so a
+ * step only submits its input. The effects are returned by the tick that `wake` asks for.
  */
 
 import type { ClientResponse } from '#packages/core/kv/command';
@@ -14,8 +14,9 @@ import type {
   ReplicaSetup,
 } from '../../builtin/consensus/replica.ts';
 import { contractVersion, type Effect, type Request } from './contract.ts';
-import { type EventEffect, eventLine } from './event-lines.ts';
+import type { EventEffect } from './events.ts';
 import type { Exchange, Receiver } from './exchange.ts';
+import type { Payload } from './payload.ts';
 
 /** JSON omits the function, and a simulated link passes it on. */
 type Envelope = Extract<PeerMessage, { kind: 'algorithm' }> & {
@@ -27,14 +28,22 @@ export interface ReplicaParts {
   /** Has the driver tick, unless the node is paused or down. */
   wake(): void;
   log(line: string): void;
+  onEvent(event: EventEffect): void;
   /** The result is called whenever the message arrives. */
-  onSend?(to: string, body: unknown): Envelope['onArrival'];
+  onSend?(to: string, body: Payload): Envelope['onArrival'];
 }
+
+type Setup = Pick<ReplicaSetup, 'options' | 'durable' | 'random' | 'nowMs'> & {
+  readonly config: Pick<ReplicaSetup['config'], 'self' | 'members' | 'timing'>;
+};
 
 type Output = Exclude<Effect, { type: 'write' | 'log' | 'panic' }>;
 
 /** A node gets the ticks that it missed in a pause or a clock jump, for this many timeouts. */
 const missedTimeoutsMax = 2;
+
+/** `step` throws it for a `panic` effect. */
+export class Panic extends Error {}
 
 export class SteppedReplica implements Replica, Receiver {
   readonly #parts: ReplicaParts;
@@ -55,7 +64,7 @@ export class SteppedReplica implements Replica, Receiver {
   #durable = 0;
 
   /** The setup's `heartbeatMs` is the interval of ticks. */
-  constructor(setup: ReplicaSetup, parts: ReplicaParts) {
+  constructor(setup: Setup, parts: ReplicaParts) {
     const { self: node, members: nodes, timing } = setup.config;
     this.#parts = parts;
     this.#node = node;
@@ -144,7 +153,7 @@ export class SteppedReplica implements Replica, Receiver {
       effects.push(effect.replace ? { ...write, supersedes: 'installed' } : write);
     } else if (effect.type === 'log' || effect.type === 'panic') {
       for (const line of effect.text.trimEnd().split(/\r?\n/)) this.#parts.log(line);
-      if (effect.type === 'panic') throw new Error(effect.text);
+      if (effect.type === 'panic') throw new Panic(effect.text);
     } else if (this.#lastBlockingWrite <= this.#durable) this.#release(effect, effects);
     else this.#held.push({ after: this.#lastBlockingWrite, output: effect });
   }
@@ -159,7 +168,7 @@ export class SteppedReplica implements Replica, Receiver {
     } else this.#onEvent(output);
   }
 
-  #send(to: string, body: unknown, effects: ReplicaEffect[]): void {
+  #send(to: string, body: Payload, effects: ReplicaEffect[]): void {
     if (to === this.#node) {
       this.#parts.exchange.submit({ type: 'message', node: to, now: this.#now, from: to, body });
       return;
@@ -184,6 +193,6 @@ export class SteppedReplica implements Replica, Receiver {
       this.#status = { ...status, role: event.role, term: event.term };
     } else if (event.type === 'members')
       this.#status = { ...status, configuration: { members: event.members } };
-    this.#parts.log(eventLine(event));
+    this.#parts.onEvent(event);
   }
 }

@@ -97,6 +97,13 @@ const operationsSchema = z.record(
 );
 export type OperationCounts = z.infer<typeof operationsSchema>;
 
+/** `ms` and `plainMs`: a sample of the tests, with the fallback and without. */
+const fallbackSchema = z.strictObject({ tests: z.int(), ms: z.number(), plainMs: z.number() });
+export type Fallback = z.infer<typeof fallbackSchema>;
+
+const fallbacksSchema = z.partialRecord(z.enum(['isolated', 'shim']), fallbackSchema);
+export type Fallbacks = z.infer<typeof fallbacksSchema>;
+
 const lineNumbers = z.array(z.int()).readonly();
 const functionSchema = z.strictObject({ name: z.string(), line: z.int(), isReached: z.boolean() });
 const fileSchema = z.strictObject({
@@ -125,6 +132,8 @@ export const coverageFields = {
   crashPoints: z.array(crashPointSchema).optional(),
   /** How deeply the protocol of an external system was tested. */
   protocol: protocolSchema.optional(),
+  /** The tests of the step loop that could not share one ordinary process. */
+  fallbacks: fallbacksSchema.optional(),
   /** With `--coverage`: the lines and functions of the program's own source. */
   source: sourceSchema.optional(),
   /** Every signature that a test showed. */
@@ -176,6 +185,11 @@ function sumOfOutcomes(a: OperationCounts = {}, b: OperationCounts = {}): Operat
   return Object.fromEntries(sum);
 }
 
+function sumOfFallbacks(a: Fallbacks = {}, b: Fallbacks = {}): Fallbacks {
+  const modes = Object.keys({ ...a, ...b }) as (keyof Fallbacks)[];
+  return Object.fromEntries(modes.map((mode) => [mode, sumOfCounts(a[mode], b[mode])]));
+}
+
 const union = (a: readonly string[], b: readonly string[]): string[] => [...new Set([...a, ...b])];
 
 export function sumOfCoverage(a: HuntCoverage, b: HuntCoverage): HuntCoverage {
@@ -210,6 +224,7 @@ export function sumOfCoverage(a: HuntCoverage, b: HuntCoverage): HuntCoverage {
     a.claims && b.claims ? sumOfClaims([...a.claims, ...b.claims]) : (a.claims ?? b.claims);
   return {
     ...(claims && { claims }),
+    ...((a.fallbacks ?? b.fallbacks) && { fallbacks: sumOfFallbacks(a.fallbacks, b.fallbacks) }),
     ...(tested.length > 0 && { tested: Object.fromEntries(tested) }),
     ...((a.outcomes ?? b.outcomes) && { outcomes: sumOfOutcomes(a.outcomes, b.outcomes) }),
     ...(crashPoints.length > 0 && { crashPoints }),

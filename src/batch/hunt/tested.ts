@@ -14,8 +14,11 @@ import { type OperationCounts, type SeedLine, signaturesOf } from '../formats/hu
 import { type HuntCounts, noCounts } from '../formats/hunt-result.ts';
 import type { Attempt } from './attempt.ts';
 import { hasCrashPoints } from './crash-points/search.ts';
+import { upTo } from './generate/deal.ts';
 import { declaredSpace } from './generate/declared.ts';
 import { electionSpace } from './generate/election-test.ts';
+import { agendaOf, seedsPerTurn } from './generate/plan.ts';
+import { programStrategy } from './generate/program.ts';
 import { familyOf, fits, sequences } from './generate/sequences.ts';
 import type { Strategy } from './generate/strategy.ts';
 import { workloadChoices } from './generate/workload.ts';
@@ -77,7 +80,10 @@ function possibleSequences(
 }
 
 export function searchSpace(subject: HuntSubject, strategy: Strategy): SearchSpace {
-  const tests = Array.from({ length: sampledSeeds }, (_, seed) => strategy.generate(subject, seed));
+  const { loop, round } = agendaOf(subject, 'sim');
+  const ofRound = loop && strategy === programStrategy ? upTo(round.length) : [];
+  const seeds = [...upTo(sampledSeeds), ...ofRound.map((turn) => (turn + 1) * seedsPerTurn)];
+  const tests = seeds.map((seed) => strategy.generate(subject, seed));
   const chosen = tests.map((spec) => optionsIn(spec, subject));
   const varied = distinct(chosen.flat()).filter((one) => chosen.some((all) => !all.includes(one)));
   const faults = subject.nemesis ?? strategy.defaultKinds(subject);
@@ -192,6 +198,7 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
     ...(outcomes && verdict !== 'known' && { outcomes }),
     signatures: signaturesOf([seed], symptomsIn(attempt.verdict), Object.keys(faults)),
     seeds: [line],
+    ...(attempt.fallbacks && { fallbacks: attempt.fallbacks }),
     ...(attempt.source && { source: attempt.source }),
   };
 }

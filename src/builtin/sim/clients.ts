@@ -11,7 +11,13 @@ import type { Due } from '../../sim/queue.ts';
 import { Deadline, type SimTimeline } from '../../sim/timeline.ts';
 import type { TraceHash } from '../../sim/trace-hash.ts';
 import type { Answer, Transport } from '../node/line.ts';
-import type { SimNode } from './node.ts';
+
+export interface Server {
+  readonly id: Node;
+  readonly isListening: boolean;
+  nextRequest(): number;
+  client(request: number, body: ClientRequest): void;
+}
 
 export interface ClientPortParts {
   readonly seed: number;
@@ -22,7 +28,7 @@ export interface ClientPortParts {
 
 /** All client connections to one node, and their partition state. */
 export class ClientPort {
-  readonly node: SimNode;
+  readonly node: Server;
   readonly #parts: ClientPortParts;
   readonly #lines = new Set<SimLine>();
   /** Pending requests, by the node's request id. */
@@ -30,7 +36,7 @@ export class ClientPort {
   #cut: CutStyle | undefined;
   #opened = 0;
 
-  constructor(node: SimNode, parts: ClientPortParts) {
+  constructor(node: Server, parts: ClientPortParts) {
     this.node = node;
     this.#parts = parts;
   }

@@ -129,7 +129,7 @@ const noApplyEffect = {
  * A pass of a stepped node says nothing about the server that will run it. Its user has written no
  * log patterns, so advice on them would mislead.
  */
-export function ofSteppedNodes(claims: readonly Claim[]): Claim[] {
+export function withoutOwnIo(claims: readonly Claim[]): Claim[] {
   const reworded = claims.map(({ observation, ...claim }) => ({
     ...claim,
     observation:

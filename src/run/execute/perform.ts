@@ -301,8 +301,11 @@ function finalOperations(
     isShort && reads && !workload.finalFollowUp ? unswept(all, reads, history) : all;
   // The same reads by hundreds of clients would overload a slow system.
   const isOnePerServer = pool && reads && !workload.finalFollowUp && operations.every(isReadOnly);
+  const isEventual = isOnlyEventual(spec.consistencyModels);
+  const isBrief = stage.isBrief === true && !isEventual && !workload.finalFollowUp;
+  const servers = isBrief ? stage.system.world.nodes.length : spec.nodes;
   const recovery = finalPhase(
-    isOnePerServer ? Math.min(spec.clients, spec.nodes) : spec.clients,
+    isOnePerServer || isBrief ? Math.min(spec.clients, servers) : spec.clients,
     workload.probe,
     operations,
     timeline.nowNs() + patienceNs,
@@ -318,11 +321,11 @@ function finalOperations(
         reads,
         history,
         finalFrom,
-        nodeOf: (thread) => nodeOf(run, thread),
+        nodeOf: (thread) => nodeOf(run, isBrief ? 0 : thread),
         isLost: (thread) => isLost(thread, true),
         patienceNs,
-        skipsRedirecting: isShort,
-        needsOwnReads: isOnlyEventual(spec.consistencyModels) && !readsOnlyFromLeader(history),
+        skipsRedirecting: isShort && !isBrief,
+        needsOwnReads: isEventual && !readsOnlyFromLeader(history),
         onUnread,
         mark: (phase) => markPhase(recorder, timeline.nowNs(), phase),
       },

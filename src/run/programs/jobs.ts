@@ -38,6 +38,8 @@ export interface ProgramJob {
    * the run, unless the program is rebuilt meanwhile. Not with `files` or `isTrial`.
    */
   readonly usesCheckpoints?: boolean | undefined;
+  /** In the step loop: the program's process may be that of an earlier test. */
+  readonly reusesProcess?: boolean | undefined;
   /** No later job repeats any of this one's workload. */
   readonly savesOnlyStart?: boolean;
   readonly busyLoop?: BusyLoop;

@@ -21,12 +21,12 @@ import type { EventOffer } from '../../system-kind/protocol.ts';
 import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import type { ProgramSimulator } from '../../system-kind/simulator.ts';
 import type { Stage } from '../../system-kind/stage.ts';
-import type { Timeline } from '../../system-kind/timeline.ts';
 import { systems } from '../../systems/index.ts';
 import { remarkUnexplained } from '../analyze/unexplained-response.ts';
 import { RunControl } from '../execute/control.ts';
 import { type Environment, type Executed, execute } from '../execute/execute.ts';
 import type { OnProgress } from '../execute/perform.ts';
+import { timelineFrom } from '../execute/program-run.ts';
 import { nativeWorkloadOf } from '../folder/recorded.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { known } from '../spec/known.ts';
@@ -65,19 +65,6 @@ export interface JobHost {
 /** Enough for the exit that may follow. */
 const afterPanicNs = 500e6;
 const abortPollMs = 200;
-
-/**
- * The history starts at 0 when the cluster is up. Every wake-up drains promises, so that no node
- * runs the harness's callbacks.
- */
-function timelineFrom({ timeline }: Simulation, originNs: number): Timeline & Clock {
-  return {
-    nowNs: () => timeline.nowNs() - originNs,
-    at: (ns, run) => timeline.at(originNs + Math.ceil(ns), () => void run()),
-    soon: (run) => timeline.soon(() => void run()),
-    sleepUntil: (ns, signal) => timeline.sleepUntil(originNs + Math.ceil(ns), signal),
-  };
-}
 
 export class ProgramTest {
   readonly samples: string[] = [];
@@ -187,6 +174,7 @@ export class ProgramTest {
       print: files && ((what, text) => this.#host.print(`${what}: ${plainLines(text)}\n`)),
       followsEvents: spec.sim?.followsEvents === true,
       onEvent: (event) => this.#onProtocolEvent(event),
+      onActivity: this.points && ((node, what) => this.#onActivity(node, what)),
       onSuspectResponse: (what) => remarkUnexplained(this.#control, what),
       onEnd: (end) => this.#onEnd(end),
     });
@@ -321,7 +309,7 @@ export class ProgramTest {
       );
     }
     this.#stopAfterCrash();
-    const timeline = timelineFrom(this.#simulation, this.originNs);
+    const timeline = timelineFrom(this.#simulation.timeline, this.originNs);
     for (const { id, disk } of system.nodes) {
       this.#removals.set(id, watchRemovals(disk, timeline.nowNs));
     }
@@ -381,6 +369,10 @@ export class ProgramTest {
   #note(node: string, activity: Activity): void {
     if (this.points && this.#control.phase === 'recording')
       this.#activity.add(node, activity, this.#simulation.timeline.nowNs() - this.originNs);
+  }
+
+  #onActivity(node: string, what: string): void {
+    if (this.#control.phase === 'recording') this.points?.activity(node, what, this.endNs / 1e6);
   }
 
   #onNodeEvent(event: NodeEvent): void {

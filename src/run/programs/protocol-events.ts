@@ -38,7 +38,7 @@ export function violationWatch(spec: TestSpec): (event: LogEvent) => boolean {
 }
 
 export function eventSummary(
-  system: SimulatedSystem,
+  system: Pick<SimulatedSystem, 'protocolEvents' | 'patternMatches'>,
   history: History,
   originNs: number,
 ): Pick<ProgramRun, 'electedNs' | 'invariants' | 'matches'> {

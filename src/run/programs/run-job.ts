@@ -8,7 +8,6 @@ import { perCommand } from '#packages/core/command-scope';
 import { BadInput, SeedFailure } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
 import { plainLines } from '#reports/kit/text';
-import type { LoggedEvent } from '#reports/trace/event-log';
 import { describeWithStack } from '../../adapter/mistakes.ts';
 import { programsCpuMs } from '../../sim/runtime/checkpoint/usage.ts';
 import type { RunSimulation } from '../../sim/runtime/install.ts';
@@ -21,6 +20,8 @@ import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import { systems } from '../../systems/index.ts';
 import type { Executed } from '../execute/execute.ts';
 import { trafficRemark } from '../execute/link-traffic.ts';
+import { LatestEvents, limitMsOf } from '../execute/program-run.ts';
+import { runLoopInRuntime } from '../loop/run-loop.ts';
 import { unsupportedRemark } from '../rules/unsupported-calls.ts';
 import { fittedTest, supportedBy } from '../spec/abilities.ts';
 import { loadParts } from '../spec/parts.ts';
@@ -36,11 +37,6 @@ import { eventSummary } from './protocol-events.ts';
 import { keepLogs } from './start-progress.ts';
 import { UnsupportedCalls } from './unsupported-calls.ts';
 import { writeWorkerFiles } from './worker-files.ts';
-
-/** Virtual time for the start of the cluster, healing and the liveness check, in ms. */
-const overheadMs = 3_600_000;
-/** A long run keeps at least this many of its latest events. */
-const eventsKept = 250_000;
 
 function failSeed(error: unknown): never {
   throw error instanceof BadInput ? new SeedFailure(error.message, { cause: error }) : error;
@@ -146,7 +142,7 @@ const simulationOptionsOf = ({ spec }: ProgramJob) => ({
   environment: startOptionsOf(spec),
   halfOpen: spec.halfOpen,
   diskProfile: spec.diskProfile,
-  limitMs: spec.time * 1000 + 2 * spec.recoveryTimeoutMs + overheadMs,
+  limitMs: limitMsOf(spec),
 });
 
 const pointsIn = (test: ProgramTest, { faults, history }: Executed) =>
@@ -158,7 +154,11 @@ const pointsIn = (test: ProgramTest, { faults, history }: Executed) =>
 
 const notExecuted = { history: [], faults: [], probes: [], ended: 'exhausted' } as const;
 
-export function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
+export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
+  if (job.spec.sim?.stepLoop && !job.isTrial) {
+    await loadParts(job.spec, registerSystemFile);
+    return runLoopInRuntime(job, host);
+  }
   const calls = new UnsupportedCalls();
   let started: Simulation | undefined;
   const runSimulation: RunSimulation = (options, main) =>
@@ -175,11 +175,8 @@ export function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
 
 async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCalls) {
   const startSystem = await loadTest(job, host.print);
-  let logged: LoggedEvent[] = [];
-  const log = (event: LoggedEvent): void => {
-    if (logged.push(event) === 2 * eventsKept) logged = logged.slice(eventsKept);
-  };
-  const options = { ...simulationOptionsOf(job), onEvent: job.logsEvents ? log : undefined };
+  const logged = new LatestEvents();
+  const options = { ...simulationOptionsOf(job), onEvent: job.logsEvents ? logged.add : undefined };
   const { run, test, system, simulation } = await host.runSimulation(
     options,
     async (simulation) => {
@@ -205,7 +202,6 @@ async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCal
       };
     },
   );
-  const events = logged.map((event) => ({ ...event, timeNs: event.timeNs - test.originNs }));
   if (job.files !== undefined) {
     // Reports find the lines around an anomaly by their timestamps.
     writeWorkerFiles(job.files.folder, {
@@ -223,7 +219,7 @@ async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCal
   return {
     ...rest,
     ...(assertions.length > 0 && { assertions: judgeAssertions(assertions, run.history) }),
-    events,
+    events: logged.since(test.originNs),
     captured: simulation.network.capture,
     logs: logsOf(system, (log) => log.text()),
     logTimesMs: logsOf(system, (log) => log.lineTimesMs(test.originNs)),

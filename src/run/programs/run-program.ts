@@ -9,7 +9,7 @@ import { afterCommand, perCommand } from '#packages/core/command-scope';
 import { Interrupted, Undecided } from '#packages/core/errors';
 import { show } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
-import { isStepped } from '../../systems/index.ts';
+import { systems } from '../../systems/index.ts';
 import { hostDifferences } from './host-differences.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
 import { sharedWorker } from './shared-worker.ts';
@@ -53,7 +53,16 @@ function earlierOf(spec: ProgramJob['spec']): Execution | undefined {
   return isDeepStrictEqual({ ...spec, trace: true }, earlier?.spec) ? earlier : undefined;
 }
 
+/** Whether its program is an ordinary process of the step loop, which needs no worker. */
+const runsHere = ({ spec, debug, coversLines, isTrial }: ProgramJob): boolean =>
+  spec.sim?.stepLoop !== undefined && !(spec.sim.stepLoop.shim || debug || coversLines || isTrial);
+
+/** On demand, because the loop loads much of the harness, which loads this module. */
+const runHere = async (job: ProgramJob, observers: Observers): Promise<ProgramRun> =>
+  (await import('../loop/run-loop.ts')).runLoop(job, observers);
+
 export async function runFresh(job: ProgramJob, observers: Observers): Promise<ProgramRun> {
+  if (runsHere(job)) return runHere({ ...job, reusesProcess: false }, observers);
   const shared = sharedWorker();
   if (shared !== undefined) return shared.run(job, observers);
   using worker = new SimWorker({ isShortLived: true });
@@ -90,6 +99,7 @@ export async function runProgram(
   options: Observers & WorkerOptions = {},
 ): Promise<ProgramRun> {
   if (options.inspectPort !== undefined) return runInspected(job, options);
+  if (runsHere(job)) return runHere(job, options);
   const shared = sharedWorker();
   if (shared !== undefined) return shared.run(job, options);
   const idle = idleWorkers();
@@ -133,7 +143,7 @@ export async function runProgramTwice(
 ): Promise<ProgramRun> {
   const { signal } = options;
   const logged = { ...job, logsEvents: true };
-  if (sharedWorker() !== undefined) return runProgram(logged, options);
+  if (sharedWorker() !== undefined && !runsHere(job)) return runProgram(logged, options);
   const over = new AbortController();
   const both = AbortSignal.any([over.signal, ...(signal ? [signal] : [])]);
   const check = () => runFresh({ ...logged, files: undefined }, { signal: both });
@@ -165,14 +175,13 @@ function describeDifference(a: ProgramRun, b: ProgramRun): string {
   return `${firstDifference(a, b)}${causes}`;
 }
 
-const steppedRemedy =
-  'take random numbers from `seed` and the time from `now`, and iterate over maps in sorted order; or ';
-
-export const notDeterministic = (
+export function notDeterministic(
   { seed, system }: ProgramJob['spec'],
   evidence: string,
-): Undecided =>
-  new Undecided(
+): Undecided {
+  const remedy = systems.get(system)?.remedies?.determinism;
+  return new Undecided(
     `two simulations of seed ${seed} differ, so ${system} depends on something that is not simulated.\n` +
-      `${evidence}\nnext: ${isStepped(system) ? steppedRemedy : ''}run it with --world real`,
+      `${evidence}\nnext: ${remedy ? `${remedy}; or ` : ''}run it with --world real`,
   );
+}

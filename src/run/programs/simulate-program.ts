@@ -3,9 +3,10 @@
 import { BadInput, Undecided } from '#packages/core/errors';
 import { simulatesBuild } from '../../adapter/go/server.ts';
 import type { Options } from '../../adapter/system.ts';
-import { adapterOf, isStepped, systems } from '../../systems/index.ts';
+import { adapterOf, programSimulatorOf, systems } from '../../systems/index.ts';
 import type { SimulateOptions } from '../execute/simulate.ts';
 import type { SimulatedRun } from '../execute/simulated-run.ts';
+import { supportedBy } from '../spec/abilities.ts';
 import { migrated } from '../spec/migrate.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { ProgramRun } from './jobs.ts';
@@ -16,6 +17,7 @@ export async function simulateProgram(
   options: SimulateOptions,
 ): Promise<SimulatedRun> {
   const { core, files, isVerified, features, findsPoints } = options;
+  const mayShare = options.usesCheckpoints && !isVerified && !files;
   const job = {
     spec: migrated(spec),
     stopsAtCrash: core === 'some',
@@ -24,8 +26,8 @@ export async function simulateProgram(
     findsFeatures: features,
     coversLines: options.coversLines,
     findsPoints,
-    // A stepped node's whole test costs less than a checkpoint.
-    usesCheckpoints: options.usesCheckpoints && !isVerified && !files && !isStepped(spec.system),
+    usesCheckpoints: mayShare && !programSimulatorOf(spec.system)?.isCheap,
+    reusesProcess: mayShare,
     endsEarly: options.endsEarly,
     skipsFinalPhase: options.skipsFinalPhase,
   };
@@ -59,17 +61,26 @@ export async function traceHashOf(
 
 /**
  * Probes the capabilities that are known only at run time, by starting the test's cluster once.
- * Of a shipped adapter, only the cost of a native start is unknown.
+ * Of a shipped adapter, only the cost of a native start is unknown. Declared abilities need no run,
+ * unless the caller must know whether the program is native.
  */
 export async function simulatedTrial(
   spec: TestSpec,
   signal?: AbortSignal,
+  needsRun = false,
 ): Promise<
   Partial<Pick<ProgramRun, 'supported' | 'isNative' | 'host' | 'startSteps' | 'startCpuMs'>>
 > {
+  const [kind, abilities] = [systems.get(spec.system), programSimulatorOf(spec.system)?.abilities];
+  if (kind && abilities && !needsRun) {
+    const types = { keyValue: 'strings', native: [] } as const;
+    return spec.workloadFile === undefined
+      ? { supported: supportedBy(kind, abilities, types) }
+      : {};
+  }
   const adapter = adapterOf(spec.system);
   const job = { spec, stopsAtCrash: true, isTrial: true };
-  if (adapter !== undefined && systems.get(spec.system)?.file === undefined) {
+  if (adapter !== undefined && kind?.file === undefined) {
     if (simulatesBuild(adapter, spec.systemOptions as Options)) return { isNative: false };
     // The tests report a cluster that does not start.
     return { ...(await runProgram(job, { signal }).catch(() => undefined)), isNative: true };

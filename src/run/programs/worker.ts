@@ -5,11 +5,12 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { channel } from 'node:diagnostics_channel';
-import { addAbortListener, once } from 'node:events';
+import { addAbortListener } from 'node:events';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { HarnessFailure, Undecided } from '#packages/core/errors';
 import { invocation } from '#packages/core/invocation';
+import { unreaped } from '../../cluster/unreaped.ts';
 import { gdbDescriptor } from '../debug/tasks.ts';
 import type { OnProgress } from '../execute/perform.ts';
 import { fromSentError } from '../execute/sent-error.ts';
@@ -69,18 +70,6 @@ const longLivedFlags = [
 const fixedEnvironment = { TZ: 'UTC', LC_ALL: 'en_US.UTF-8' };
 
 const stderrCharacters = 20_000;
-
-const unreaped = new Set<ChildProcess>();
-
-/** A thread that ends without this leaves its workers as zombies until the process exits. */
-export async function reapSimWorkers(): Promise<void> {
-  await Promise.allSettled(
-    [...unreaped].map(async (child) => {
-      child.ref();
-      if (child.kill('SIGKILL')) await once(child, 'exit');
-    }),
-  );
-}
 
 export class SimWorker {
   /** Relative paths in jobs are resolved against it. */

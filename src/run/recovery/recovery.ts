@@ -26,6 +26,7 @@ import { runFinalChecks } from './final-checks.ts';
 import { longestOutageMs, withRecoveryLimit } from './limit.ts';
 import { probeMembers } from './members.ts';
 import { promptNewLeader } from './new-leader.ts';
+import { probeWrite } from './node-probes.ts';
 import { probeOldDataAfterHeal } from './old-data.ts';
 import {
   coreOf,
@@ -35,6 +36,7 @@ import {
   probeService,
 } from './progress.ts';
 import { probeReadBack } from './read-back.ts';
+import { probeVoters } from './voters.ts';
 import {
   probeFailedOperations,
   probeRefusingNodes,
@@ -140,10 +142,17 @@ function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): readonly St
   const { spec, traits } = recovery.evidence;
   const repeatsWorkload = appliesTo(failedOperationsRecover, spec);
   const refusable = appliesTo(followersServe, spec) ? requests : [];
-  return [
-    probeService,
+  const { isBrief, system } = recovery.run.stage;
+  const first: Step[] = [
+    // The final phase has shown that the clients of every node are served.
+    isBrief ? () => probeWrite(recovery, 'healed', recovery.core.nodes[0] ?? '') : probeService,
     noteFailedJoins,
     () => probeUnreadKeys(recovery, unread),
+  ];
+  const voters = system.appliedIndices === undefined ? [] : [afterFaults(probeVoters)];
+  if (isBrief) return [...first, afterFaults(probeMembers), ...voters];
+  return [
+    ...first,
     // A system with a key for probes has two: a write and a read.
     repeatsWorkload && requests.length < 2 && probeWorkloadWrite,
     ...refusable.map((call) => () => probeRefusingNodes(recovery, call)),
@@ -156,6 +165,7 @@ function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): readonly St
     isStrict && probeIdleLeader,
     runFinalChecks,
     spec.finalChecks !== undefined && afterFaults(probeMembers),
+    ...voters,
     inspectNodes,
   ].filter((step) => step !== false);
 }

@@ -3,7 +3,7 @@
 import { type Claim, isMissed } from '#packages/core/claim';
 import { type Counts, type Miss, observed } from '#packages/core/observation';
 import type { FinalCheck } from '../../system-kind/tolerance.ts';
-import { isStepped } from '../../systems/index.ts';
+import { systems } from '../../systems/index.ts';
 import { evidenceIn, type RecordedRun } from './all.ts';
 import { outageChecks } from './fault-tolerance.ts';
 import { type ProbeRecord, recordsOf, requestsOf } from './probes.ts';
@@ -83,29 +83,35 @@ function memberClaims(probes: readonly ProbeRecord[]): Claim[] {
   return [claimOf('members', { 'views compared': length > 1 ? length : 0 }, miss)];
 }
 
+function catchUpClaims({ spec, probes }: Evidence): Claim[] {
+  const voters = recordsOf(probes, 'applied');
+  const excused = voters.filter(({ excuse }) => excuse !== undefined).length;
+  const own = systems.get(spec.system)?.remedies?.progress;
+  if (requestsOf(probes, 'return').length + voters.length === 0) return [];
+  const remedy =
+    spec.systemFile === undefined
+      ? 'a stuck node is noticed only when it must serve'
+      : 'add `committed` to `leads` in the adapter';
+  const counts = {
+    'returning nodes watched': recordsOf(probes, 'catch-up').length,
+    'voters watched': voters.length - excused,
+    'voters excused': excused,
+  };
+  const cause = 'no returning node reported its commit index';
+  return [claimOf('catch-up', counts, { cause, remedy: own ?? remedy, isOptional: true })];
+}
+
 export function finalClaims(run: RecordedRun): Claim[] {
   const evidence = evidenceIn(run);
   const { spec, probes } = evidence;
   if (probes.length === 0) return [];
   const { finalChecks = [] } = spec;
-  const catchUp = claimOf(
-    'catch-up',
-    { 'returning nodes watched': recordsOf(probes, 'catch-up').length },
-    {
-      cause: 'no returning node reported its commit index',
-      remedy:
-        spec.systemFile === undefined || isStepped(spec.system)
-          ? 'a stuck node is noticed only when it must serve'
-          : 'add `committed` to `leads` in the adapter',
-      isOptional: true,
-    },
-  );
   return [
     ...finalChecks.map((name) => checkClaim(probes, name)),
     ...(finalChecks.some((name) => outageChecks.some((one) => one === name))
       ? []
       : untestedFailover(evidence)),
-    ...(requestsOf(probes, 'return').length > 0 ? [catchUp] : []),
+    ...catchUpClaims(evidence),
     ...memberClaims(probes),
   ];
 }

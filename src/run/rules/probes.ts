@@ -146,6 +146,16 @@ export const probeSchema = z.discriminatedUnion('kind', [
     isUnderLoad: z.boolean(),
     ...interval,
   }),
+  /** The highest index that a voter applied, after another had applied `goal`. */
+  z.object({
+    kind: z.literal('applied'),
+    node: z.string(),
+    index: z.number(),
+    goal: z.number(),
+    /** Why it need not reach the goal. */
+    excuse: z.string().optional(),
+    ...interval,
+  }),
   /** `nodes`: the new leader, or the new members. It was confirmed unless it has an error. */
   z.object({
     kind: z.literal('operation'),

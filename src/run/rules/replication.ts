@@ -19,7 +19,7 @@ export const distinctViews = (views: RecordOf<'members'>['views']): string[] =>
 export const nodesEndAlike: Rule = {
   name: 'nodes-end-alike',
   requires:
-    'The replicas converge on one commit index and one membership, if they report them. If all logged commits before the faults, none stops both storing and committing.',
+    'The replicas converge on one commit index and one membership, if they report them, and every voter of stepped nodes applies what the others have. If all logged commits before the faults, none stops both storing and committing.',
   assumes:
     "Followers learn their leader's commit index without requests. A new leader may need a write first.",
   otherwise: 'liveness failure',
@@ -34,6 +34,13 @@ export const nodesEndAlike: Rule = {
       fromNs,
       untilNs,
     })),
+    ...recordsOf(probes, 'applied')
+      .filter(({ index, goal, excuse }) => index < goal && excuse === undefined)
+      .map(({ node, index, goal, fromNs, untilNs }) => ({
+        explanation: `${node} ${index < 0 ? 'applied nothing' : `stayed at index ${index}`}, although the other voters applied index ${goal}`,
+        fromNs,
+        untilNs,
+      })),
     ...recordsOf(probes, 'members').flatMap(({ views, fromNs, untilNs }) => {
       const distinct = distinctViews(views);
       const explanation = `the members kept reporting different voters: ${distinct.join('; ')}`;

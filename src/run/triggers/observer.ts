@@ -70,6 +70,7 @@ export class PointObserver {
   spec: TestSpec;
   readonly #calls = new Map<string, Event>();
   readonly #lines = new Map<string, Event>();
+  readonly #activities = new Map<string, Event>();
 
   constructor(spec: TestSpec) {
     this.spec = spec;
@@ -85,6 +86,11 @@ export class PointObserver {
     const template = /^\S/.test(line) ? templateOf(line) : undefined;
     if (template === undefined) return;
     this.#add(this.#lines, `log ${template.text}`, () => ({ log: template.pattern() }), node, ms);
+  }
+
+  /** Something that no trigger can name, in words. */
+  activity(node: string, what: string, ms: number): void {
+    this.#add(this.#activities, what, () => ({}), node, ms);
   }
 
   sightings(records: readonly FaultRecord[]): readonly Sighting[] {
@@ -121,8 +127,8 @@ export class PointObserver {
   }
 
   /**
-   * By log template and disk call. A shutdown does not count, because it flushes and compacts
-   * whatever the thresholds are.
+   * By log template, disk call and activity. A shutdown does not count, because it flushes and
+   * compacts whatever the thresholds are.
    */
   occurrences(records: readonly FaultRecord[]): ReadonlyMap<string, Occurrences> {
     const shutdowns = records.filter(({ entry }) => entry.fault['graceMs'] !== undefined);
@@ -132,10 +138,13 @@ export class PointObserver {
           ms >= entry.at && ms <= endNs / 1e6 && resolved.includes(node),
       );
     const all = new Map<string, Occurrences>();
-    for (const [event, { on, occurrences }] of [...this.#lines, ...this.#calls]) {
-      const name = on.before
-        ? `the disk call "${on.before}"`
-        : `the log line "${event.slice('log '.length)}"`;
+    for (const [event, { on, occurrences }] of [
+      ...this.#lines,
+      ...this.#calls,
+      ...this.#activities,
+    ]) {
+      const line = on.log === undefined ? event : `the log line "${event.slice('log '.length)}"`;
+      const name = on.before ? `the disk call "${on.before}"` : line;
       const own = occurrences.filter(isRunning);
       const { firstMs = Infinity, count = 0 } = all.get(name) ?? {};
       if (own[0])

@@ -1,7 +1,7 @@
 /** Records the protocol events of external nodes, from their logs, messages and statuses. */
 
 import { invariantName } from '#checkers/invariants/facts';
-import type { DeclaredPattern, LogEvent, Matched } from '#checkers/invariants/log-event';
+import type { Captured, DeclaredPattern, LogEvent, Matched } from '#checkers/invariants/log-event';
 import { precedes } from '#checkers/invariants/rank';
 import type { TraceWriter } from '#packages/core/trace-writer';
 import { type Mapped, showsLeaders, yieldOf } from '../messages/mapping.ts';
@@ -27,6 +27,8 @@ export interface Role {
 
 export interface EventSources {
   readonly patterns: readonly Pattern[];
+  /** The keys of the patterns whose events come through `report`, and not from lines. */
+  readonly reported?: readonly string[];
   readonly mapped?: readonly Mapped[];
   readonly skipRules?: readonly string[] | undefined;
   /** Where they are declared. */
@@ -58,6 +60,8 @@ export class EventRecorder {
   readonly matches = new Map<string, PatternMatches>();
   readonly progress = new Map<string, NodeProgress>();
   readonly #options: RecorderOptions;
+  readonly #ofLines: readonly Pattern[];
+  readonly #reported: ReadonlyMap<string, Matched>;
   readonly #traces = new Map<string, TraceWriter>();
   readonly #starts = new Map<string, number>();
   /** By node: the term in which polls saw it lead. */
@@ -74,7 +78,12 @@ export class EventRecorder {
   #sentElections = 0;
 
   constructor(options: RecorderOptions) {
+    const { patterns, reported = [] } = options;
     this.#options = options;
+    this.#ofLines = patterns.filter(({ key }) => !reported.includes(key));
+    this.#reported = new Map(
+      patterns.flatMap(({ key, event }) => (reported.includes(key) ? [[key, event]] : [])),
+    );
     this.logsLeaders = hasPattern(options.patterns, 'leader');
   }
 
@@ -123,21 +132,30 @@ export class EventRecorder {
   /** A complete line of the node's current process. */
   line(node: string, text: string, origin?: Pick<LogEvent, 'lateNs' | 'source'>): void {
     if (this.#splices.isProof(node, text)) this.#traces.get(node)?.event({ ev: 'spliced' });
-    const events = eventsIn(this.#options.patterns, text, (ev, ending) =>
+    const events = eventsIn(this.#ofLines, text, (ev, ending) =>
       this.#splices.isSuspect(node, ev, ending),
     );
-    for (const event of events) {
-      const { ev, ballot, group } = event;
-      const { count = 0, first = { node, ...event } } = this.matches.get(ev) ?? {};
-      this.matches.set(ev, { count: count + 1, first });
-      noteProgress(this.progress, node, event);
-      if (ballot !== undefined) this.#lastBallots.set(`${node} ${group}`, ballot);
-      const role = ev === roleEvents.leader ? this.#elect(node, event, count + 1) : undefined;
-      if (ev === roleEvents.follower || ev === roleEvents.candidate) {
-        this.#depose(group, (one) => one.node === node);
-      }
-      this.#traces.get(node)?.event({ ...event, ...role, ...origin });
+    for (const event of events) this.#record(node, event, origin);
+  }
+
+  /** An event that needs no parsing. `line` describes it to people, and to the other patterns. */
+  report(node: string, key: string, captured: Captured, line: string): void {
+    const common = this.#reported.get(key);
+    if (common !== undefined) this.#record(node, { ...common, line, ...captured });
+    if (this.#ofLines.length > 0) this.line(node, line);
+  }
+
+  #record(node: string, event: Matched, origin?: Pick<LogEvent, 'lateNs' | 'source'>): void {
+    const { ev, ballot, group } = event;
+    const { count = 0, first = { node, ...event } } = this.matches.get(ev) ?? {};
+    this.matches.set(ev, { count: count + 1, first });
+    noteProgress(this.progress, node, event);
+    if (ballot !== undefined) this.#lastBallots.set(`${node} ${group}`, ballot);
+    const role = ev === roleEvents.leader ? this.#elect(node, event, count + 1) : undefined;
+    if (ev === roleEvents.follower || ev === roleEvents.candidate) {
+      this.#depose(group, (one) => one.node === node);
     }
+    this.#traces.get(node)?.event({ ...event, ...role, ...origin });
   }
 
   /** Call it before the nodes start. Undefined if no messages are mapped. */

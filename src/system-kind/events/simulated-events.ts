@@ -1,13 +1,11 @@
-/** The protocol events of simulated programs. They stay in memory until the run has ended. */
+/** The protocol events of programs in the simulated runtime. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { LogEvent } from '#checkers/invariants/log-event';
-import type { TraceWriter } from '#packages/core/trace-writer';
 import { outside } from '../../sim/runtime/kernel/running.ts';
 import type { Simulation } from '../../sim/runtime/kernel/simulation.ts';
 import type { MessageSink } from '../messages/message.ts';
 import type { SimulatedContext } from '../simulated-system.ts';
+import { EventList } from './event-list.ts';
 import { hasPattern } from './patterns.ts';
 import { EventRecorder, type EventSources } from './recorder.ts';
 import { SentVotes } from './sent-votes.ts';
@@ -24,7 +22,7 @@ const batchGapNsOf = (simulation: Simulation): number =>
 
 export class SimulatedEvents {
   readonly recorder: EventRecorder;
-  readonly #list: LogEvent[] = [];
+  readonly #list: EventList;
   /** Undefined if no messages are mapped. */
   readonly sink: MessageSink | undefined;
   readonly #undecoded: (() => readonly string[]) | undefined;
@@ -43,8 +41,21 @@ export class SimulatedEvents {
       electionTimeoutMs +
       allowance.stallsToPersist * stallMsOf(simulation) +
       allowance.syncsToPersist * simulation.environment.disk.fsyncMs.mean;
-    const openTrace = this.#openTrace.bind(this);
     const nowNs = (): number => simulation.timeline.nowNs();
+    this.#list = new EventList({
+      nowNs,
+      lateNs: () => batchGapNsOf(simulation),
+      onEvent: (event) => {
+        if (!('message' in event)) this.#votes?.observe(event);
+        context.onEvent?.(event);
+      },
+    });
+    const openTrace = (node: string, incarnation: number) =>
+      this.#list.openTrace(
+        node,
+        incarnation,
+        this.#votes?.sentBy(node, this.#stoppedNs.get(node) ?? 0),
+      );
     this.recorder = new EventRecorder({ ...options, persistMs, nowNs, openTrace });
     this.sink = this.recorder.readMessages();
     this.#undecoded = this.sink && context.watchMessages?.(this.sink);
@@ -53,7 +64,7 @@ export class SimulatedEvents {
   /** Call it once, when the run has ended. */
   finish(): readonly LogEvent[] {
     outside(() => this.recorder.endMessages(this.#undecoded?.()));
-    return this.#list;
+    return this.#list.all;
   }
 
   /** The node's process has ended. It last ran at `timeNs`. */
@@ -69,29 +80,7 @@ export class SimulatedEvents {
   }
 
   write(folder: string, originNs: number): void {
-    for (const [node, events] of Map.groupBy(this.#list, (event) => event.node)) {
-      const lines = events.map(
-        (one) => `${JSON.stringify({ ...one, timeNs: one.timeNs - originNs })}\n`,
-      );
-      mkdirSync(join(folder, 'nodes', node), { recursive: true });
-      writeFileSync(join(folder, 'nodes', node, 'trace.jsonl'), lines.join(''));
-    }
-  }
-
-  #openTrace(node: string, incarnation: number): TraceWriter {
-    const { simulation, onEvent } = this.#context;
-    const sent = this.#votes?.sentBy(node, this.#stoppedNs.get(node) ?? 0) ?? [];
-    const lateNs = batchGapNsOf(simulation);
-    let seq = 0;
-    const event: TraceWriter['event'] = (fields) => {
-      seq += 1;
-      const stamp = { timeNs: simulation.timeline.nowNs(), node, incarnation, seq, lateNs };
-      const stamped = { ...stamp, ...fields, ...(seq === 1 && sent.length > 0 && { sent }) };
-      this.#list.push(stamped);
-      if (!('message' in fields)) this.#votes?.observe(stamped);
-      onEvent?.(stamped);
-    };
-    return { event, close: () => undefined };
+    this.#list.write(folder, originNs);
   }
 
   #watchVotes(): SentVotes {

@@ -12,7 +12,7 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { isHarmful, type Sighting } from '../../../run/triggers/observer.ts';
 import type { Suspicion } from '../../../run/triggers/suspicions.ts';
-import { isStepped } from '../../../systems/index.ts';
+import { hasOwnIo } from '../../../systems/index.ts';
 import type { CrashPointCoverage } from '../../formats/hunt-coverage.ts';
 import { declaredSpace, kindsOf } from '../generate/declared.ts';
 import { isElectionLayout } from '../generate/focus.ts';
@@ -210,7 +210,7 @@ export class CrashPointSearch {
 /** Whether the system is a server with an adapter, and the hunt may crash its nodes. */
 export const hasCrashPoints = (subject: HuntSubject, kinds: readonly string[]): boolean =>
   declaredSpace(subject) !== undefined &&
-  !isStepped(subject.system) &&
+  hasOwnIo(subject.system) &&
   (kinds.includes('kill') || kinds.includes('power-loss'));
 
 /**
@@ -228,7 +228,7 @@ export function crashPointSearchOf(
   },
 ): CrashPointSearch | undefined {
   // Its disk calls are Dissent's own, and its many tests crash after its writes and events anyway.
-  if (isStepped(subject.system)) return undefined;
+  if (!hasOwnIo(subject.system)) return undefined;
   const kinds = kindsOf(subject, world);
   if (!hasCrashPoints(subject, kinds)) {
     const isProgram = strategyOf(subject.system, world) === programStrategy;

@@ -38,6 +38,9 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
   return spec.world === 'sim' && isFast && !isLeaderless(spec);
 }
 
+export const applicableChecks = (spec: TestSpec, kinds: readonly string[]): FinalCheck[] =>
+  finalChecks.filter((check) => applies(check, spec, kinds));
+
 /** Such a test is shorter than most checks. */
 const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
   schedule.some(({ sequence }) => sequence === 'random-faults' || sequence === 'random-operations');

@@ -12,7 +12,7 @@ import type { WorkloadTraits } from '#workloads/workload';
 import { workloadsOf } from '../../../run/spec/known.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
-import { adapterOf, systems } from '../../../systems/index.ts';
+import { adapterOf, hasOwnIo, systems } from '../../../systems/index.ts';
 import type { SituationName } from '../situations/table.ts';
 import { type HuntSubject, takesStrings } from '../subject.ts';
 import { scaleOf } from './cost.ts';
@@ -38,6 +38,9 @@ const closedLoopRate = 1000;
 const finalReadsMax = 3000;
 const clientsMax = 60;
 const connectionsPerSecondMax = 20;
+
+/** Larger values would mostly test Dissent's I/O, and take as long as ten other tests. */
+const valueSizeMax = { ownIo: 8e6, dissentsIo: 4096 };
 
 /** A test pads at least about this many values, so that some are read. */
 const paddedMin = 6;
@@ -134,7 +137,8 @@ function largeValues(spec: TestSpec, random: Random, subject: HuntSubject, isHug
   const steps = Number(options['stepsMax'] ?? options['keysPerWrite'] ?? 1);
   const writes = (operationsOf(spec) * (1 + steps)) / 4;
   const bytes = budgets[spec.world].bytes / copiesOf(spec) / meanLength;
-  const most = Math.max(256, Math.min(8e6, bytes / paddedMin));
+  const largest = hasOwnIo(spec.system) ? valueSizeMax.ownIo : valueSizeMax.dissentsIo;
+  const most = Math.max(256, Math.min(largest, bytes / paddedMin));
   const isReal = worldKindOf(spec).hasHosts;
   const size = (): number =>
     Math.min(logUniform(random, isHuge ? most : 256, most), valueSizeWithin(bytesAllowed(spec)));

@@ -4,13 +4,15 @@
  */
 
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { adapterOf, isStepped } from '../../../systems/index.ts';
+import type { StepLoop } from '../../../system-kind/step-loop.ts';
+import { adapterOf, programSimulatorOf } from '../../../systems/index.ts';
 import { ownAdapter, type Setting } from '../situations/needs.ts';
 import { type Group, type SituationName, situations } from '../situations/table.ts';
 import type { HuntSubject } from '../subject.ts';
 import { deal, upTo } from './deal.ts';
 import { clusterSizes, declaredSpace, kindsOf } from './declared.ts';
 import { type Focus, isElectionLayout } from './focus.ts';
+import { loopKinds } from './loop-faults.ts';
 
 type World = TestSpec['world'];
 
@@ -20,6 +22,23 @@ interface Agenda extends Setting {
   readonly outOfReach: ReadonlyMap<SituationName, string>;
   /** The foci of the seeds from 1 on, until they repeat. */
   readonly round: readonly SituationName[];
+  /** It then runs the election and operation tests, and the round has only the other foci. */
+  readonly loop: StepLoop | undefined;
+}
+
+/**
+ * Beside the step loop, the round gets one seed in so many, and about a fifth of the CPU time. A
+ * prime spreads those over all shards.
+ */
+export const seedsPerTurn = 79;
+
+/** Custom parts may use timers and random numbers, which only the simulated runtime replaces. */
+function loopFor({ subject, world, space }: Setting): StepLoop | undefined {
+  const { system, nemesis = [], workloadFile, faultFiles = [], regions, closedLoop } = subject;
+  const isPlain = !workloadFile && faultFiles.length === 0 && !regions && !closedLoop;
+  const fits =
+    world === 'sim' && space && isPlain && nemesis.every((one) => loopKinds.includes(one));
+  return fits ? programSimulatorOf(system)?.loop : undefined;
 }
 
 /** Each focus once, and then the further turns, evenly spread. */
@@ -29,8 +48,7 @@ function roundOf(owed: readonly SituationName[], setting: Setting): SituationNam
   const foci = owed.filter((name) => situations[name].focus);
   const further = foci.flatMap((name) => {
     const { turns = {} } = situations[name];
-    const isCheap = column === 'own' && isStepped(setting.subject.system);
-    const count = ((isCheap && turns.stepped) || turns[column] || 1) - 1;
+    const count = (turns[column] || 1) - 1;
     return upTo(count).map((i) => ({ name, at: (i + 0.5) / count }));
   });
   const round = [...foci, ...further.sort((a, b) => a.at - b.at).map(({ name }) => name)];
@@ -52,8 +70,11 @@ export function agendaOf(subject: HuntSubject, world: World): Agenda {
     if (unmet === undefined) owed.push(name);
     else if (unmet !== false) outOfReach.set(name, unmet);
   }
-  const round = roundOf(owed, setting);
-  const agenda = { ...setting, owed, outOfReach, round };
+  const loop = loopFor(setting);
+  const round = loop
+    ? owed.filter((name) => situations[name].focus && !isElectionLayout(name))
+    : roundOf(owed, setting);
+  const agenda = { ...setting, owed, outOfReach, round, loop };
   agendas.set(subject, agenda);
   return agenda;
 }
@@ -68,13 +89,20 @@ export interface Plan {
   readonly focus: Focus;
   /** The number of seeds before it. */
   readonly turn: number;
+  /** Set if the test runs in it. */
+  readonly loop?: StepLoop;
   /** Whether that situation joins this test. */
   has(other: SituationName): boolean;
 }
 
 export function planOf(subject: HuntSubject, world: World, seed: number): Plan {
-  const { round, owed } = agendaOf(subject, world);
-  const turn = (seed || round.length) - 1;
+  const { round, owed, loop, kinds } = agendaOf(subject, world);
+  if (loop && seed % seedsPerTurn !== 0) {
+    const changesMembers = kinds.includes('membership') && (kinds.length === 1 || seed % 2 === 0);
+    const name = changesMembers ? 'operations' : 'elections';
+    return { name, focus: {}, turn: seed, loop, has: () => false };
+  }
+  const turn = ((loop ? seed / seedsPerTurn : seed) || round.length) - 1;
   const name = round[turn % round.length] as SituationName;
   const has = (other: SituationName): boolean => {
     const [oneIn, group] = situations[other].joins ?? [];

@@ -6,19 +6,20 @@
 
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import type { SimOptionName } from '../../../sim/modelled.ts';
 import { lineClasses } from '../../../sim/options.ts';
-import { adapterOf, systems } from '../../../systems/index.ts';
-import { withSteppedTests } from '../stepped.ts';
+import { adapterOf, programSimulatorOf, systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes } from './build.ts';
 import { withAffordableClients } from './costly-clients.ts';
 import { declaredSpace, kindsOf, toleratedKinds } from './declared.ts';
 import { withElections } from './election-test.ts';
 import { withFinalChecks } from './final-checks.ts';
-import { planOf } from './plan.ts';
+import { loopTest } from './loop-test.ts';
+import { agendaOf, planOf } from './plan.ts';
 import { shuffledKinds, withScheduleStyle } from './schedule.ts';
 import { withShutdowns } from './shutdowns.ts';
-import { type FaultSpace, faultSpaceOf } from './space.ts';
+import { electionTimeoutOf, type FaultSpace, faultSpaceOf } from './space.ts';
 import type { SimulatedStrategy } from './strategy.ts';
 import { adapterFaultSpace, focusFor, generateAdapterTest } from './swarm.ts';
 import { drawWorkload } from './workload.ts';
@@ -94,13 +95,21 @@ const slowRetries = { retryPauseMs: 400 };
 
 export const isGo = ({ system }: HuntSubject): boolean => adapterOf(system)?.go !== undefined;
 
-const hasThreads = (subject: HuntSubject): boolean => isGo(subject) || subject.isNative === true;
+const models = ({ system }: HuntSubject, option: SimOptionName): boolean =>
+  programSimulatorOf(system)?.models.includes(option) === true;
+
+const hasThreads = (subject: HuntSubject): boolean =>
+  (isGo(subject) || subject.isNative === true) && models(subject, 'goroutines');
+
+/** A round trip to a program that handles its inputs in steps costs more than the inputs in it. */
+const stepsPerTimeout = 50;
 
 type Streams = (name: string) => Random;
 
 /** The parts of a test that every simulated program gets. */
 function drawSimulation(subject: HuntSubject, seed: number, random: Streams) {
-  const defaults = systems.get(subject.system)?.defaults;
+  const { system, systemOptions = {} } = subject;
+  const defaults = systems.get(system)?.defaults;
   return {
     recoveryTimeoutMs: Math.max(recoveryTimeoutMs, defaults?.recoveryTimeoutMs ?? 0),
     checkTimeoutMs: 120_000,
@@ -109,6 +118,9 @@ function drawSimulation(subject: HuntSubject, seed: number, random: Streams) {
       statusMs,
       shortFinalPhase: true,
       followsEvents: true,
+      ...(models(subject, 'stepMs') && {
+        stepMs: electionTimeoutOf({ system, systemOptions }) / stepsPerTimeout,
+      }),
       ...(hasThreads(subject) && {
         goroutines: drawGoroutines(
           random('goroutines'),
@@ -156,10 +168,17 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
     : withScheduleStyle(spec, faultSpace(subject, spec));
 }
 
+const generateWhole = withFinalChecks(withShutdowns(withAffordableClients(generate)));
+
+function generateAny(subject: HuntSubject, seed: number): TestSpec {
+  const [{ loop }, { space }] = [planOf(subject, 'sim', seed), agendaOf(subject, 'sim')];
+  return loop && space ? loopTest(subject, space, loop, seed) : generateWhole(subject, seed);
+}
+
 export const programStrategy: SimulatedStrategy = {
   faultWorld: 'real',
   defaultKinds,
-  generate: withSteppedTests(withFinalChecks(withShutdowns(withAffordableClients(generate)))),
+  generate: generateAny,
   faultSpace,
   isCostly: true,
 };

@@ -5,7 +5,6 @@
 
 import type { Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
-import { operationsInRounds, rounds } from '../stepped-rounds.ts';
 import * as election from './election-sequences.ts';
 import * as exposure from './exposures.ts';
 import * as operation from './operation-sequences.ts';
@@ -38,9 +37,7 @@ const table = {
   'unannounced-commit': { family: 'election', generate: election.unannouncedCommit, weight: 2 },
   'interrupted-operation': { family: 'election', generate: election.interruptedOperation, needs: [hasOperations], weight: 2 },
   'random-faults': { family: 'election', generate: randomFaults, weight: 0 },
-  rounds: { family: 'election', generate: rounds, weight: 0 },
 
-  'operations-in-rounds': { family: 'operation', generate: operationsInRounds, needs: [hasOperations], weight: 0 },
   'random-operations': { family: 'operation', generate: randomOperations, needs: [has('membership'), canIsolate], weight: 0 },
   'operation-in-outage': { family: 'operation', generate: operation.operationInOutage, needs: [hasOperations, canIsolate], weight: 2 },
   'overlapping-operations': { family: 'operation', generate: operation.overlappingOperations, needs: [hasOperations], weight: 3 },

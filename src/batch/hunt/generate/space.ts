@@ -42,7 +42,10 @@ export const diskTriggers: readonly Trigger[] = [
 export const eventTriggers = (spec: TestSpec): readonly Trigger[] =>
   canObserve('event', spec) ? eventNamesOf(spec).map((event) => ({ event })) : [];
 
-export const electionTimeoutOf = ({ system, systemOptions }: TestSpec): number =>
+export const electionTimeoutOf = ({
+  system,
+  systemOptions,
+}: Pick<TestSpec, 'system' | 'systemOptions'>): number =>
   known(systems, 'system', system).electionTimeoutMs(systemOptions);
 
 /** The fault space of a test, with those of these kinds that its system supports. */

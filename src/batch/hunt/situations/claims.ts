@@ -7,7 +7,7 @@ import type { Claim } from '#packages/core/claim';
 import type { FaultWindow } from '#packages/core/metrics/faults';
 import { missed } from '#packages/core/observation';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { isStepped } from '../../../systems/index.ts';
+import { systems } from '../../../systems/index.ts';
 import { agendaOf } from '../generate/plan.ts';
 import type { Run } from '../runner.ts';
 import type { HuntSubject } from '../subject.ts';
@@ -18,8 +18,8 @@ export function owedClaims(subject: HuntSubject, world: TestSpec['world']): Clai
   const { space, owed, outOfReach } = agendaOf(subject, world);
   if (space === undefined) return [];
   return [...owed, ...outOfReach.keys()].flatMap((name): Claim[] => {
-    const { title: cause, remedy: usual, steppedRemedy } = situations[name];
-    const other = (isStepped(subject.system) && steppedRemedy) || usual;
+    const { title: cause, remedy: usual, ownRemedy } = situations[name];
+    const other = (ownRemedy && systems.get(subject.system)?.remedies?.[ownRemedy]) || usual;
     if (cause === undefined) return [];
     const remedy = outOfReach.get(name) ?? `run more tests${other ? `, or ${other}` : ''}`;
     const observation = missed({ cause, remedy, isOptional: true });

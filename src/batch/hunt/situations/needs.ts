@@ -4,7 +4,7 @@ import { valueSizeWithin } from '#workloads/value-size';
 import type { HuntSpace } from '../../../adapter/system.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { eventKinds } from '../../../system-kind/events/events.ts';
-import { adapterOf, isStepped, systems } from '../../../systems/index.ts';
+import { adapterOf, hasOwnIo, systems } from '../../../systems/index.ts';
 import { evenSize } from '../generate/build.ts';
 import { workloadChoices } from '../generate/workload.ts';
 import { type ProbedSubject, takesStrings } from '../subject.ts';
@@ -50,8 +50,7 @@ export const isolation: Need = (setting) => replicas(setting) && fault('partitio
 export const ownAdapter = ({ subject: { system } }: Setting): boolean =>
   adapterOf(system) !== undefined && systems.get(system)?.file !== undefined;
 
-/** Stepped nodes use Dissent's files and transport. */
-export const ownIo: Need = ({ subject }) => !isStepped(subject.system);
+export const ownIo: Need = ({ subject }) => hasOwnIo(subject.system);
 
 export const evenCluster: Need = (setting) =>
   evenSize(setting.subject) !== undefined ||
@@ -104,6 +103,6 @@ export const declared =
     const adapter = adapterOf(setting.subject.system);
     const methods = kind === 'transfer' ? [kind] : (['add', 'remove'] as const);
     if (methods.some((name) => adapter?.[name] !== undefined)) return `use --nemesis ${kind}`;
-    if (isStepped(setting.subject.system)) return 'add it to `operations`, if the node has it';
-    return ownAdapter(setting) && adding(linesToAdd[kind]);
+    const own = systems.get(setting.subject.system)?.remedies?.operation;
+    return own ?? (ownAdapter(setting) && adding(linesToAdd[kind]));
   };

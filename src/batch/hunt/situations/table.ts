@@ -5,6 +5,7 @@
 
 import { remarksIn } from '#packages/core/history/long';
 import { startCrashRemark } from '../../../run/programs/jobs.ts';
+import type { Remedies } from '../../../system-kind/system.ts';
 import type { Focus } from '../generate/focus.ts';
 import * as is from './evidence.ts';
 import * as need from './needs.ts';
@@ -15,9 +16,9 @@ export interface Situation {
   readonly focus?: Focus;
   /**
    * How many in each round; by default one. In simulation a user's protocol gets most, and a
-   * shipped server's storage, where its known bugs are. Those of stepped nodes are short.
+   * shipped server's storage, where its known bugs are.
    */
-  readonly turns?: Partial<Record<'own' | 'stepped' | 'shipped' | 'real', number>>;
+  readonly turns?: Partial<Record<'own' | 'shipped' | 'real', number>>;
   /** It is added to one in so many consecutive tests of a group. */
   readonly joins?: readonly [oneIn: number, Group];
   /** For the summary. Without it, the counts of fault sequences or final checks report it. */
@@ -25,7 +26,8 @@ export interface Situation {
   readonly sign?: is.Sign;
   /** What else may help, if more tests do not. */
   readonly remedy?: string;
-  readonly steppedRemedy?: string;
+  /** The system's own remedy that replaces it. */
+  readonly ownRemedy?: keyof Remedies;
 }
 
 /** `long`: neither brief nor scripted. `swarm`: neither an election test nor scripted. */
@@ -107,7 +109,7 @@ const table = {
       workload: 'sensitive',
       finalChecks: { replication: 1 },
     },
-    turns: { own: 18, stepped: 200, shipped: 3, real: 3 },
+    turns: { own: 18, shipped: 3, real: 3 },
     sign: is.some(is.of('partition'), is.onLeader, is.duringWrite()),
   },
   operations: {
@@ -118,7 +120,7 @@ const table = {
       workload: 'sensitive',
       finalChecks: { replication: 1, transfers: 1, reconfiguration: 3, pauses: 5 },
     },
-    turns: { own: 12, stepped: 200, real: 2 },
+    turns: { own: 12, real: 2 },
   },
   // A comparison of the replicas shows an entry that was skipped or applied twice.
   maintenance: {
@@ -363,7 +365,7 @@ const table = {
     title: 'an installed snapshot',
     needs: [need.leader, need.snapshotEvent],
     remedy: `give \`hunt.limits\` a low snapshot threshold, or ${need.adding(need.linesToAdd.snapshot)}`,
-    steppedRemedy: 'return the `snapshot` effect, if the node has snapshots',
+    ownRemedy: 'snapshot',
   },
 } satisfies Record<string, Situation>;
 

@@ -11,6 +11,7 @@ import type { AssertionLog } from '../assertions.ts';
 import { TcpNetwork } from '../net/network.ts';
 import type { SimLog } from '../node-log.ts';
 import { cannotSimulate } from './escapes.ts';
+import { eventLogger, type RecordEvent } from './event-logger.ts';
 import { Machine } from './machine.ts';
 import { VirtualProcess } from './process.ts';
 import { running } from './running.ts';
@@ -62,15 +63,7 @@ export class Simulation {
   /** Runs the adapter, the workload and the faults. */
   readonly harness: VirtualProcess;
   /** Undefined when no event log is kept. For a message, call the result when it is delivered. */
-  readonly record:
-    | ((
-        node: string,
-        kind: LoggedEvent['kind'],
-        text: string,
-        to?: string,
-        write?: number,
-      ) => () => void)
-    | undefined;
+  readonly record: RecordEvent | undefined;
   /** Overrides the environment of every node. Set it before they start. */
   nodeEnv: Readonly<Record<string, string>> | undefined;
   busyLoop: BusyLoop | undefined;
@@ -120,17 +113,7 @@ export class Simulation {
     this.environment = environment;
     setStartDate(environment.startDate);
     this.halfOpen = halfOpen;
-    this.record =
-      onEvent &&
-      ((node, kind, text, to, write) => {
-        const timeNs = this.timeline.nowNs();
-        const event: LoggedEvent = { timeNs, node, kind, text, ...(to && { to }) };
-        if (write !== undefined) event.write = write;
-        onEvent(event);
-        return () => {
-          event.latencyNs = this.timeline.nowNs() - timeNs;
-        };
-      });
+    this.record = onEvent && eventLogger(this.timeline, onEvent);
     this.network = new TcpNetwork(this, mixName(seed, 'network'));
     this.harness = this.spawn(new Machine(harnessName, '127.0.0.1', mixName(seed, harnessName)));
     this.harness.account = this.work.account('the harness and its clients');

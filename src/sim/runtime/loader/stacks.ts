@@ -39,15 +39,17 @@ export function installStackTraces(): void {
   Error.prepareStackTrace = format;
 }
 
-const isUserFrame = (frame: string): boolean =>
-  files.has(/(?:\(|at (?:async )?)([^()]+):\d+:\d+\)?$/.exec(frame)?.[1] ?? '');
+export const fileOfFrame = (frame: string): string =>
+  /(?:\(|at (?:async )?)([^()]+):\d+:\d+\)?$/.exec(frame)?.[1] ?? '';
+
+const isUserFrame = (frame: string): boolean => files.has(fileOfFrame(frame));
 
 /**
  * The innermost frame in the program, followed by the innermost one outside its dependencies if
  * that is another.
  */
-export function programFrames(stack: string): string[] {
-  const frames = stack.split('\n').filter(isUserFrame);
+export function programFrames(stack: string, isInProgram = isUserFrame): string[] {
+  const frames = stack.split('\n').filter(isInProgram);
   const own = frames.find((frame) => !frame.includes('/node_modules/'));
   const chosen = new Set([...frames.slice(0, 1), ...(own === undefined ? [] : [own])]);
   return [...chosen].map((frame) =>

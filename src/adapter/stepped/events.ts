@@ -1,0 +1,66 @@
+/**
+ * The protocol events of a stepped node. A simulation records its effects directly. A real node is
+ * another process, so there the patterns read the lines that describe the effects.
+ */
+
+import type { Captured } from '#checkers/invariants/log-event';
+import type { Events, PresetName } from '../../system-kind/events/events.ts';
+import { abridged } from '../../system-kind/events/patterns.ts';
+import type { EventRecorder } from '../../system-kind/events/recorder.ts';
+import type { Effect } from './contract.ts';
+
+export type EventEffect = Extract<Effect, { type: 'role' | 'apply' | 'snapshot' | 'members' }>;
+
+/** Its value is data, whatever it looks like. */
+export const appliedLine = /^event: applied (?<index>\d+) "(?<value>.*)"$/s;
+
+export function eventLine(effect: EventEffect): string {
+  switch (effect.type) {
+    case 'role':
+      return `event: ${effect.role} in term ${effect.term}`;
+    case 'apply':
+      return `event: applied ${effect.index} ${JSON.stringify(abridged(effect.value))}`;
+    case 'snapshot':
+      return `event: installed snapshot ${effect.index}`;
+    case 'members':
+      return `event: members ${effect.members.join(' ')}`;
+  }
+}
+
+function capturedOf(effect: EventEffect): Captured {
+  if (effect.type === 'role') return effect.role === 'leader' ? { ballot: `${effect.term}` } : {};
+  if (effect.type === 'members') return {};
+  const index = `${effect.index}`;
+  return effect.type === 'apply' ? { index, value: abridged(effect.value) } : { index };
+}
+
+/** `line` is its `eventLine`. */
+export function recordEffect(recorder: EventRecorder, effect: EventEffect, line: string): void {
+  const key = effect.type === 'role' ? effect.role : effect.type;
+  recorder.report(effect.node, key, capturedOf(effect), line);
+}
+
+const rolePatterns = {
+  leader: /^event: leader in term (?<term>\d+)$/,
+  candidate: /^event: candidate /,
+  follower: /^event: follower /,
+};
+
+const effectPatterns = {
+  ...rolePatterns,
+  apply: appliedLine,
+  snapshot: /^event: installed snapshot (?<index>\d+)$/,
+};
+
+/** The adapter's own `events` take precedence. */
+export function eventsOf(declared: Events | PresetName = {}, isLeaderless = false): Events {
+  const own = typeof declared === 'string' ? { preset: declared } : declared;
+  const { apply, snapshot } = effectPatterns;
+  const events = { ...(!isLeaderless && rolePatterns), apply, snapshot, ...own };
+  const optional = (['candidate', 'follower', 'apply'] as const).filter((key) => events[key]);
+  return { ...events, optional: [...optional, ...(own.optional ?? [])] };
+}
+
+/** The keys of `eventsOf` whose events come from effects. */
+export const reportedKeys = (events: unknown): string[] =>
+  Object.entries(effectPatterns).flatMap(([key, own]) => (Object(events)[key] === own ? key : []));

@@ -1,0 +1,180 @@
+/**
+ * The clients of the step loop. A request goes to the client's own node first. After a refusal it
+ * goes to a node that believes that it leads, or to the next leader as soon as there is one: a
+ * leader's first steps are when most stale reads happen.
+ */
+
+import type { Call, Connection, Outcome } from '#packages/core/client/connection';
+import type { SimTimeline } from '../../../sim/timeline.ts';
+import { perform } from '../../kv/requests.ts';
+import { Inapplicable, Mistake, NotServed } from '../../mistakes.ts';
+import { type Client, isRefusal } from '../../system.ts';
+import { refusedByNode } from '../client.ts';
+
+export interface ClientParts {
+  readonly timeline: SimTimeline;
+  readonly maxValueSize: number | undefined;
+  /** Without a new leader, the pause after every candidate has refused. */
+  readonly retryPauseMs: number;
+  /** Its requests end with an error once it is closed. */
+  open(node: string): Client;
+  /** The running nodes that may serve a request that another has refused. */
+  servers(): readonly string[];
+  isUp(node: string): boolean;
+  /** Whether the final checks need each node's own response. */
+  isCalm(): boolean;
+  onMistake(problem: string): void;
+}
+
+/** What all clients have learnt since the last election. */
+interface Term {
+  /** A further request there would only cost a round trip. By node and operation. */
+  readonly refusals: Map<string, string>;
+  readonly retries: (() => void)[];
+}
+
+export class LoopClients {
+  readonly #parts: ClientParts;
+  #term: Term = { refusals: new Map(), retries: [] };
+  #opened = 0;
+
+  constructor(parts: ClientParts) {
+    this.#parts = parts;
+  }
+
+  onNewLeader(): void {
+    const { retries } = this.#term;
+    this.#term = { refusals: new Map(), retries: [] };
+    for (const retry of retries) retry();
+  }
+
+  connect(home: string): Connection {
+    const own = { home, turn: this.#opened++, clients: new Map<string, Client>() };
+    const term = (): Term => this.#term;
+    let pending: Request | undefined;
+    return {
+      call: (call, timeoutMs) =>
+        new Promise((settle) => {
+          pending = new Request(this.#parts, { ...own, call, settle, term });
+          pending.start(timeoutMs);
+        }),
+      close() {
+        pending?.abandon('the connection was closed');
+        for (const client of own.clients.values()) void client.close?.();
+        own.clients.clear();
+      },
+    };
+  }
+}
+
+interface RequestParts {
+  readonly home: string;
+  /** Spreads the clients over the leaders, deposed ones included. */
+  readonly turn: number;
+  readonly clients: Map<string, Client>;
+  readonly call: Call;
+  settle(outcome: Outcome): void;
+  term(): Term;
+}
+
+class Request {
+  readonly #parts: ClientParts;
+  readonly #own: RequestParts;
+  /** The node that has the request, if any. */
+  #at: string | undefined;
+  /** Since the last pause. */
+  #tried: string[] = [];
+  #refusal = '';
+  #homeRefusal: string | undefined;
+  #timeout: { cancel(): void } | undefined;
+  #isOver = false;
+
+  constructor(parts: ClientParts, own: RequestParts) {
+    this.#parts = parts;
+    this.#own = own;
+  }
+
+  start(timeoutMs: number): void {
+    const { timeline } = this.#parts;
+    const expire = (): void => this.abandon('no response in time');
+    this.#timeout = timeline.at(timeline.nowNs() + timeoutMs * 1e6, expire);
+    this.#sendHome();
+  }
+
+  abandon(error: string): void {
+    if (this.#at === undefined) return this.#end({ kind: 'fail', error: this.#refusal });
+    const { clients } = this.#own;
+    const client = clients.get(this.#at);
+    clients.delete(this.#at);
+    this.#end({ kind: 'unknown', error });
+    void client?.close?.();
+  }
+
+  #sendHome(): void {
+    const { isUp, isCalm, servers } = this.#parts;
+    const { home, call, term } = this.#own;
+    const known = term().refusals.get(`${home} ${call.f}`);
+    if (!isUp(home)) this.#onRefused(home, `${home} is down`);
+    else if (known === undefined || isCalm() || servers().includes(home)) this.#send(home);
+    else this.#onRefused(home, known);
+  }
+
+  #send(node: string): void {
+    const { clients, call } = this.#own;
+    const client = clients.get(node) ?? this.#parts.open(node);
+    clients.set(node, client);
+    this.#at = node;
+    Promise.try(perform, client, call, this.#parts.maxValueSize).then(
+      (result) => this.#end({ kind: 'ok', result }),
+      (error: Error) => this.#onError(node, error),
+    );
+  }
+
+  #onError(node: string, error: Error): void {
+    const { call, term } = this.#own;
+    if (this.#isOver) return;
+    if (isRefusal(error)) {
+      if (error.message === refusedByNode) term().refusals.set(`${node} ${call.f}`, error.message);
+      return this.#onRefused(node, error.message, error.node);
+    }
+    if (error instanceof Mistake || error instanceof NotServed)
+      this.#parts.onMistake(`in ${call.f}: ${error.message}`);
+    if (error instanceof Inapplicable) this.#end({ kind: 'fail', error: error.message });
+    else this.abandon(error.message);
+  }
+
+  #onRefused(node: string, refusal: string, hint?: string): void {
+    const { timeline, servers, isUp, isCalm, retryPauseMs } = this.#parts;
+    [this.#at, this.#refusal] = [undefined, refusal];
+    if (node === this.#own.home) this.#homeRefusal = refusal;
+    this.#tried.push(node);
+    // A node may serve before it reports that it leads.
+    const hinted = hint !== undefined && isCalm() && isUp(hint) ? [hint] : [];
+    if (this.#sendToAnother(servers()) || this.#sendToAnother(hinted)) return;
+    const waited = this.#tried;
+    const retry = (): void => {
+      if (this.#isOver || this.#tried !== waited) return;
+      this.#tried = [];
+      if (!this.#sendToAnother(servers())) this.#sendHome();
+    };
+    this.#own.term().retries.push(retry);
+    timeline.at(timeline.nowNs() + retryPauseMs * 1e6, retry);
+  }
+
+  #sendToAnother(candidates: readonly string[]): boolean {
+    const left = candidates.filter((one) => !this.#tried.includes(one));
+    const node = left[this.#own.turn % left.length];
+    if (node !== undefined) this.#send(node);
+    return node !== undefined;
+  }
+
+  #end(outcome: Outcome): void {
+    if (this.#isOver) return;
+    const [node, refusal] = [this.#at, this.#homeRefusal];
+    const isRedirected = node !== undefined && node !== this.#own.home;
+    this.#isOver = true;
+    this.#at = undefined;
+    this.#timeout?.cancel();
+    this.#own.settle(isRedirected ? { ...outcome, node, ...(refusal && { refusal }) } : outcome);
+  }
+}

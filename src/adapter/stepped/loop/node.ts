@@ -1,0 +1,215 @@
+/** A node in the step loop: it drives the `SteppedReplica` of each incarnation. */
+
+import { crc32 } from 'node:zlib';
+import type { Unsynced } from '#nemesis/world/world';
+import type { ClientRequest } from '#packages/core/kv/command';
+import type { PeerMessage, ReplicaInput } from '../../../builtin/consensus/replica.ts';
+import { ClientPort } from '../../../builtin/sim/clients.ts';
+import { NodeClock } from '../../../sim/clock.ts';
+import { countingRandom, mix, mixName, type Spread, unit } from '../../../sim/mix.ts';
+import type { Network } from '../../../sim/network.ts';
+import type { NodeEnd, SimProcess } from '../../../sim/process.ts';
+import type { SimOptions } from '../../../sim/test-options.ts';
+import type { SimProgram } from '../../../system-kind/sim-program.ts';
+import type { LoopContext } from '../../../system-kind/step-loop.ts';
+import type { NodeObserver } from '../observer.ts';
+import { summaryOf } from '../panic.ts';
+import { textOf } from '../payload.ts';
+import { Panic, SteppedReplica } from '../replica.ts';
+import { LoopDisk } from './disk.ts';
+import type { Steps } from './steps.ts';
+
+export interface NodeParts {
+  readonly id: string;
+  readonly index: number;
+  readonly key: number;
+  readonly program: SimProgram;
+  readonly context: LoopContext;
+  readonly options: SimOptions;
+  readonly network: Network<PeerMessage>;
+  readonly steps: Steps;
+  readonly observer: NodeObserver;
+  fsyncMs(): Spread;
+}
+
+/** An input, which gets its time when the node handles it. */
+type Arrival = (nowMs: number) => ReplicaInput;
+
+const tick: Arrival = (nowMs) => ({ kind: 'tick', nowMs });
+
+export class LoopNode implements SimProcess {
+  readonly id: string;
+  readonly clock: NodeClock;
+  readonly disk: LoopDisk;
+  readonly port: ClientPort;
+  /** For its next start. */
+  program: SimProgram;
+  end: NodeEnd | undefined;
+  starts = 0;
+  replica: SteppedReplica | undefined;
+  readonly #parts: NodeParts;
+  /** Defined while it is paused. */
+  #backlog: Arrival[] | undefined;
+  #lastRequest = 0;
+
+  constructor(parts: NodeParts) {
+    const { id, key, context, options } = parts;
+    const { timeline } = context;
+    this.#parts = parts;
+    this.id = id;
+    this.program = parts.program;
+    // An offset of up to a day, because hosts boot at different times.
+    this.clock = new NodeClock(Math.floor(unit(mix(key, 1)) * 86_400_000));
+    this.disk = new LoopDisk({
+      key: mix(key, 2),
+      timeline,
+      fsyncMs: parts.fsyncMs,
+      onSynced: (sequence, hasReplaced) => this.#onSynced(sequence, hasReplaced),
+    });
+    const latencyMs = options.network.clientLatencyMs;
+    this.port = new ClientPort(this, { seed: mix(key, 3), timeline, latencyMs, hash: undefined });
+  }
+
+  get isDown(): boolean {
+    return this.replica === undefined;
+  }
+
+  get isListening(): boolean {
+    return this.replica !== undefined;
+  }
+
+  get isResponsive(): boolean {
+    return this.replica !== undefined && this.#backlog === undefined;
+  }
+
+  get #stamp(): { readonly timeNs: number; readonly node: string } {
+    return { timeNs: this.#parts.context.timeline.nowNs(), node: this.id };
+  }
+
+  async start(): Promise<void> {
+    if (this.replica !== undefined) return;
+    const { id, key, index, context, network, steps, observer } = this.#parts;
+    const { timing, options } = this.program;
+    const { records: durable } = this.disk;
+    const reports = observer.started(id);
+    this.starts += 1;
+    this.end = undefined;
+    this.replica = new SteppedReplica(
+      {
+        config: { self: id, members: context.nodes.includes(id) ? context.nodes : [], timing },
+        options,
+        durable,
+        random: countingRandom(mix(key, 3 + this.starts), context.timeline),
+        nowMs: this.clock.nowMs(context.timeline.nowNs()),
+      },
+      {
+        ...reports,
+        exchange: steps.attach(id),
+        wake: () => undefined,
+      },
+    );
+    network.started(index, this.starts);
+    const started = { incarnation: this.starts, records: durable.length };
+    observer.witness({ kind: 'started', ...this.#stamp, ...started });
+  }
+
+  kill(unsynced: Unsynced): string | undefined {
+    const discarded = this.disk.crash(unsynced);
+    if (this.replica === undefined) return discarded;
+    this.#leave();
+    const loss = discarded !== undefined && { discarded };
+    this.#parts.observer.witness({ kind: 'crash', ...this.#stamp, unsynced, ...loss });
+    return discarded;
+  }
+
+  pause(): void {
+    if (!this.isResponsive) return;
+    this.#backlog = [];
+    this.#parts.observer.witness({ kind: 'paused', ...this.#stamp });
+  }
+
+  resume(): void {
+    const backlog = this.#backlog;
+    if (backlog === undefined) return;
+    this.#backlog = undefined;
+    this.#parts.observer.witness({ kind: 'resumed', ...this.#stamp });
+    for (const arrival of backlog) this.#handle(arrival);
+  }
+
+  setClock(set: (clock: NodeClock, trueNs: number) => void): void {
+    set(this.clock, this.#parts.context.timeline.nowNs());
+    // Its next tick must not wait for a clock that was set back.
+    this.#handle(tick);
+  }
+
+  /** Submits the ticks that are due, and performs the effects that have come. */
+  tick(): void {
+    const { replica } = this;
+    if (replica === undefined || this.#backlog !== undefined) return;
+    const nowMs = this.clock.nowMs(this.#parts.context.timeline.nowNs());
+    if (nowMs >= replica.quietUntilMs()) this.#handle(tick);
+  }
+
+  peer(from: string, message: PeerMessage): void {
+    this.#handle((nowMs) => ({ kind: 'peer', nowMs, from, message }));
+  }
+
+  nextRequest(): number {
+    return ++this.#lastRequest;
+  }
+
+  client(request: number, body: ClientRequest): void {
+    this.#handle((nowMs) => ({ kind: 'client', nowMs, request, body }));
+  }
+
+  #onSynced(sequence: number, hasReplaced: boolean): void {
+    const { observer } = this.#parts;
+    observer.witness({ kind: 'fsync', ...this.#stamp, batch: sequence });
+    if (hasReplaced) observer.witness({ kind: 'rename', ...this.#stamp });
+    this.#handle((nowMs) => ({ kind: 'durable', nowMs, sequence }));
+  }
+
+  #handle(arrival: Arrival): void {
+    if (this.#backlog !== undefined) return void this.#backlog.push(arrival);
+    const { index, context, network, observer } = this.#parts;
+    const { hash, timeline } = context;
+    for (const effect of this.#step(arrival(this.clock.nowMs(timeline.nowNs())))) {
+      if (effect.kind === 'reply') {
+        hash.json(effect.response);
+        this.port.reply(effect.request, effect.response);
+      } else if (effect.kind === 'persist') {
+        const { sequence, records, supersedes } = effect;
+        hash.number(crc32(textOf(records[0])));
+        this.disk.write({ sequence, record: records[0], replaces: supersedes !== undefined });
+        observer.witness({ kind: 'write', ...this.#stamp, batch: sequence, records: 1 });
+      } else if (effect.kind === 'send' && effect.message.kind === 'algorithm') {
+        hash.number(timeline.nowNs() + index);
+        hash.number(crc32(textOf(effect.message.message), mixName(0, effect.to)));
+        network.send(index, effect.to, effect.message);
+      }
+    }
+  }
+
+  #step(input: ReplicaInput) {
+    try {
+      return this.replica?.step(input) ?? [];
+    } catch (panic) {
+      if (!(panic instanceof Panic)) throw panic;
+      const error = summaryOf(panic.message);
+      this.disk.crash('kept');
+      this.#leave();
+      this.end = { ...this.#stamp, error, cause: 'system', isForGood: false };
+      this.#parts.observer.witness({ kind: 'ended', ...this.#stamp, error });
+      this.#parts.context.onEnd(this.end);
+      return [];
+    }
+  }
+
+  #leave(): void {
+    const { id, index, network, steps } = this.#parts;
+    [this.replica, this.#backlog] = [undefined, undefined];
+    steps.detach(id);
+    network.ended(index);
+    this.port.gone();
+  }
+}

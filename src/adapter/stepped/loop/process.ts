@@ -1,0 +1,142 @@
+/** A stepped program as an ordinary process, which may serve many tests in turn. */
+
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { fileURLToPath } from 'node:url';
+import { type Guardian, startGuardian } from '../../../cluster/guardian.ts';
+import { unreaped } from '../../../cluster/unreaped.ts';
+import { busySeconds } from '../../../sim/runtime/kernel/turns.ts';
+import type { Program } from '../system.ts';
+
+export interface Listener {
+  read(stdout: string): void;
+  print(stderr: string): void;
+  /** It has exited, or could not be started. */
+  ended(exit: { readonly code: number; readonly reason?: string }): void;
+  timedOut(seconds: number): void;
+}
+
+/** One thread spares Go its idle spinning, and a fixed hash seed makes Python's sets repeat. */
+const environment = { GOMAXPROCS: '1', PYTHONHASHSEED: '0' };
+
+/** Polls are counted instead of time, which passes also while the harness is suspended. */
+const pollMs = 250;
+/** In seconds. The first response includes the start of a runtime. */
+const limits = { first: Math.max(60, busySeconds), later: busySeconds, unguarded: 1 };
+
+const running = new Set<OrdinaryProcess>();
+
+function closeAll(): void {
+  for (const one of running) one.close();
+}
+
+const wordsOf = (program: Program): readonly string[] =>
+  'module' in program
+    ? [
+        process.execPath,
+        ...process.execArgv.filter((one) => one.startsWith('--conditions')),
+        fileURLToPath(import.meta.resolve('#src/adapter/stepped/module-main')),
+        program.module,
+      ]
+    : program.words;
+
+export class OrdinaryProcess {
+  /** Undefined between two tests. */
+  #listener: Listener | undefined;
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #timer = setInterval(() => this.#poll(), pollMs).unref();
+  /** Undefined unless a response is due. */
+  #polls: number | undefined;
+  #hasResponded = false;
+  #guardian: Promise<Guardian | undefined> | undefined;
+
+  constructor(program: Program, env: object | undefined) {
+    const [file = '', ...args] = wordsOf(program);
+    // In its own process group, so that Ctrl-C does not look like a crash.
+    const options = { cwd: program.cwd, env: { ...environment, ...process.env, ...env } };
+    const child = spawn(file, args, { ...options, detached: true });
+    this.#child = child;
+    if (running.size === 0) process.on('exit', closeAll);
+    running.add(this);
+    unreaped.add(child);
+    child.stdin.on('error', () => undefined);
+    child.stdout.setEncoding('utf8').on('data', (text: string) => this.#read(text));
+    child.stderr.setEncoding('utf8').on('data', (text: string) => this.#listener?.print(text));
+    child.on('error', ({ message }) => this.#ended({ code: 127, reason: message }));
+    // Its children would keep the pipes open.
+    child.on('exit', () => this.#kill());
+    child.on('close', (code, signal) =>
+      this.#ended({ code: code ?? 1, ...(signal && { reason: `killed by ${signal}` }) }),
+    );
+  }
+
+  /** Whether it can serve another test. */
+  get isUsable(): boolean {
+    return running.has(this) && this.#polls === undefined;
+  }
+
+  /** Without a listener, it does not keep the harness alive. */
+  listen(listener: Listener | undefined): void {
+    const { stdin, stdout, stderr } = this.#child;
+    this.#listener = listener;
+    for (const handle of [this.#child, ...([stdin, stdout, stderr] as Socket[])])
+      handle[listener ? 'ref' : 'unref']();
+  }
+
+  write(line: string): void {
+    this.#polls = 0;
+    this.#child.stdin.write(line);
+  }
+
+  close(): void {
+    if (!running.delete(this)) return;
+    if (running.size === 0) process.off('exit', closeAll);
+    this.#listener = undefined;
+    clearInterval(this.#timer);
+    if (this.#child.exitCode === null && this.#child.signalCode === null) this.#kill();
+    const { stdin, stdout, stderr } = this.#child;
+    for (const pipe of [stdin, stdout, stderr]) pipe.destroy();
+    void this.#guardian?.then((guardian) => guardian?.[Symbol.asyncDispose]());
+  }
+
+  #kill(): void {
+    const { pid } = this.#child;
+    try {
+      if (pid !== undefined) process.kill(-pid, 'SIGKILL');
+    } catch {
+      // The group is empty, or the platform has none.
+      this.#child.kill('SIGKILL');
+    }
+  }
+
+  #read(text: string): void {
+    if (this.#listener === undefined) return this.close();
+    if (text.includes('\n')) [this.#polls, this.#hasResponded] = [undefined, true];
+    this.#listener.read(text);
+  }
+
+  #ended(exit: Parameters<Listener['ended']>[0]): void {
+    const listener = this.#listener;
+    unreaped.delete(this.#child);
+    this.close();
+    listener?.ended(exit);
+  }
+
+  #poll(): void {
+    if (this.#polls === undefined) return;
+    this.#polls += 1;
+    const [seconds, listener] = [(this.#polls * pollMs) / 1000, this.#listener];
+    if (seconds >= limits.unguarded) this.#guardian ??= this.#guard();
+    if (seconds < limits[this.#hasResponded ? 'later' : 'first']) return;
+    this.close();
+    listener?.timedOut(seconds);
+  }
+
+  /** A program in an endless loop would not notice that the harness has died. */
+  async #guard(): Promise<Guardian | undefined> {
+    const guardian = await startGuardian().catch(() => undefined);
+    const { pid } = this.#child;
+    if (pid !== undefined && running.has(this)) await guardian?.guard(pid).catch(() => undefined);
+    return guardian;
+  }
+}

@@ -1,0 +1,86 @@
+/** Starts the processes of one test of the step loop. */
+
+import { afterCommand, perCommand } from '#packages/core/command-scope';
+import { describeExit } from '../../../sim/runtime/exit-reason.ts';
+import type { LoopContext } from '../../../system-kind/step-loop.ts';
+import { ProgramEnd, type ProgramHooks, type RunningProgram } from '../program.ts';
+import { SimulatedProgram } from '../simulated-program.ts';
+import type { Program, SteppedSystem } from '../system.ts';
+import { OrdinaryProcess } from './process.ts';
+
+/** A new process now and then bounds what a program leaks from test to test. */
+const testsPerProcess = 2000;
+
+/** Outside a command, nothing else tells that no further test will come. */
+const idleMs = 5000;
+
+interface Spare {
+  readonly process: OrdinaryProcess;
+  readonly tests: number;
+  readonly timer?: NodeJS.Timeout;
+}
+
+const spares = perCommand(() => {
+  const idle = new Map<Program, Spare>();
+  afterCommand(() => {
+    for (const { process } of idle.values()) process.close();
+  });
+  return idle;
+});
+
+function take(program: Program): Spare | undefined {
+  const spare = spares().get(program);
+  spares().delete(program);
+  clearTimeout(spare?.timer);
+  if (spare?.process.isUsable) return spare;
+  spare?.process.close();
+  return undefined;
+}
+
+function keep(program: Program, process: OrdinaryProcess, tests: number): void {
+  if (!process.isUsable || tests >= testsPerProcess) return process.close();
+  take(program)?.process.close();
+  process.listen(undefined);
+  const timer = setTimeout(() => take(program)?.process.close(), idleMs).unref();
+  spares().set(program, { process, tests, timer });
+}
+
+function ordinaryProgram(
+  { program }: SteppedSystem,
+  { spec: { env } }: LoopContext,
+  hooks: ProgramHooks,
+  isShared: boolean,
+): RunningProgram {
+  const { process, tests } = (isShared ? take(program) : undefined) ?? {
+    process: new OrdinaryProcess(program, env),
+    tests: 0,
+  };
+  const end = new ProgramEnd(hooks, (line) => process.write(line));
+  process.listen({
+    read: (text) => end.read(text),
+    print: (text) => end.print(text),
+    ended: ({ code, reason }) =>
+      end.exited((output) => reason ?? describeExit({ code, error: undefined }, output)),
+    timedOut: (seconds) => end.timedOut(`${seconds} s`),
+  });
+  return {
+    exchange: end.exchange,
+    close(isSound) {
+      if (isShared && isSound) keep(program, process, tests + 1);
+      else process.close();
+    },
+  };
+}
+
+/** `name`: of the node that has the process to itself, if any. */
+export function startProgram(
+  stepped: SteppedSystem,
+  context: LoopContext,
+  hooks: ProgramHooks,
+  name?: string,
+): RunningProgram {
+  const { simulation, reusesProcess, spec } = context;
+  if (simulation !== undefined)
+    return new SimulatedProgram(stepped, simulation, hooks, { name, seedsRandom: true });
+  return ordinaryProgram(stepped, context, hooks, reusesProcess && !name && !spec.env);
+}

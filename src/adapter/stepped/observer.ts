@@ -1,0 +1,146 @@
+/**
+ * Reports the logs, events, messages and disk operations of simulated stepped nodes, in the form
+ * that those of any simulated program have.
+ */
+
+import { shorten } from '#reports/kit/text';
+import { namedMessage } from '#reports/trace/message-text';
+import type { SimEvent } from '../../sim/events.ts';
+import type { RecordEvent } from '../../sim/runtime/kernel/event-logger.ts';
+import type { NodeEvent } from '../../sim/runtime/kernel/simulation.ts';
+import type { MessageCapture } from '../../sim/runtime/net/capture.ts';
+import { SimLog } from '../../sim/runtime/node-log.ts';
+import type { EventRecorder } from '../../system-kind/events/recorder.ts';
+import { type MessageSink, type Receipt, unbatched } from '../../system-kind/messages/message.ts';
+import { opened } from '../../system-kind/messages/values.ts';
+import { type EventEffect, eventLine, recordEffect } from './events.ts';
+import type { Payload } from './payload.ts';
+import type { ReplicaParts } from './replica.ts';
+
+const loggedCharacters = 2000;
+const noLine = { timeNs: 0, text: '' };
+
+export interface ObserverParts {
+  readonly recorder: EventRecorder;
+  readonly sink: MessageSink | undefined;
+  readonly record: RecordEvent | undefined;
+  readonly capture: MessageCapture | undefined;
+  /** Whether the nodes' logs have a line for each event. */
+  readonly printsEvents: boolean;
+  nowNs(): number;
+  onNodeEvent(event: NodeEvent): void;
+  /** Gets each kind of effect and each type of message, in words. */
+  readonly onActivity: ((node: string, what: string) => void) | undefined;
+}
+
+export class NodeObserver {
+  readonly #parts: ObserverParts;
+  readonly #logs = new Map<string, SimLog>();
+  readonly #applied = new Map<string, number>();
+  #highestApplied = 0;
+
+  constructor(parts: ObserverParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * By node: the highest index that it has applied or installed. A restart does not lower it,
+   * because a node need not report what it has recovered.
+   */
+  get applied(): ReadonlyMap<string, number> {
+    return this.#applied;
+  }
+
+  logOf(node: string): SimLog {
+    const log = this.#logs.get(node) ?? new SimLog(() => noLine);
+    this.#logs.set(node, log);
+    return log;
+  }
+
+  /** Returns what the new incarnation reports to. */
+  started(node: string): Required<Pick<ReplicaParts, 'log' | 'onEvent' | 'onSend'>> {
+    const { recorder, printsEvents, onNodeEvent, onActivity } = this.#parts;
+    this.logOf(node).startProcess();
+    recorder.started(node);
+    return {
+      log: (line) => {
+        this.#print(node, line);
+        onNodeEvent({ node, source: 'log', text: line });
+        recorder.line(node, line);
+      },
+      onEvent: (effect) => {
+        const line = eventLine(effect);
+        if (printsEvents) this.#print(node, line);
+        onNodeEvent({ node, source: 'log', text: line });
+        onActivity?.(node, `the effect "${effect.type === 'role' ? effect.role : effect.type}"`);
+        this.#noteProgress(effect);
+        recordEffect(recorder, effect, line);
+      },
+      onSend: (to, body) => this.#onSend(node, to, body),
+    };
+  }
+
+  /** Of a process or a disk. */
+  witness(event: SimEvent): void {
+    if (!('node' in event)) return;
+    const { record, onNodeEvent, onActivity } = this.#parts;
+    const { node, kind } = event;
+    if (kind === 'write' || kind === 'fsync' || kind === 'rename') {
+      record?.(node, 'disk', `${kind} wal`);
+      onNodeEvent({ node, source: 'disk', text: kind });
+      if (kind === 'rename') onActivity?.(node, 'the effect "write" with `replace`');
+    } else if (kind === 'crash') {
+      const { unsynced, discarded } = event;
+      record?.(node, 'process', unsynced === 'kept' ? 'killed' : `lost power (${unsynced})`);
+      if (discarded) record?.(node, 'discarded', discarded);
+    } else record?.(node, 'process', kind === 'ended' ? 'exited' : kind);
+  }
+
+  #print(node: string, line: string): void {
+    this.logOf(node).append(`${line}\n`, this.#parts.nowNs());
+    this.#parts.record?.(node, 'stderr', `${line}\n`);
+  }
+
+  #noteProgress(effect: EventEffect): void {
+    if (effect.type !== 'apply' && effect.type !== 'snapshot') return;
+    const { node, index } = effect;
+    if (effect.type === 'apply') this.#highestApplied = Math.max(this.#highestApplied, index);
+    // A snapshot may end in entries that no node reports, such as those of new leaders.
+    const reached = Math.min(index, this.#highestApplied);
+    if (reached >= (this.#applied.get(node) ?? 0)) this.#applied.set(node, reached);
+  }
+
+  #onSend(from: string, to: string, body: Payload): (() => void) | undefined {
+    const { record, sink, onActivity } = this.#parts;
+    if (!sink && !record && !onActivity) return undefined;
+    const receipts: Receipt[] = [];
+    for (const fields of sink || onActivity ? unbatched(opened(body.value)) : []) {
+      const message = { from, to, label: 'message', fields, ...namedMessage(fields) };
+      if (message.label !== 'message') onActivity?.(from, `the message "${message.label}"`);
+      if (sink) receipts.push(sink(message));
+    }
+    let delivered = record && this.#record(from, to, body);
+    return () => {
+      for (const receipt of receipts) receipt.arrive('now');
+      delivered?.();
+      // A duplicate must not move the arrival of its original.
+      delivered = undefined;
+    };
+  }
+
+  /** Reports and proposed mappings then decode it like a datagram of any program. */
+  #record(from: string, to: string, { text, value }: Payload): () => void {
+    const { record, capture } = this.#parts;
+    const binary = typeof value === 'string' ? Buffer.from(value, 'base64') : undefined;
+    const bytes =
+      binary && binary.toString('base64') === value
+        ? binary
+        : Buffer.from(typeof value === 'string' ? value : text);
+    const write = capture?.add({ from, to }, bytes);
+    const delivered = record?.(from, 'message', shorten(text, loggedCharacters), to, write);
+    return () => {
+      delivered?.();
+      if (write !== undefined) capture?.delivered(write, bytes.length);
+    };
+  }
+}

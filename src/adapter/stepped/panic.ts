@@ -1,0 +1,33 @@
+/** Describes why a stepped node or its program has failed. */
+
+import { isAbsolute } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { causeIn } from '../../sim/runtime/exit-reason.ts';
+import { outside } from '../../sim/runtime/kernel/running.ts';
+import { fileOfFrame, programFrames } from '../../sim/runtime/loader/stacks.ts';
+
+const ownFolder = fileURLToPath(new URL('.', import.meta.url));
+
+function isInProgram(frame: string): boolean {
+  const file = fileOfFrame(frame);
+  return isAbsolute(file) && /\.[cm]?[jt]s$/.test(file) && !file.startsWith(ownFolder);
+}
+
+/** Node names a module by its URL, and the simulated runtime by its path. */
+const withPaths = (stack: string): string =>
+  stack.replace(/file:\/\/\/[^\s()]+/g, (url) => {
+    try {
+      return fileURLToPath(url);
+    } catch {
+      return url;
+    }
+  });
+
+/** Its message and its place. */
+export function summaryOf(panic: string): string {
+  const [frame] = outside(() => programFrames(withPaths(panic), isInProgram));
+  const [message = ''] = panic.split('\n');
+  return frame === undefined
+    ? (causeIn(panic) ?? message).slice(0, 500)
+    : `${message.slice(0, 500)} ${frame}`;
+}

@@ -1,0 +1,83 @@
+/** Simulated stepped nodes as faults, operators and final checks see them, in either driver. */
+
+import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
+import type { MembersInForce } from '#nemesis/world/members-in-force';
+import type { World } from '#nemesis/world/world';
+import { BadInput } from '#packages/core/errors';
+import type { Transport } from '../../builtin/node/line.ts';
+import type { SimTimeline } from '../../sim/timeline.ts';
+import type { EventRecorder } from '../../system-kind/events/recorder.ts';
+import type { SimProgram } from '../../system-kind/sim-program.ts';
+import { Joins } from '../joins.ts';
+import { type OperatorTiming, userOperator } from '../operator.ts';
+import type { At, Options, System } from '../system.ts';
+
+/** Simulated clients find a node by its name. */
+export const noAddress = { host: '', port: 0 };
+
+export const atOf = (node: string, options: unknown): At =>
+  ({ node, options, listen: { client: noAddress } }) as At;
+
+/** Its responses settle promises, which the timeline must know. */
+export const touching = (line: Transport, timeline: SimTimeline): Transport => ({
+  ask: (body, timeoutMs, settle) =>
+    line.ask(body, timeoutMs, (answer) => {
+      timeline.touch();
+      settle(answer);
+    }),
+  close: () => line.close(),
+});
+
+/** In election timeouts. */
+export const firstElectionTimeout = 100;
+
+export const noLeader = (file: string, seed: number): BadInput =>
+  new BadInput(
+    `${file}: no node became the leader within ${firstElectionTimeout} election timeouts (seed ${seed}).\n` +
+      'next: return a `role` effect when a node leads; check `electionTimeoutMs`, or declare `leaderless: true`',
+  );
+
+export interface WorldParts {
+  /** With the clients of the driver. */
+  readonly system: System;
+  readonly options: Options;
+  readonly recorder: EventRecorder;
+  readonly members: MembersInForce;
+  readonly damaged: DamagedNodes;
+  readonly spares: readonly string[] | undefined;
+  readonly timing: OperatorTiming;
+  nodeOf(name: string): { program: SimProgram; start(): Promise<void> };
+  isResponsive(name: string): boolean;
+}
+
+export function steppedWorld(surface: Omit<World, 'nodes' | 'leaders'>, parts: WorldParts): World {
+  const { system, recorder, members, damaged, spares, nodeOf, isResponsive: isUp } = parts;
+  const leaving = new Set<string>();
+  const lastLeaders = () => recorder.leaders().filter((one) => isUp(one) && !leaving.has(one));
+  const leaders = async () => lastLeaders();
+  const hooks = {
+    joins: new Joins(),
+    at: (node: string) => atOf(node, parts.options),
+    prepareSpare: async () => undefined,
+    onChange: (node: string) => recorder.reconfigure(node),
+    setMembers: () => undefined,
+    setLeaving: (node: string, isLeaving: boolean) => leaving[isLeaving ? 'add' : 'delete'](node),
+    async setOptions(name: string, options: Options | undefined) {
+      const node = nodeOf(name);
+      node.program = { ...node.program, options: { ...parts.options, ...options } };
+      return node.program.options;
+    },
+  };
+  const start = (node: string) => nodeOf(node).start();
+  return {
+    ...surface,
+    get nodes() {
+      return members.nodes;
+    },
+    leaders,
+    lastLeaders,
+    operator:
+      spares &&
+      userOperator(system, hooks, { members, damaged, spares, leaders, start, isUp }, parts.timing),
+  };
+}

@@ -1,0 +1,206 @@
+/**
+ * The faults of a test in the step loop. It draws a rate for each kind, often zero, and then a
+ * Poisson process of that rate. Rates are per step, and durations in steps.
+ */
+
+import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import { fraction, pick, type Random } from '#packages/core/random/random';
+import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
+import type { TestSpec } from '../../../run/spec/spec.ts';
+import type { StepLoop } from '../../../system-kind/step-loop.ts';
+import { inTimeOrder } from './compose.ts';
+import { crashKinds, holding, isolate } from './sequence.ts';
+
+export interface LoopSpace {
+  readonly kinds: readonly string[];
+  /** The election timeout, in ms. */
+  readonly t: number;
+  readonly stepMs: number;
+  readonly hasOperations: boolean;
+  readonly returns: StepLoop['returns'];
+}
+
+interface Draft extends LoopSpace {
+  readonly random: Random;
+  readonly nodes: readonly string[];
+  readonly steps: number;
+  readonly hasLeader: boolean;
+}
+
+type Draw = (draft: Draft) => ScheduleEntry[];
+
+const elected = { event: 'becomeLeader' };
+
+/** A test has hardly more elections, and each entry costs time even if it never fires. */
+const stepsPerElection = 14;
+
+/** In ms. A kind that is alone in a hunt never has the rate zero. */
+function timesOf({ random, steps, stepMs, kinds }: Draft, rates: readonly number[]): number[] {
+  const rate = pick(random, kinds.length > 1 ? rates : rates.filter(Boolean));
+  const times: number[] = [];
+  for (let step = 0; rate > 0; times.push(Math.round(step * stepMs))) {
+    step -= Math.log(1 - fraction(random)) / rate;
+    if (step >= steps) break;
+  }
+  return times;
+}
+
+const poisson =
+  (
+    rates: readonly number[],
+    durations: readonly number[],
+    faultOf: (draft: Draft) => FaultSpec,
+    targets: readonly string[] = ['one'],
+  ): Draw =>
+  (draft) =>
+    timesOf(draft, rates).map((at) => ({
+      at,
+      for: draft.stepMs * pick(draft.random, durations),
+      fault: faultOf(draft),
+      target: draft.hasLeader ? pick(draft.random, targets) : 'one',
+    }));
+
+function cutsOf({ random, nodes }: Draft): string[][] {
+  const sides = nodes.map(() => random.below(2));
+  const isSplit = random.below(5) < 3;
+  return nodes.flatMap((from, i) =>
+    nodes.flatMap((to, j) =>
+      i !== j && (isSplit ? sides[i] !== sides[j] : random.below(10) < 3) ? [[from, to]] : [],
+    ),
+  );
+}
+
+/** Each replaces the one before it, so that a majority is often connected. */
+function randomPartitions(draft: Draft, endsAtElection: boolean): ScheduleEntry[] {
+  const { random, stepMs } = draft;
+  return timesOf(draft, endsAtElection ? [0, 0.01, 0.02] : [0.01, 0.03, 0.08]).flatMap(
+    (at, i, times) => {
+      const cuts = cutsOf(draft);
+      const ms = Math.min(stepMs * (1 + random.below(60)), (times[i + 1] ?? Infinity) - at);
+      const fault = { ...holding(cuts), style: pick(random, ['hold', 'drop']) };
+      const entry = {
+        at,
+        for: ms,
+        ...(endsAtElection && { until: elected }),
+        fault,
+        target: 'all',
+      };
+      return cuts.length > 0 && ms > 0 ? [entry] : [];
+    },
+  );
+}
+
+/** A new leader is cut off, at once or after a few steps, until it has a successor. */
+function depositions({ random, steps, stepMs }: Draft, share: number): ScheduleEntry[] {
+  const entries: ScheduleEntry[] = [];
+  for (let count = 1; count <= steps / stepsPerElection; count += 1) {
+    if (fraction(random) >= share) continue;
+    const fault = { ...isolate, shape: 'halves', style: pick(random, ['hold', 'drop', 'drop']) };
+    const delay = stepMs * pick(random, [0, 0, 1, 2, 3, 5, 8]);
+    const on = { ...elected, count, delay };
+    entries.push({ at: 0, on, for: 100 * stepMs, until: elected, fault, target: 'trigger' });
+  }
+  return entries;
+}
+
+/** A candidate is cut off before its requests arrive. */
+function lostCandidates({ random, steps, stepMs }: Draft): ScheduleEntry[] {
+  const entries: ScheduleEntry[] = [];
+  if (random.below(3) > 0) return entries;
+  for (let count = 1; count <= (2 * steps) / stepsPerElection; count += 1) {
+    const entry = { at: 0, on: { event: 'becomeCandidate', count }, fault: isolate };
+    if (random.below(5) < 2)
+      entries.push({ ...entry, for: stepMs * pick(random, [3, 10, 40]), target: 'trigger' });
+  }
+  return entries;
+}
+
+const partitions: Draw = (draft) => {
+  if (draft.nodes.length < 2) return [];
+  if (!draft.hasLeader) return randomPartitions(draft, false);
+  const share = pick(draft.random, [0, 0.5, 1]);
+  return [
+    ...randomPartitions(draft, share > 0),
+    ...depositions(draft, share),
+    ...lostCandidates(draft),
+  ];
+};
+
+/** Both kinds share their rate. */
+const crashes: Draw = (draft) => {
+  const faults = crashKinds.filter(({ kind }) => draft.kinds.includes(kind));
+  if (faults.length === 0) return [];
+  return poisson([0, 0.01, 0.05], [0.5, 1, 1, 5], () => pick(draft.random, faults))(draft);
+};
+
+/** A jump makes a node time out at once. The target `follower` would wait for a leader. */
+const prematureTimeouts: Draw = (draft) =>
+  timesOf(draft, [0.04, 0.08, 0.16]).map((at) => ({
+    at,
+    for: 1,
+    fault: { kind: 'clock', mode: 'jump', offsetMs: 1.5 * draft.t },
+    target: 'one',
+    withLeader: false,
+  }));
+
+/** The removal of one of two voters can stall a correct cluster. */
+const change = (name: string): FaultSpec => ({
+  kind: 'membership',
+  change: name,
+  overlap: true,
+  ...((name === 'remove' || name === 'demote') && { minMembers: 2 }),
+});
+
+const membershipChanges: Draw = (draft) => {
+  const { random, returns, steps, stepMs, hasOperations } = draft;
+  if (!hasOperations) return [];
+  const changes = [
+    ...(returns.removed ? ['remove', 'restore'] : []),
+    ...(returns.demoted ? ['demote', 'restore'] : []),
+  ];
+  const at = Math.round((steps * stepMs * fraction(random)) / 2);
+  const joins = changes.length === 0 || random.below(10) < 7;
+  const [rates, names] =
+    changes.length > 0
+      ? [[0.02, 0.1], changes]
+      : [
+          [0.01, 0.02],
+          ['remove', 'add'],
+        ];
+  return [
+    ...(joins ? [{ at, for: stepMs, fault: change('add'), target: 'one' }] : []),
+    ...poisson(rates, [1], () => change(pick(random, names)))(draft),
+  ];
+};
+
+const transfers = poisson([0, 0, 0.02, 0.1], [1], () => ({
+  kind: 'transfer',
+  overlap: true,
+  once: true,
+}));
+
+const rare = [0.02, ...Array<number>(11).fill(0)];
+
+const draws: Readonly<Record<string, Draw>> = {
+  partition: partitions,
+  clock: prematureTimeouts,
+  pause: poisson([0, 0, 0, 0.03], [3, 10, 30], () => ({ kind: 'pause' }), ['leader', 'one']),
+  membership: membershipChanges,
+  transfer: (draft) => (draft.hasLeader && draft.nodes.length > 1 ? transfers(draft) : []),
+  'client-cut': poisson(rare, [10, 40], () => ({ kind: 'client-cut' })),
+  'slow-link': poisson(rare, [10, 40], ({ t }) => ({ kind: 'slow-link', latencyMs: t / 2 })),
+  loss: poisson(rare, [10, 40], () => ({ kind: 'loss' })),
+  flapping: poisson(rare, [40], () => ({ kind: 'flapping' })),
+};
+
+/** The kinds that these tests can have. */
+export const loopKinds: readonly string[] = [...Object.keys(draws), 'kill', 'power-loss'];
+
+export function loopFaults(spec: TestSpec, space: LoopSpace, random: Random): ScheduleEntry[] {
+  const steps = (1000 * spec.time) / space.stepMs;
+  const draft = { ...space, random, steps, nodes: nodesOf(spec), hasLeader: !isLeaderless(spec) };
+  return inTimeOrder([
+    ...space.kinds.flatMap((kind) => draws[kind]?.(draft) ?? []),
+    ...crashes(draft),
+  ]);
+}

@@ -1,0 +1,133 @@
+/**
+ * The election and operation tests of the step loop. They are short, because only the last faults
+ * can leave a node stuck, and few requests keep logs equal enough for any node to win.
+ */
+
+import { independentStream, pick, type Random, shuffle } from '#packages/core/random/random';
+import type { HuntSpace } from '../../../adapter/system.ts';
+import type { TestSpec } from '../../../run/spec/spec.ts';
+import { defaultSimOptions, type SimOptions } from '../../../sim/test-options.ts';
+import type { StepLoop } from '../../../system-kind/step-loop.ts';
+import { defaultsOf, type HuntSubject } from '../subject.ts';
+import { buildTest, fittingNodes } from './build.ts';
+import { variedOptions } from './declared.ts';
+import { applicableChecks } from './final-checks.ts';
+import { loopFaults } from './loop-faults.ts';
+import { agendaOf, planOf } from './plan.ts';
+import { electionTimeoutOf } from './space.ts';
+import { drawWorkload, usualWorkload } from './workload.ts';
+
+const stepsPerTimeout = [10, 20, 50];
+const stepCounts = [30, 60, 120];
+
+// Per step, or in steps.
+const requestRates = [0.05, 0.15, 0.4];
+const latencies = [0.1, 0.4, 1];
+const fsyncTimes = [0.02, 0.02, 0.3];
+/** About an election or two, so that responses of earlier terms arrive. */
+const stragglerDelays = [10, 30];
+
+// In election timeouts.
+const fewestTimeouts = 4;
+const timeouts = { request: 1, patientRequest: 10, retry: 0.5, recovery: 60 };
+
+/** With fewer, many tests would have no successful write. */
+const fewestRequests = 10;
+/** Some are still free while others wait for an isolated leader. */
+const clientsPerNode = 3;
+/** A later write would hide a lost one. */
+const keyLifetimes = [3, 12];
+/** The others apply an entry twice visibly, but their checks cost more. */
+const otherWorkloadOneIn = 5;
+/**
+ * These have the whole final phase and one final check, which cost more than the test before.
+ * A long outage would cost as much as ten tests, and is left to the other situations.
+ */
+const finalCheckOneIn = 50;
+
+function networkOf(random: Random, stepMs: number, isLossy: boolean, needsFifo: boolean) {
+  const hasDatagrams = isLossy && !needsFifo && random.below(3) > 0;
+  const network: SimOptions['network'] = {
+    ...defaultSimOptions.network,
+    latencyMs: { min: 0, mean: stepMs * pick(random, latencies) },
+    loss: hasDatagrams ? pick(random, [0, 0.03, 0.15]) : 0,
+  };
+  if (!hasDatagrams) return network;
+  return {
+    ...network,
+    transport: 'datagram' as const,
+    duplicates: pick(random, [0, 0, 0.1]),
+    stragglers: pick(random, [0.02, 0.1, 0.2]),
+    stragglerMs: { min: 0, mean: Math.min(60_000, stepMs * pick(random, stragglerDelays)) },
+  };
+}
+
+function workloadOf(subject: HuntSubject, random: Random) {
+  const isUsual = random.below(otherWorkloadOneIn) > 0;
+  const focus = isUsual ? { workloadName: usualWorkload(subject) } : {};
+  const drawn = drawWorkload(subject, random, focus);
+  const declared = defaultsOf(subject)?.workloadOptions?.[drawn.workload];
+  const keys = drawn.workload === 'register' && {
+    activeKeys: pick(random, [1, 1, 2]),
+    operationsPerKey: pick(random, keyLifetimes),
+    readShare: 0.5,
+    dedicatedReaders: false,
+  };
+  return { ...drawn, workloadOptions: { ...(keys || drawn.workloadOptions), ...declared } };
+}
+
+export function loopTest(
+  subject: HuntSubject,
+  space: HuntSpace,
+  loop: StepLoop,
+  seed: number,
+): TestSpec {
+  const random = independentStream(seed, 'loop');
+  const { kinds, sizes } = agendaOf(subject, 'sim');
+  const { name: focus, turn } = planOf(subject, 'sim', seed);
+  const nodes = fittingNodes(subject, pick(random, sizes));
+  const systemOptions = variedOptions(subject, space, { turn });
+  const t = electionTimeoutOf({ system: subject.system, systemOptions });
+  const stepMs = t / pick(random, stepsPerTimeout);
+  // Without clock jumps, only timeouts cause elections.
+  const fewestSteps = kinds.includes('clock') ? 0 : (fewestTimeouts * t) / stepMs;
+  const steps = Math.max(pick(random, stepCounts), Math.round(fewestSteps));
+  const draft = buildTest(subject, seed, {
+    name: `hunt-${subject.system}`,
+    world: 'sim',
+    systemOptions,
+    ...workloadOf(subject, random),
+    oddValues: false,
+    schedule: [],
+    nodes,
+    clients: clientsPerNode * nodes,
+    rate: (1000 * Math.max(pick(random, requestRates), fewestRequests / steps)) / stepMs,
+    time: (steps * stepMs) / 1000,
+    opTimeoutMs: defaultsOf(subject)?.opTimeoutMs ?? Math.ceil(timeouts.request * t),
+    recoveryTimeoutMs: Math.max(timeouts.recovery * t, defaultsOf(subject)?.recoveryTimeoutMs ?? 0),
+    checkTimeoutMs: 120_000,
+    sim: {
+      stepLoop: {},
+      stepMs,
+      network: networkOf(random, stepMs, kinds.includes('partition'), loop.needsFifo),
+      disk: { fsyncMs: { min: 0, mean: stepMs * pick(random, fsyncTimes) } },
+      clients: { retryPauseMs: Math.min(60_000, timeouts.retry * t) },
+      shortFinalPhase: true,
+      followsEvents: true,
+    },
+  });
+  const { sentinel: _, ...spec } = draft;
+  const checks =
+    random.below(finalCheckOneIn) === 0
+      ? applicableChecks(spec, kinds).filter((one) => one !== 'long-outage')
+      : undefined;
+  const hasOperations = focus === 'operations' && nodes > 2;
+  return {
+    ...spec,
+    focus,
+    nemesis: [],
+    ...(subject.opTimeoutMs === undefined && { longOpTimeoutMs: timeouts.patientRequest * t }),
+    schedule: loopFaults(spec, { kinds, t, stepMs, hasOperations, returns: loop.returns }, random),
+    ...(checks && { finalChecks: shuffle(random, checks).slice(0, 1) }),
+  };
+}

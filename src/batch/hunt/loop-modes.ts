@@ -1,0 +1,131 @@
+/**
+ * Chooses how the step loop runs a program. One ordinary process for all nodes and tests is fastest,
+ * but is right only if the program repeats by itself and keeps nothing in globals. So a sample of
+ * the tests, and every new failure, also runs with a process for each start of a node.
+ */
+
+import { perCommand } from '#packages/core/command-scope';
+import { SeedFailure } from '#packages/core/errors';
+import { symptomsIn } from '../../run/analyze/verdict.ts';
+import type { SimulatedOutcome } from '../../run/outcome.ts';
+import type { TestSpec } from '../../run/spec/spec.ts';
+import { defaultSimOptions } from '../../sim/test-options.ts';
+import type { Fallback, Fallbacks } from '../formats/hunt-coverage.ts';
+import type { Run } from './runner.ts';
+
+type Mode = NonNullable<NonNullable<TestSpec['sim']>['stepLoop']>;
+
+export interface LoopRun extends Run<SimulatedOutcome> {
+  readonly fallbacks?: Fallbacks;
+}
+
+/** The intervals between two comparisons grow by this factor, up to a limit. */
+const sampling = { factor: 3, longest: 1000 };
+/** A comparison waits this many tests for one in which a node restarts. */
+const restartPatience = 3;
+/** Under the shim, runs in one process and in many differ anyway, so some tests have many. */
+const isolatedOneIn = 8;
+
+const states = perCommand(() => new Map<string, LoopModes>());
+
+const inMode = (spec: TestSpec, stepLoop: Mode): TestSpec => ({
+  ...spec,
+  sim: { ...(spec.sim ?? defaultSimOptions), stepLoop },
+});
+
+const hasRestart = ({ faults }: SimulatedOutcome): boolean =>
+  faults.some(
+    ({ entry, outcome }) =>
+      outcome.kind === 'installed' && ['kill', 'power-loss'].includes(entry.fault.kind),
+  );
+
+const hasCrash = ({ outcome }: LoopRun): boolean => outcome.ends.length > 0;
+
+type RunTest = (spec: TestSpec) => Promise<SimulatedOutcome>;
+
+class LoopModes {
+  #fallback: keyof Fallbacks | undefined;
+  #tests = 0;
+  #dueAt = 1;
+  readonly #compared = new Set<string>();
+
+  async run(spec: TestSpec, run: RunTest): Promise<LoopRun> {
+    const timed = async (mode: Mode) => {
+      const [test, startMs] = [inMode(spec, mode), performance.now()];
+      return { spec: test, outcome: await run(test), ms: performance.now() - startMs };
+    };
+    this.#tests += 1;
+    if (this.#fallback === undefined) {
+      const plain = await this.#plain(timed);
+      if (this.#fallback === undefined && plain) return plain;
+    }
+    const fallback = this.#fallback ?? 'shim';
+    const isolated = fallback === 'isolated' || spec.seed % isolatedOneIn === 0;
+    const { ms, ...done } = await timed({
+      ...(isolated && { isolated }),
+      ...(fallback === 'shim' && { shim: true }),
+    });
+    this.#fallback = fallback;
+    // The user should know what the remedy would gain.
+    const plain = this.#isDue ? await timed({}).catch(() => undefined) : undefined;
+    if (this.#isDue) this.#postpone();
+    const cost: Fallback = { tests: 1, ms: plain ? ms : 0, plainMs: plain?.ms ?? 0 };
+    return { ...done, fallbacks: { [fallback]: cost } };
+  }
+
+  get #isDue(): boolean {
+    return this.#tests >= this.#dueAt;
+  }
+
+  #postpone(): void {
+    this.#dueAt = Math.min(sampling.factor * this.#tests, this.#tests + sampling.longest);
+  }
+
+  /** Undefined if the program does not start as an ordinary process. */
+  async #plain(run: (mode: Mode) => Promise<LoopRun>): Promise<LoopRun | undefined> {
+    const shared = await run({}).catch((error: unknown) => {
+      // The simulated runtime also loads TypeScript that Node does not.
+      if (
+        this.#tests === 1 &&
+        error instanceof SeedFailure &&
+        /exited at its start/.test(error.message)
+      )
+        return undefined;
+      throw error;
+    });
+    if (shared === undefined || !this.#needsComparison(shared.outcome)) return shared;
+    const { traceHash } = shared.outcome;
+    const isolated = await run({ isolated: true });
+    if (isolated.outcome.traceHash === traceHash) return shared;
+    // When a shared process exits, it takes the other nodes' effects with it, and any may be the cause.
+    if (hasCrash(shared) && hasCrash(isolated) && (await this.#repeats(isolated, run)))
+      return isolated;
+    this.#fallback = (await this.#repeats(isolated, run)) ? 'isolated' : 'shim';
+    this.#dueAt = this.#tests;
+    return undefined;
+  }
+
+  async #repeats({ outcome }: LoopRun, run: (mode: Mode) => Promise<LoopRun>): Promise<boolean> {
+    return (await run({ isolated: true })).outcome.traceHash === outcome.traceHash;
+  }
+
+  #needsComparison(outcome: SimulatedOutcome): boolean {
+    const { size } = this.#compared;
+    for (const { signature } of symptomsIn(outcome.verdict)) this.#compared.add(signature);
+    if (this.#compared.size > size) return true;
+    const isOverdue = this.#tests === 1 || this.#tests >= this.#dueAt + restartPatience;
+    if (!this.#isDue || !(isOverdue || hasRestart(outcome))) return false;
+    // The first test shows whether the program repeats at all.
+    if (this.#tests > 1 || hasRestart(outcome)) this.#postpone();
+    return true;
+  }
+}
+
+/** The result has the test as it ran. A mode that the user has chosen stays. */
+export async function runInLoop(spec: TestSpec, run: RunTest): Promise<LoopRun> {
+  const { isolated, shim } = spec.sim?.stepLoop ?? {};
+  if (isolated !== undefined || shim !== undefined) return { spec, outcome: await run(spec) };
+  const modes = states().get(spec.system) ?? new LoopModes();
+  states().set(spec.system, modes);
+  return modes.run(spec, run);
+}

@@ -1,0 +1,217 @@
+/** One test in the step loop: the usual interpreter, workload and schedule, on its timeline. */
+
+import type { LogEvent } from '#checkers/invariants/log-event';
+import type { World } from '#nemesis/world/world';
+import { BadInput, SeedFailure } from '#packages/core/errors';
+import { nodeTurns } from '../../sim/node-turns.ts';
+import type { NodeEnd } from '../../sim/process.ts';
+import { eventLogger } from '../../sim/runtime/kernel/event-logger.ts';
+import type { NodeEvent, Simulation } from '../../sim/runtime/kernel/simulation.ts';
+import { MessageCapture } from '../../sim/runtime/net/capture.ts';
+import type { SimLog } from '../../sim/runtime/node-log.ts';
+import { SimTimeline } from '../../sim/timeline.ts';
+import { TraceHash } from '../../sim/trace-hash.ts';
+import type { Stage } from '../../system-kind/stage.ts';
+import { type Stall, stallRemark } from '../../system-kind/stall.ts';
+import type { LoopCluster, LoopContext } from '../../system-kind/step-loop.ts';
+import { RunControl } from '../execute/control.ts';
+import { type Executed, execute } from '../execute/execute.ts';
+import type { OnProgress } from '../execute/perform.ts';
+import { LatestEvents, limitMsOf, timelineFrom } from '../execute/program-run.ts';
+import { ProgramFeatures } from '../programs/features.ts';
+import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
+import { eventSummary } from '../programs/protocol-events.ts';
+import { programEvents } from '../programs/triggers.ts';
+import { writeWorkerFiles } from '../programs/worker-files.ts';
+import { nodesOf } from '../spec/build-spec.ts';
+import { spareNames } from '../spec/spares.ts';
+import { PointObserver } from '../triggers/observer.ts';
+
+export interface LoopHost {
+  /** The runtime of the program, unless it is an ordinary process. */
+  readonly simulation?: Simulation;
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: OnProgress | undefined;
+}
+
+export class LoopTest {
+  readonly #job: ProgramJob;
+  readonly #host: LoopHost;
+  readonly #timeline = new SimTimeline(nodeTurns);
+  readonly #control: RunControl;
+  readonly #hash = new TraceHash();
+  readonly #triggers = programEvents((run) => this.#timeline.soon(() => void run()));
+  readonly #ends: NodeEnd[] = [];
+  readonly #logged = new LatestEvents();
+  readonly #lines = { samples: [] as string[], usage: [] as string[], log: [] as string[] };
+  readonly #capture: MessageCapture | undefined;
+  readonly #points: PointObserver | undefined;
+  readonly #features: ProgramFeatures | undefined;
+  readonly #cluster: LoopCluster;
+  #originNs = 0;
+  /** Why the test ends as soon as its history has begun. */
+  #stopReason: string | undefined;
+
+  constructor(job: ProgramJob, host: LoopHost, create: (context: LoopContext) => LoopCluster) {
+    const { spec } = job;
+    const [timeline, points] = [this.#timeline, job.findsPoints && new PointObserver(spec)];
+    this.#job = job;
+    this.#host = host;
+    this.#control = new RunControl(host.signal);
+    this.#capture = job.files && new MessageCapture();
+    this.#points = points || undefined;
+    const isUp = (node: string): boolean => !this.#cluster.down().includes(node);
+    const isOpen = (from: string, to: string): boolean => this.#cluster.isOpen(from, to);
+    this.#features = job.findsFeatures ? new ProgramFeatures({ isUp, isOpen }) : undefined;
+    this.#cluster = create({
+      spec,
+      nodes: nodesOf(spec),
+      spares: spareNames(spec),
+      timeline,
+      hash: this.#hash,
+      simulation: host.simulation,
+      reusesProcess: job.reusesProcess === true,
+      record: job.logsEvents ? eventLogger(timeline, this.#logged.add) : undefined,
+      capture: this.#capture,
+      onEvent: (event) => this.#onEvent(event),
+      onNodeEvent: (event) => this.#onNodeEvent(event),
+      onActivity: points
+        ? (node, what) => this.#isRecording && points.activity(node, what, this.#nowMs)
+        : undefined,
+      onEnd: (end) => this.#onEnd(end),
+      onStall: (stall) => this.#onStall(stall),
+      onBadInput: (error) => this.#control.fail(error),
+    });
+  }
+
+  get #isRecording(): boolean {
+    return this.#control.phase === 'recording';
+  }
+
+  get #nowMs(): number {
+    return (this.#timeline.nowNs() - this.#originNs) / 1e6;
+  }
+
+  /** Rejects with SeedFailure if the cluster does not start, or its program breaks the contract. */
+  async run(): Promise<ProgramRun> {
+    using cluster = this.#cluster;
+    const started = cluster.start().catch((error: unknown) => {
+      throw error instanceof BadInput ? new SeedFailure(error.message, { cause: error }) : error;
+    });
+    const executed = await this.#timeline.until(
+      started.then(() => this.#execute()),
+      limitMsOf(this.#job.spec) * 1e6,
+    );
+    return this.#summary(executed);
+  }
+
+  writeFiles(folder: string): void {
+    const logs = this.#logsAs((log) => log.stamped(this.#originNs));
+    writeWorkerFiles(folder, { ...this.#lines, logs, assertions: [] });
+    this.#cluster.system.writeFiles(folder, this.#originNs);
+  }
+
+  #execute(): Promise<Executed> {
+    const { spec, files } = this.#job;
+    const { samples, usage, log } = this.#lines;
+    const { system } = this.#cluster;
+    return execute(
+      spec,
+      { system, control: this.#control, open: () => this.#open() },
+      {
+        log: files && ((line) => log.push(`${line}\n`)),
+        onSamples: files && ((lines) => samples.push(lines)),
+        onUsage: files && ((lines) => usage.push(lines)),
+        onProgress: this.#host.onProgress,
+      },
+    );
+  }
+
+  #open(): Stage {
+    const { system } = this.#cluster;
+    const { sim, finalChecks } = this.#job.spec;
+    this.#originNs = this.#timeline.nowNs();
+    this.#cluster.beginFaults();
+    if (this.#stopReason !== undefined) this.#control.stop(this.#stopReason);
+    const timeline = timelineFrom(this.#timeline, this.#originNs);
+    const world: World = Object.create(system.world, { nowNs: { value: () => timeline.nowNs() } });
+    return {
+      system: { ...system, world },
+      timeline,
+      clock: timeline,
+      chooseCore: () => {
+        system.calm?.();
+        if (this.#job.skipsFinalPhase) this.#stop('the final phase is skipped');
+        return world.nodes;
+      },
+      watchEvents: this.#triggers.watchEvents,
+      outlastsScript: true,
+      isWaitingCostly: true,
+      isBrief: sim?.shortFinalPhase === true && finalChecks === undefined,
+    };
+  }
+
+  #stop(reason: string): void {
+    this.#stopReason ??= reason;
+    if (this.#isRecording) this.#timeline.soon(() => this.#control.stop(reason));
+  }
+
+  #onNodeEvent(event: NodeEvent): void {
+    if (!this.#isRecording) return;
+    const ms = this.#nowMs;
+    if (ms < this.#job.spec.time * 1000) this.#features?.add(event, ms);
+    if (event.source === 'log') this.#points?.line(event.node, event.text, ms);
+    this.#triggers.emit(event);
+  }
+
+  #onEvent(event: LogEvent): void {
+    const { node, ev, violation, isSecondary } = event;
+    if (!isSecondary) this.#onNodeEvent({ node, source: 'event', text: ev });
+    this.#features?.state.event(event);
+    if (violation && !this.#job.spec.sim?.continuesPast?.includes(violation.rule))
+      this.#stop('an invariant was violated');
+  }
+
+  #onEnd(end: NodeEnd): void {
+    const { node, error, timeNs } = end;
+    this.#ends.push(end);
+    this.#control.remark({ time: timeNs - this.#originNs, f: 'node-exit', node, error });
+    this.#stop('a node crashed');
+  }
+
+  #onStall({ fromNs, untilNs, ...stall }: Stall): void {
+    const since = (ns: number): number =>
+      this.#isRecording ? Math.max(0, ns - this.#originNs) : 0;
+    this.#control.remark(stallRemark({ ...stall, fromNs: since(fromNs), untilNs: since(untilNs) }));
+    this.#stop(stall.explanation);
+  }
+
+  #logsAs<T>(read: (log: SimLog) => T): Map<string, T> {
+    return new Map([...this.#cluster.logs()].map(([node, log]) => [node, read(log)]));
+  }
+
+  #summary(executed: Executed): ProgramRun {
+    const [cluster, originNs, points] = [this.#cluster, this.#originNs, this.#points];
+    this.#hash.number(executed.history.length);
+    return {
+      ...executed,
+      ...eventSummary(cluster.system, executed.history, originNs),
+      originNs,
+      endNs: this.#timeline.nowNs() - originNs,
+      traceHash: this.#hash.digest(),
+      counters: cluster.counters(),
+      ends: this.#ends.map((end) => ({ ...end, timeNs: Math.max(0, end.timeNs - originNs) })),
+      down: cluster.down(),
+      events: this.#logged.since(originNs),
+      captured: this.#capture,
+      logs: this.#logsAs((log) => log.text()),
+      logTimesMs: this.#logsAs((log) => log.lineTimesMs(originNs)),
+      startSteps: 0,
+      isNative: false,
+      lineDelays: 0,
+      removed: [],
+      ...(this.#features && { features: this.#features.found }),
+      ...(points && { occurrences: points.occurrences(executed.faults) }),
+    };
+  }
+}

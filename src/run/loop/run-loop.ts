@@ -1,0 +1,57 @@
+/** Runs a test of the step loop, with its program as an ordinary process or in a runtime. */
+
+import { BadInput } from '#packages/core/errors';
+import { prepareProcess } from '../../sim/runtime/launch.ts';
+import { LineCoverage } from '../../sim/runtime/native/coverage/line-coverage.ts';
+import { defaultSimOptions } from '../../sim/test-options.ts';
+import { programSimulatorOf } from '../../systems/index.ts';
+import { limitMsOf } from '../execute/program-run.ts';
+import { hostInputsOf } from '../programs/host-inputs.ts';
+import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
+import type { JobHost } from '../programs/program-test.ts';
+import { type LoopHost, LoopTest } from './loop-test.ts';
+
+const abortPollMs = 200;
+
+function loadCluster({ spec: { system } }: ProgramJob) {
+  const loop = programSimulatorOf(system)?.loop;
+  if (loop !== undefined) return loop.load();
+  throw new BadInput(
+    `the simulator option stepLoop is for stepped nodes, which ${system} does not have`,
+  );
+}
+
+/** In this thread. */
+export async function runLoop(job: ProgramJob, host: LoopHost): Promise<ProgramRun> {
+  const test = new LoopTest(job, host, await loadCluster(job));
+  const run = await test.run();
+  if (job.files) test.writeFiles(job.files.folder);
+  return run;
+}
+
+/** In a simulation worker, which has loaded the system. */
+export async function runLoopInRuntime(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
+  const { spec } = job;
+  const create = await loadCluster(job);
+  const [cwd, env] = [process.cwd(), { ...process.env }];
+  const options = { seed: spec.seed, environment: defaultSimOptions, limitMs: limitMsOf(spec) };
+  const { test, run, simulation, lines } = await host.runSimulation(options, async (simulation) => {
+    const interrupted = new AbortController();
+    prepareProcess(simulation.harness, cwd, { env });
+    simulation.nodeEnv = spec.env;
+    simulation.busyLoop = job.busyLoop;
+    setInterval(() => host.isAborted() && interrupted.abort(), abortPollMs);
+    const lines = job.coversLines ? new LineCoverage(simulation) : undefined;
+    const { onProgress } = host;
+    const test = new LoopTest(job, { simulation, signal: interrupted.signal, onProgress }, create);
+    return { test, run: await test.run(), simulation, lines };
+  });
+  if (job.files) test.writeFiles(job.files.folder);
+  const inputs = hostInputsOf(simulation);
+  return {
+    ...run,
+    isNative: simulation.nativeMachines.size > 0,
+    ...(inputs && { host: inputs }),
+    ...(lines && { source: lines.result() }),
+  };
+}

@@ -1,0 +1,61 @@
+/**
+ * Waits until every voter has applied what any has. A stuck follower shows nowhere else while the
+ * others form a quorum, and the check needs no outage, so every test can afford it.
+ */
+
+import { rolesOf } from '../spec/roles.ts';
+import { probeWrite, wait } from './node-probes.ts';
+import type { Recovery } from './recovery.ts';
+import { hasHigherPromise } from './replication.ts';
+
+/** In election timeouts. The waits grow from the first to the longest. */
+const waits = { first: 0.05, longest: 2 };
+
+/** Resolves with whether to go on. */
+export async function probeVoters(recovery: Recovery): Promise<boolean> {
+  const { core, run, patience } = recovery;
+  const { system } = run.stage;
+  const applied = system.appliedIndices?.();
+  if (!applied?.size) return true;
+  const voters = (): string[] =>
+    rolesOf(run.spec, system.world.nodes).voters.filter((node) => core.nodes.includes(node));
+  const indexOf = (node: string): number => applied.get(node) ?? -1;
+  const goal = Math.max(...voters().map(indexOf));
+  const fromNs = core.clock.nowNs();
+  for (const node of voters()) {
+    let [index, grewNs, timeouts] = [indexOf(node), fromNs, waits.first];
+    const isWaiting = (): boolean =>
+      indexOf(node) < goal && core.clock.nowNs() - grewNs < patience.recoveryTimeoutMs * 1e6;
+    for (; isWaiting() && voters().includes(node); timeouts *= 2) {
+      // A node may catch up only when it sees a later entry, or gets a request.
+      const isIdle = timeouts >= waits.longest;
+      if (isIdle) await core.learnMembers();
+      if (isIdle && (await excuseOf(recovery, node, voters(), goal))) break;
+      if (core.signal.aborted || (isIdle && !(await probeWrite(recovery, 'healed', node))))
+        return false;
+      await wait(recovery, Math.min(timeouts, waits.longest));
+      if (indexOf(node) > index) [index, grewNs] = [indexOf(node), core.clock.nowNs()];
+    }
+    if (!voters().includes(node)) continue;
+    const excuse = index < goal ? await excuseOf(recovery, node, voters(), goal) : undefined;
+    const time = { fromNs, untilNs: core.clock.nowNs() };
+    recovery.record({ kind: 'applied', node, index, goal, ...(excuse && { excuse }), ...time });
+    if (index < goal && excuse === undefined) return false;
+  }
+  return true;
+}
+
+/** Why a correct node may lag for ever. */
+async function excuseOf(
+  { run }: Recovery,
+  node: string,
+  voters: readonly string[],
+  goal: number,
+): Promise<string | undefined> {
+  const applied = run.stage.system.appliedIndices?.();
+  const ahead = voters.filter((one) => (applied?.get(one) ?? -1) >= goal);
+  if (ahead.length < 2) return 'only one node applied the last entry';
+  if (await hasHigherPromise(run, node, ahead))
+    return 'it has promised a higher ballot than the others';
+  return undefined;
+}

@@ -1,0 +1,25 @@
+/** Writes the event log of a run. */
+
+import type { LoggedEvent } from '#reports/trace/event-log';
+import type { SimTimeline } from '../../timeline.ts';
+
+/** The result is called when a message has been delivered. */
+export type RecordEvent = (
+  node: string,
+  kind: LoggedEvent['kind'],
+  text: string,
+  to?: string,
+  write?: number,
+) => () => void;
+
+export const eventLogger =
+  (timeline: SimTimeline, onEvent: (event: LoggedEvent) => void): RecordEvent =>
+  (node, kind, text, to, write) => {
+    const timeNs = timeline.nowNs();
+    const event: LoggedEvent = { timeNs, node, kind, text, ...(to && { to }) };
+    if (write !== undefined) event.write = write;
+    onEvent(event);
+    return () => {
+      event.latencyNs = timeline.nowNs() - timeNs;
+    };
+  };

@@ -1,0 +1,63 @@
+/**
+ * The step loop runs a system that does no I/O of its own, in the thread of the test. Its program
+ * is an ordinary process, and virtual time stands still while that handles the inputs of a step.
+ */
+
+import type { LogEvent } from '#checkers/invariants/log-event';
+import type { SimCounters } from '../sim/counters.ts';
+import type { NodeEnd } from '../sim/process.ts';
+import type { RecordEvent } from '../sim/runtime/kernel/event-logger.ts';
+import type { NodeEvent, Simulation } from '../sim/runtime/kernel/simulation.ts';
+import type { MessageCapture } from '../sim/runtime/net/capture.ts';
+import type { SimLog } from '../sim/runtime/node-log.ts';
+import type { SimTimeline } from '../sim/timeline.ts';
+import type { TraceHash } from '../sim/trace-hash.ts';
+import type { SimulatedSystem } from './simulated-system.ts';
+import type { TestSpec } from './spec.ts';
+import type { Stall } from './stall.ts';
+
+export interface LoopContext {
+  readonly spec: TestSpec;
+  readonly nodes: readonly string[];
+  readonly spares: readonly string[] | undefined;
+  readonly timeline: SimTimeline;
+  /** Gets the effects of the nodes. */
+  readonly hash: TraceHash;
+  /** The program runs in this runtime, whose time follows that of the loop. */
+  readonly simulation: Simulation | undefined;
+  /** Whether the program's process may be that of an earlier test. */
+  readonly reusesProcess: boolean;
+  /** Undefined unless people will read the run. */
+  readonly record: RecordEvent | undefined;
+  readonly capture: MessageCapture | undefined;
+  onEvent(event: LogEvent): void;
+  onNodeEvent(event: NodeEvent): void;
+  /** See `SimulatedContext`. */
+  readonly onActivity: ((node: string, what: string) => void) | undefined;
+  onEnd(end: NodeEnd): void;
+  /** The test cannot go on. */
+  onStall(stall: Stall): void;
+  onBadInput(error: Error): void;
+}
+
+export interface LoopCluster extends Disposable {
+  /** Starts the nodes. Resolves when an election begins, and rejects with BadInput if none does. */
+  start(): Promise<void>;
+  /** From now on the network, the disks and the steps are those of the test. */
+  beginFaults(): void;
+  readonly system: Omit<SimulatedSystem, 'nodes' | 'traffic' | typeof Symbol.asyncDispose>;
+  /** Of the nodes that have started. */
+  logs(): ReadonlyMap<string, SimLog>;
+  down(): readonly string[];
+  /** Whether messages pass in this direction. */
+  isOpen(from: string, to: string): boolean;
+  counters(): SimCounters;
+}
+
+export interface StepLoop {
+  /** Whether messages must be neither reordered nor duplicated. */
+  readonly needsFifo: boolean;
+  /** Whether a node can return after it was demoted, and after it was removed. */
+  readonly returns: { readonly demoted: boolean; readonly removed: boolean };
+  load(): Promise<(context: LoopContext) => LoopCluster>;
+}
