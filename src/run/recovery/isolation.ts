@@ -7,6 +7,7 @@ import { systems } from '../../systems/index.ts';
 import { streamIn } from '../spec/spec.ts';
 import { serviceRequests } from './node-probes.ts';
 import type { Recovery } from './recovery.ts';
+import { sendOn } from './retry.ts';
 
 /** The others append about ten entries meanwhile, so either log may end up the longer one. */
 const writes = { min: 2, max: 12 };
@@ -33,7 +34,7 @@ export async function isolate(
   const length = writes.min + random.below(writes.max - writes.min + 1);
   const connections = Array.from({ length }, () => core.connect(leader));
   try {
-    await Promise.all(connections.map((one) => one.call(write.request, electionTimeoutMs / 2)));
+    await Promise.all(connections.map((one) => sendOn(one, write, electionTimeoutMs / 2)));
   } finally {
     for (const connection of connections) connection.close();
   }

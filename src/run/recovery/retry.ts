@@ -13,6 +13,8 @@ export interface Probe {
    * "not the leader".
    */
   readonly reach?: 'own' | 'refused' | 'any';
+  /** Called before each attempt: a write may take effect, however its response is treated. */
+  readonly onSend?: () => void;
   /** Undefined if the outcome shows service. */
   readonly errorOf: (outcome: Outcome, sentTo: string) => string | undefined;
 }
@@ -30,12 +32,12 @@ export const plainProbe = (request: unknown): Probe => ({
 });
 
 /** The same probe, for which the response of another node does not count. */
-export const directly = ({ request, errorOf }: Probe): Probe => ({
-  request,
+export const directly = (probe: Probe): Probe => ({
+  ...probe,
   reach: 'own',
   errorOf: (outcome, sentTo) =>
     outcome.node === undefined
-      ? errorOf(outcome, sentTo)
+      ? probe.errorOf(outcome, sentTo)
       : (outcome.refusal ?? `redirected to ${outcome.node}`),
 });
 
@@ -52,18 +54,26 @@ export const once = (prober: Prober, opTimeoutMs = prober.patience.opTimeoutMs):
   patience: { opTimeoutMs, recoveryTimeoutMs: 0 },
 });
 
+/** The only way to send a probe's request. */
+export function sendOn(
+  connection: Connection<unknown>,
+  { request, onSend }: Probe,
+  timeoutMs: number,
+): Promise<Outcome> {
+  onSend?.();
+  return connection.call(request, timeoutMs);
+}
+
 /** Sends a probe to a node and, as long as they are not the leader, to the others. */
 function sender(core: Core, node: string) {
   const connections = new Map<string, Connection<unknown>>();
   return {
-    attempt: async (
-      { request, errorOf, reach }: Probe,
-      timeoutMs: number,
-    ): Promise<string | undefined> => {
+    attempt: async (probe: Probe, timeoutMs: number): Promise<string | undefined> => {
+      const { errorOf, reach } = probe;
       let error: string | undefined;
       for (const next of reach === 'own' ? [node] : new Set([node, ...core.nodes])) {
         const connection = getOrCreate(connections, next, () => core.connect(next));
-        const outcome = await connection.call(request, timeoutMs);
+        const outcome = await sendOn(connection, probe, timeoutMs);
         error = errorOf(outcome, next);
         if (error === undefined || core.signal.aborted) break;
         if (reach === 'refused' && (outcome.kind === 'fail' || outcome.node !== undefined))

@@ -117,8 +117,10 @@ export class WorkloadRequests {
     const op = 'invoke' in of ? invocationOf(of) : of;
     return {
       request: workload.call(op),
-      errorOf: (outcome) => {
+      onSend: () => {
         if (!isReadOnly(op)) this.#sent.push(op);
+      },
+      errorOf: (outcome) => {
         const completion = workload.completion(op, outcome);
         const isOptional = isUnsupportedCas({ ...completion, f: op.f });
         return isOptional || accepts(completion, outcome)
