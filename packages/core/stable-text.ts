@@ -67,6 +67,18 @@ function messageOf(line: string): string {
   return fields.map(([, text]) => text).join(': ') || line;
 }
 
+/** The source line that wrote a structured log line, as one field or as a file and a number. */
+function callerOf(line: string): string | undefined {
+  if (!line.startsWith('{')) return undefined;
+  const [, number] = /"(?:line|lineno|line_number)": ?(\d+)/.exec(line) ?? [];
+  const fields = line.matchAll(/"(?:caller|source|file|filename|pathname)": ?"([^"]*)"/g);
+  return [...fields].flatMap(([, text = '']) => sourcePlacesIn(`${text}:${number ?? ''}`))[0];
+}
+
+/** The signature as 0.8.0 wrote it. */
+export const withoutCaller = (signature: string): string =>
+  signature.replace(/ \(logged at \S+\)$/, '');
+
 /**
  * Text that a terminal prints unchanged, and that a file of known failures can hold: there, `#` and
  * `|` end a signature.
@@ -77,17 +89,19 @@ export const asLine = (text = ''): string => text.replace(/[\p{C}\ufffd\s#|]+/gu
  * One line, with `N` for every value. Source lines, error codes and error kinds tell bugs apart.
  */
 export function stableText(text: string): string {
-  const message = asLine(messageOf(text.slice(0, inputMax)))
+  const line = text.slice(0, inputMax);
+  const message = asLine(messageOf(line))
     .replace(/(?<=^|[ "'(=])(?:file:\/\/)?\/(?:[^ /"'()]+\/)+/g, '')
     .replace(/, left: .*, right: .*(?= \((?:\S+, in )?\S+:\d+\)$)/, '');
   const brief = withoutDump(message, (dump) => dump.match(errorFields) ?? []);
   const stable = (part: string) => outside(errorCode, part, (rest) => withoutValues(rest, isValue));
-  return outside(sourcePlace, brief, stable).trim();
+  const caller = messageOf(line) === line ? undefined : callerOf(line);
+  return outside(sourcePlace, brief, stable).trim() + (caller ? ` (logged at ${caller})` : '');
 }
 
 /** The signature as 0.4.0 wrote it: without error codes, error kinds and names with digits. */
 export function coarseSignature(signature: string): string {
-  const [, label, text] = /^(crash: |checker .+?: )(.*)$/.exec(signature) ?? [];
+  const [, label, text] = /^(crash: |checker .+?: )(.*)$/.exec(withoutCaller(signature)) ?? [];
   if (label === undefined || text === undefined) return signature;
   const brief = withoutDump(text, () => []);
   return label + outside(sourcePlace, brief, (part) => withoutValues(part, hasDigit));
@@ -97,7 +111,8 @@ export function coarseSignature(signature: string): string {
 export function isSameCrash(signature: string, recorded: string): boolean {
   const withoutLines = (text: string): string =>
     text.replace(/(?<=\.[a-z]+):\d+|(?<=\+)0x[\da-f]+$/g, '');
-  return [signature, coarseSignature(signature)].map(withoutLines).includes(withoutLines(recorded));
+  const forms = [signature, withoutCaller(signature), coarseSignature(signature)];
+  return forms.map(withoutLines).includes(withoutLines(recorded));
 }
 
 /** What the kernel, a shell or the simulator says about any crash. */

@@ -1,7 +1,7 @@
 /** Groups the failures of all nights by system and signature. */
 
 import { hash } from 'node:crypto';
-import { coarseSignature } from '#packages/core/stable-text';
+import { coarseSignature, withoutCaller } from '#packages/core/stable-text';
 import type { FindingState, StoredFinding } from '#reports/store/types';
 import { failureTitle } from '#reports/verdict/failure-title';
 import type { Failure, Indexed, Tested } from './indexed.ts';
@@ -23,7 +23,8 @@ function fingerprinter(): (system: string, failure: Failure) => string {
   const continued = new Set<string>();
   return (system, { by, name, signature }) => {
     const own = fingerprintOf(system, { by, name, signature });
-    const older = [signature && coarseSignature(signature), undefined]
+    const forms = signature ? [withoutCaller(signature), coarseSignature(signature)] : [];
+    const older = [...forms, undefined]
       .map((one) => fingerprintOf(system, { by, name, signature: one }))
       .find((one) => !assigned.has(own) && assigned.has(one) && !continued.has(one));
     if (older !== undefined) continued.add(older);

@@ -8,11 +8,23 @@ import { isRule } from '#reports/hunt/entries';
 const helperFile =
   /(?<![a-z])(?:assert|check|error|fatal|helper|invariant|logg|must|panic|util|option\.rs|result\.rs)/i;
 
+/** A log line's caller: a field of logfmt, the header of glog, or what follows zap's level. */
+const callers = [
+  / (?:caller|source|file)=(\S+)/,
+  /^crash: N (\S+)\] /,
+  /^crash: [N ]*(?:fatal|d?panic) (?:[\w.-]+ )?(\S+:\d+) /i,
+];
+
+function placeOf(signature: string): string | undefined {
+  const last = sourcePlacesIn(signature).at(-1);
+  if (last !== undefined && signature.endsWith(`${last})`)) return last;
+  return callers.flatMap((caller) => sourcePlacesIn(caller.exec(signature)?.[1] ?? ''))[0];
+}
+
 /** The place of a crash, whose message may vary; otherwise the signature. */
 export function bugOf(signature: string): string {
-  const place = signature.startsWith('crash:') ? sourcePlacesIn(signature).at(-1) : undefined;
-  const isItsPlace = place && signature.endsWith(`${place})`) && !helperFile.test(place);
-  return isItsPlace ? `crash at ${place}` : signature;
+  const place = signature.startsWith('crash:') ? placeOf(signature) : undefined;
+  return place !== undefined && !helperFile.test(place) ? `crash at ${place}` : signature;
 }
 
 const isOutage = (signature: string): boolean => /^liveness: .*-serves$/.test(signature);
@@ -23,12 +35,29 @@ const linearizability = 'checker linearizable: ';
  * Whether two vague signatures describe one symptom. An outage is named after the check that came
  * upon it, and an anomaly without a class may be of any.
  */
-export function isSameSymptom(...pair: readonly [string, string]): boolean {
+function isSameSymptom(...pair: readonly [string, string]): boolean {
   if (pair[0] === pair[1] || pair.every(isOutage)) return true;
   return (
     pair.includes(`${linearizability}nonlinearizable`) &&
     pair.every((one) => one.startsWith(linearizability))
   );
+}
+
+/** An anomaly of old data, under the name that the checkers of the history give it. */
+const inHistory = (signature: string): string =>
+  signature
+    .replace('checker old-data-survives: lost-write', 'checker lost-writes: lost-write')
+    .replace('checker old-data-survives: ', linearizability);
+
+/**
+ * Whether the first signature of a test describes a symptom of a saved failure. An anomaly that the
+ * reads of old data found may be any of the test's, since the history has several names for it.
+ */
+export function showsSame(saved: readonly string[], tried: readonly string[]): boolean {
+  const [known, shown] = [saved.map(inHistory), tried.map(inHistory)];
+  const [[main = ''], [first = '']] = [known, shown];
+  if (known.includes(first) || isSameSymptom(first, main)) return true;
+  return main !== saved[0] && first.startsWith('checker ') && shown.includes(main);
 }
 
 /** The name of the protocol rule, if the signature is that of one. */

@@ -53,18 +53,23 @@ class SimulatedFailure implements FailureSource {
     this.#options = options;
   }
 
-  async withoutFaults() {
-    const { shrinkBudgetMs, knownFailures } = this.#options;
-    const { failure, origin } = this.original;
-    // Where runs are cheap, shrinking tells as soon.
-    if (!this.#found && shrinkBudgetMs > 0) return undefined;
-    this.#faultless = await withoutFaults(
+  /** Undefined unless it fails in the same way. */
+  runWithoutFaults(): Promise<Run<SimulatedOutcome> | undefined> {
+    const { knownFailures } = this.#options;
+    return withoutFaults(
       this.original,
-      this.#found ? shownMsOf(this.#found.outcome, failure.by) : Infinity,
+      this.#found ? shownMsOf(this.#found.outcome, this.original.failure.by) : Infinity,
       (spec, options) => this.#workers.call('runCandidate', spec, { ...options, knownFailures }),
     ).catch((error: unknown) =>
       error instanceof HarnessFailure ? undefined : ignoreInterruption(error),
     );
+  }
+
+  async withoutFaults() {
+    const { origin } = this.original;
+    // Where runs are cheap, shrinking tells as soon.
+    if (!this.#found && this.#options.shrinkBudgetMs > 0) return undefined;
+    this.#faultless = await this.runWithoutFaults();
     if (this.#faultless === undefined) return undefined;
     this.#repro = this.#completed(reproOf(this.#faultless, { ...origin, tried: 1 }));
     const signatures = newSymptoms(this.#faultless.outcome.verdict).map((one) => one.signature);
@@ -126,6 +131,16 @@ class SimulatedFailure implements FailureSource {
     const origin = { ...this.original.origin, tried: repro.origin.tried };
     return this.#found ? withOrigin({ ...repro, origin }, this.#found, origin.seed) : repro;
   }
+}
+
+export async function failsWithoutFaults(
+  attempt: Attempt<SimulatedOutcome>,
+  signature: string,
+  workers: Workers,
+  limits: Limits,
+): Promise<boolean> {
+  const options = { ...limits, signature, onRun: () => undefined, startsAnew: false };
+  return (await new SimulatedFailure(attempt, workers, options).runWithoutFaults()) !== undefined;
 }
 
 /** The failure is verified in a fresh simulation process, unless every run `startsAnew`. */

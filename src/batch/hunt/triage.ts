@@ -1,9 +1,11 @@
 /**
  * Decides which failed tests get a repro, and when each is shrunk. Tests that first violate the
  * same rule, or crash at the same place, are one failure. Many bugs can cause one anomaly or stall,
- * so that is another failure if it shows without any fault like those that its repro needs.
+ * so that is another failure if it shows without any fault like those that its repro needs, or in
+ * another workload and only under faults, if its repro needs none.
  */
 
+import { getOrCreate } from '#packages/core/maps';
 import { isRule, isVague, needsFaults } from '#reports/hunt/entries';
 import { hasAll, signaturesOf } from '../formats/hunt-coverage.ts';
 import { type HuntCounts, type HuntFailure, noCounts } from '../formats/hunt-result.ts';
@@ -14,8 +16,8 @@ import {
   bugOf,
   causeBeyond,
   familiesOf,
-  isSameSymptom,
   protocolRuleOf,
+  showsSame,
   wrongStepBehind,
 } from './grouping.ts';
 import { newSymptoms } from './known/match.ts';
@@ -25,6 +27,8 @@ import type { SavedFailure, SaveRequest } from './repro/save-failure.ts';
 export interface FailureKeeper {
   /** Saves one of the test's failures. */
   save(attempt: Attempt, request: SaveRequest): SavedFailure;
+  /** Whether the test also shows this failure without its faults. If omitted, that is unknown. */
+  failsWithoutFaults?(attempt: Attempt, signature: string): Promise<boolean>;
   /** Deletes the files of its run. */
   discard?(attempt: Attempt): void;
 }
@@ -87,6 +91,8 @@ export class Triage {
   readonly #deferred: Later[] = [];
   /** By signature and fault kinds. */
   readonly #doubtful = new Map<string, Later>();
+  /** By workload, signature and fault families. */
+  readonly #needingFaults = new Map<string, Promise<boolean>>();
   readonly recurrences = new Recurrences();
   shrinking = 0;
 
@@ -122,7 +128,11 @@ export class Triage {
     const [first, ...others] = this.#signaturesOf(tried);
     if (first === undefined || this.isFull) return undefined;
     const kinds = kindsOf(tried);
-    const alike = this.#alike(first, tried);
+    const needsItsFaults =
+      this.#isLikeFaultless(first, tried) && (await this.#needsItsFaults(first, tried));
+    // Other workers may have saved failures meanwhile.
+    if (this.isFull) return undefined;
+    const alike = this.#alike(first, tried, needsItsFaults);
     if (alike.length === 0) return this.#save(tried, first, this.#searchesFirst());
     const isNew = (one: string): boolean =>
       !isRule(first) && !needsFaults(one) && !seen.map(bugOf).includes(bugOf(one));
@@ -158,7 +168,7 @@ export class Triage {
   }
 
   /** The saved failures that may have the same bug. */
-  #alike(signature: string, tried: Attempt): HuntFailure[] {
+  #alike(signature: string, tried: Attempt, needsItsFaults = false): HuntFailure[] {
     const families = familiesOf(kindsOf(tried));
     const { workload } = tried.facts;
     return [...this.#saved.values()].filter(({ seed, signatures = [], faultKinds = [] }) => {
@@ -169,10 +179,26 @@ export class Triage {
       const isRenamed =
         (this.#workloads.get(seed) ?? workload) !== workload &&
         [signature, signatures[0]].every((one) => one?.startsWith('checker '));
-      const isShown =
-        signatures.includes(signature) || isSameSymptom(signature, signatures[0] ?? '');
-      return (isRenamed || isShown) && (faultKinds.length === 0 || sharesFault);
+      const isShown = showsSame(signatures, [signature, ...newSignaturesOf(tried)]);
+      if (faultKinds.length === 0) return isShown || (isRenamed && !needsItsFaults);
+      return (isRenamed || isShown) && sharesFault;
     });
+  }
+
+  /** Whether it resembles a failure only if it needs none of its faults. */
+  #isLikeFaultless(signature: string, tried: Attempt): boolean {
+    const isAlike = (needsItsFaults: boolean): boolean =>
+      this.#alike(signature, tried, needsItsFaults).length > 0;
+    return kindsOf(tried).length > 0 && isAlike(false) && !isAlike(true);
+  }
+
+  /** One run decides for all similar tests, because a failure without faults ends most of them. */
+  #needsItsFaults(signature: string, tried: Attempt): Promise<boolean> {
+    const families = new Set(familiesOf(kindsOf(tried)));
+    const key = [tried.facts.workload, signature, ...families].join('\n');
+    const { world } = this.#options;
+    const decide = async () => (await world.failsWithoutFaults?.(tried, signature)) !== true;
+    return getOrCreate(this.#needingFaults, key, decide);
   }
 
   #keepForLater(tried: Attempt, signature: string): HuntCounts | undefined {
@@ -180,7 +206,9 @@ export class Triage {
     const key = [signature, ...kinds].join('\n');
     if (this.#doubtful.has(key) || this.#doubtful.size >= doubtfulMax) return undefined;
     const run = async (): Promise<HuntCounts> => {
-      const isNew = !this.isFull && this.#alike(signature, tried).length === 0;
+      const needsItsFaults =
+        this.#isLikeFaultless(signature, tried) && (await this.#needsItsFaults(signature, tried));
+      const isNew = !this.isFull && this.#alike(signature, tried, needsItsFaults).length === 0;
       if (isNew) return this.#save(tried, signature, false);
       this.#options.world.discard?.(tried);
       return noCounts;

@@ -135,6 +135,15 @@ describe('known failures', () => {
     }
   });
 
+  it('tell JSON log lines apart by their caller, and still match as 0.8.0 wrote them', async () => {
+    const at = (file) =>
+      crashSignature(`{"level":"fatal","caller":"raft/${file}:7","msg":"E1001"}`);
+    const [a, b] = [at('log.go'), at('node.go')];
+    assert.equal(a, 'crash: E1001 (logged at log.go:7)');
+    assert.deepEqual([await mutes('crash: E1001', a), await mutes(b, a)], [true, false]);
+    assert.deepEqual([isSameCrash(a, 'crash: E1001'), isSameCrash(a, b)], [true, false]);
+  });
+
   it('tell crashes of a binary without symbols apart by their addresses', async () => {
     const at = (offset) => crashSignature(`fatal signal SIGSEGV in thread "kv" at kv+${offset}`);
     for (const offset of ['0x1214', '0x1250', 'N'])

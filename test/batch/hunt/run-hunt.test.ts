@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
+import { stableText } from '#packages/core/stable-text';
 import { huntSummary } from '#reports/hunt/console';
 import { type HuntResult, huntExitCode, merge } from '#src/batch/formats/hunt-result';
 import type { Attempt } from '#src/batch/hunt/attempt';
@@ -264,6 +265,57 @@ describe('a hunt', () => {
     ];
     const verdicts = [undefined, ...crashes.map((one) => showing(`crash: ${one}`))];
     assert.deepEqual(await seedsOf(world(undefined, verdicts)), [1, 3, 4, 5]);
+  });
+
+  it('groups fatal log lines by their caller', async () => {
+    for (const lineOf of [
+      (text, n) =>
+        `{"level":"fatal","caller":"raft/log.go:${n}","msg":"${text}","error":"${text}"}`,
+      (text, n) => `{"level":"FATAL","source":{"file":"/src/log.go","line":${n}},"msg":"${text}"}`,
+      (text, n) => `{"level":"fatal","message":"${text}","filename":"log.rs","line_number":${n}}`,
+      (text, n) => `ts=2024-05-01T10:00:00Z level=fatal caller=log.go:${n} msg="${text}"`,
+      (text, n) => `F0501 10:00:00.000001    4242 log.go:${n}] ${text}`,
+      (text, n) => `2024-05-01T10:00:00.000Z\tFATAL\traft/log.go:${n}\t${text}`,
+    ]) {
+      const lines = [lineOf('no term', 61), lineOf('no entry', 61), lineOf('no entry', 70)];
+      const verdicts = [undefined, ...lines.map((one) => showing(`crash: ${stableText(one)}`))];
+      assert.deepEqual(await seedsOf(world(undefined, verdicts)), [1, 3], lines[0]);
+    }
+  });
+
+  it('lists an anomaly once, whether the history or the reads of old data show it', async () => {
+    const [stale, lost] = ['checker linearizable: stale-read', 'checker lost-writes: lost-write'];
+    const [oldStale, oldLost] = ['stale-read', 'lost-write'].map(
+      (name) => `checker old-data-survives: ${name}`,
+    );
+    for (const [first, second, seeds] of [
+      [[stale, lost], [oldLost], [1]],
+      [[oldLost], [stale, lost], [1]],
+      [[oldStale], [stale], [1]],
+      [['checker linearizable: nonlinearizable'], [oldStale], [1]],
+      [[stale], [oldLost], [1, 2]],
+    ]) {
+      const verdicts = { 1: showing(...first), 2: showing(...second) };
+      assert.deepEqual(await seedsOf(world(undefined, verdicts)), seeds, String([first, second]));
+    }
+  });
+
+  it('lists the anomaly of another workload beside one without faults, if it needs a fault', async () => {
+    const inWorkload = (workload) => ({ ...under('kill', `checker ${workload}: a`), workload });
+    const verdicts = [
+      undefined,
+      { ...inWorkload('counter'), faults: {} },
+      ...['bank', 'bank', 'register', 'register'].map(inWorkload),
+    ];
+    const rerun = [];
+    const failsWithoutFaults = async ({ seed, facts }) => {
+      rerun.push(seed);
+      return facts.workload === 'bank';
+    };
+    assert.deepEqual(await seedsOf({ ...world(undefined, verdicts), failsWithoutFaults }), [1, 4]);
+    assert.deepEqual(rerun, [2, 4]);
+    // A real hunt cannot tell.
+    assert.deepEqual(await seedsOf(world(undefined, verdicts)), [1, 2]);
   });
 
   it('lists an outage once, and no anomaly without a class beside one that has it', async () => {

@@ -2,7 +2,7 @@
 
 import { logsInFolder } from '#checkers/log-pattern';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
-import { coarseSignature, isAnonymousCrash } from '#packages/core/stable-text';
+import { coarseSignature, isAnonymousCrash, withoutCaller } from '#packages/core/stable-text';
 import { eventsInHistory } from '#reports/run/history-events';
 import type { FinishedRun } from '../../../run/analyze/check.ts';
 import { failedWith } from '../../../run/analyze/signature.ts';
@@ -97,9 +97,8 @@ export const namesCause = ({ conditions }: KnownFailure): boolean =>
 
 async function mutes(entry: KnownFailure, symptom: Symptom, run: Run): Promise<boolean> {
   const { signature, formerSignature = signature } = symptom;
-  const forms = [signature, formerSignature, coarseSignature(formerSignature)].filter(
-    (one) => namesCause(entry) || !isAnonymousCrash(one),
-  );
+  const older = [formerSignature, withoutCaller(formerSignature), coarseSignature(formerSignature)];
+  const forms = [signature, ...older].filter((one) => namesCause(entry) || !isAnonymousCrash(one));
   if (!forms.some((one) => fits(entry.signature, one))) return false;
   for (const [name, pattern] of entry.conditions) {
     if (!(await holds[name](run, pattern))) return false;
