@@ -7,7 +7,7 @@ export type Purpose =
   | 'counter'
   /** The key gets only appends and reads, and the result of an append is unused. */
   | 'list'
-  /** A write of "" that no compare-and-set will expect. */
+  /** A write of "", or of null in its place, that no compare-and-set will expect. */
   | 'empty-value'
   /** Any response shows that a lock service works. */
   | 'lock-probe'

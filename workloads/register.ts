@@ -19,6 +19,7 @@ import type { Completion, Invocation, Operation } from '#packages/core/history/o
 import { fraction, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { durability, readOfKey } from './durability.ts';
+import { emptyValueErrors } from './empty-value.ts';
 import { fractionOption } from './key-options.ts';
 import {
   completing,
@@ -78,6 +79,8 @@ interface KeyState {
   readonly seen: number | null;
   /** A key gets the empty value once, so that it too identifies its writer. */
   readonly hadEmptyValue?: boolean;
+  /** The write of null that replaces an empty value which reads would take for a missing key. */
+  readonly nullWrite?: 'due' | 'invoked' | undefined;
 }
 
 /** No key ever holds this value. */
@@ -87,14 +90,18 @@ const neverWritten = -1;
  * Two in three updates are writes, and the rest compare-and-sets. One in eight of those expects a
  * value that was never written, and must fail.
  */
-function drawUpdate(random: Random, { nextValue, seen }: KeyState, hasCas: boolean): Invocation {
-  if (!hasCas || random.below(3) < 2) return { f: 'write', value: nextValue };
+function drawUpdate(random: Random, state: KeyState, hasCas: boolean): Invocation {
+  const { nextValue, seen, nullWrite } = state;
+  // Unlike its reads, a server's compare-and-set may tell the empty value from a missing key.
+  const isAmbiguous = seen === null && nullWrite !== undefined;
+  if (!hasCas || isAmbiguous || random.below(3) < 2) return { f: 'write', value: nextValue };
   return { f: 'cas', value: [random.below(8) === 0 ? neverWritten : seen, nextValue] };
 }
 
 /** A delete or an empty value, each for one in eight updates of a key that was written before. */
 function drawErasure(random: Random, state: KeyState, options: Options): Invocation | undefined {
   if (state.nextValue === 0) return undefined;
+  if (state.nullWrite === 'due') return { f: 'write', value: null };
   if (options.delete && random.below(8) === 0) return { f: 'delete', value: null };
   const isEmpty = options.emptyValues && !state.hadEmptyValue && random.below(8) === 0;
   return isEmpty ? { f: 'write', value: '' } : undefined;
@@ -103,9 +110,13 @@ function drawErasure(random: Random, state: KeyState, options: Options): Invocat
 /** Keys with a longer life are never retired early: the system may be a single register. */
 const ordinaryLifetimeMax = 600;
 
+/** Whether a successful operation has sent the empty value. */
+export const writesEmptyValue = ({ f, value }: Invocation): boolean =>
+  f === 'write' && (value === '' || value === null);
+
 /** Half of the erasures retire their key, because the next write would hide their loss. */
-const retiresKey = ({ f, value }: Operation, state: KeyState, options: Options): boolean =>
-  (f === 'delete' || (f === 'write' && value === '')) &&
+const retiresKey = (op: Operation, state: KeyState, options: Options): boolean =>
+  (op.f === 'delete' || writesEmptyValue(op)) &&
   state.nextValue % 2 === 0 &&
   options.operationsPerKey <= ordinaryLifetimeMax;
 
@@ -117,7 +128,10 @@ function seenIn(op: Operation): number | null | undefined {
 }
 
 /** Some threads only read, so that reads continue on an isolated node where updates block. */
-const planOf = (options: Options, concurrency: number): ObjectPlan<KeyState> => ({
+const planOf = (
+  options: Options,
+  { concurrency, consistencyModels }: WorkloadSettings,
+): ObjectPlan<KeyState> => ({
   prefix: 'k',
   fresh: { nextValue: 0, seen: null },
   draw(random, state, thread) {
@@ -129,9 +143,13 @@ const planOf = (options: Options, concurrency: number): ObjectPlan<KeyState> => 
     if (isReading) return { op: { f: 'read', value: null }, state };
     const op = drawErasure(random, state, options) ?? drawUpdate(random, state, cas !== false);
     const hadEmptyValue = state.hadEmptyValue || op.value === '';
-    return { op, state: { nextValue: state.nextValue + 1, seen: state.seen, hadEmptyValue } };
+    const nullWrite = state.nullWrite && 'invoked';
+    const { nextValue, seen } = state;
+    return { op, state: { nextValue: nextValue + 1, seen, hadEmptyValue, nullWrite } };
   },
   learn(state, event) {
+    if (event.error === emptyValueErrors.readsAsMissing && canCheckDeletes(consistencyModels))
+      return { ...state, nullWrite: 'due' };
     if (event.type !== 'ok') return state;
     if (retiresKey(event, state, options)) return 'retired';
     const seen = seenIn(event);
@@ -146,7 +164,7 @@ export function registerCall(op: Invocation): Call {
       return { f: 'read', key };
     case 'write': {
       const write = { f: 'write', key, value: op.value } as const;
-      return op.value === '' ? withPurpose('empty-value', write) : write;
+      return writesEmptyValue(op) ? withPurpose('empty-value', write) : write;
     }
     case 'delete':
       return { f: 'delete', key };
@@ -216,10 +234,11 @@ const contendedUpdates = 12;
  */
 function eventualParts(
   options: Options,
-  { concurrency, nodes, nodesWithClients }: WorkloadSettings,
+  settings: WorkloadSettings,
 ): Required<Pick<Workload, 'claim' | 'generator' | 'finalReads' | 'checkers'>> {
   const modelOptions = pickModelOptions<RegisterOptions>('register', model.options, options);
-  const plan = planOf(options, concurrency);
+  const { concurrency, nodes, nodesWithClients } = settings;
+  const plan = planOf(options, settings);
   const learn: typeof plan.learn = (state, event, thread) => {
     const updates =
       Number(String(event.key).slice(plan.prefix.length)) % 4 === 3 ? contendedUpdates : 1;
@@ -282,7 +301,7 @@ export const register: WorkloadKind<Options> = {
     operationsPerKey: { min: 60, max: 3000, scales: 'lifetime' },
   },
   create(options, settings): Workload {
-    const { concurrency, consistencyModels } = settings;
+    const { consistencyModels } = settings;
     if (options.delete && !canCheckDeletes(consistencyModels)) {
       throw new BadInput(
         `deletes cannot be checked under ${consistencyModels?.join(', ')}; allowed: linearizable, eventual`,
@@ -295,7 +314,7 @@ export const register: WorkloadKind<Options> = {
     return {
       name: 'register',
       claim,
-      generator: keyedGenerator(planOf(options, concurrency), options),
+      generator: keyedGenerator(planOf(options, settings), options),
       probe: readOfKey('k0'),
       repeatableWrites: options.delete ? ['write', 'cas', 'delete'] : ['write', 'cas'],
       finalOperations: (history) => newestKeys(history, options.activeKeys).map(readOfKey),

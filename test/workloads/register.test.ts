@@ -4,7 +4,9 @@ import type { Outcome } from '#packages/core/client/connection';
 import { clients, limit } from '#packages/core/generator/index';
 import { type Answer, imperfect, perfect, simulate } from '#packages/core/generator/simulate';
 import type { Invocation } from '#packages/core/history/operation';
+import { emptyValueErrors } from '#workloads/empty-value';
 import { register } from '#workloads/register';
+import { run } from '../run/support.ts';
 
 const settings = { concurrency: 10, nodes: ['n1', 'n2', 'n3'] };
 const workload = (options: object = {}) =>
@@ -41,6 +43,26 @@ describe('the register workload', () => {
       }),
       { numRuns: 20 },
     );
+  });
+
+  it('writes null where an empty value reads as missing, and then expects no null', async () => {
+    const error = emptyValueErrors.readsAsMissing;
+    const { generator } = workload({ emptyValues: true, delete: true });
+    const { history } = await run(
+      limit(3000, clients(generator)),
+      ({ value }) => ({
+        afterMs: 1,
+        completion: value === '' ? { type: 'fail', value, error } : { type: 'ok', value },
+      }),
+      { concurrency: 10 },
+    );
+    const all = history.filter(({ type }) => type === 'invoke');
+    const afterNull = [...Map.groupBy(all, ({ key }) => key).values()].flatMap((own) => {
+      const at = own.findIndex(({ f, value }) => f === 'write' && value === null);
+      return at < 0 ? [] : own.slice(at);
+    });
+    assert.ok(afterNull.length > 100);
+    assert.ok(afterNull.every(({ f, value }) => f !== 'cas' || value[0] !== null));
   });
 
   it('respects activeKeys and operationsPerKey', () => {

@@ -71,7 +71,8 @@ function requestFor(call: Call, described: DescribedClient, keys: KeysOf) {
         .update(call.key, call.value)
         .then(unusedResult, indeterminateIfPadded(call.value));
   if (write && purpose === 'empty-value' && call.f === 'write')
-    return () => keys('write').writeEmpty(call.key, described.delete).catch(indeterminate);
+    return () =>
+      keys('write').writeEmpty(call.key, call.value, described.delete).catch(indeterminate);
   return undefined;
 }
 

@@ -180,7 +180,7 @@ export class Exchange {
   async read(
     requests: KeyRequests,
     key: string,
-    mayBeEmpty = this.#seen.emptyText === '',
+    mayBeEmpty = this.#seen.emptyForm === 'bytes',
   ): Promise<Reply> {
     const { read } = requests;
     const values = this.#values({ key });

@@ -4,11 +4,12 @@
  * key, whose value is known, until the ambiguity has been resolved once.
  */
 
-import { Mistake, UnexplainedResponse } from '../mistakes.ts';
+import { emptyValueErrors } from '#workloads/empty-value';
+import { Inapplicable, Mistake, UnexplainedResponse } from '../mistakes.ts';
 import { filters } from '../template.ts';
 import { hasPlaceholder } from './check.ts';
 import { type Exchange, isTyped, type KeyRequests, type Reply, typeOf } from './exchange.ts';
-import { type Observations, unexplained } from './observations.ts';
+import { type EmptyForm, type Observations, unexplained } from './observations.ts';
 import { excerpt, type Response } from './responses.ts';
 import { type ClientRequest, type DescribedClient, resultFields } from './schema.ts';
 
@@ -34,10 +35,10 @@ function ignoreTransient(error: unknown): 'failed' {
 }
 
 /** Whether a write stays well-formed without a value, unlike one in a URL or in JSON text. */
-function mayBeRaw({ read, update: { body, send } }: KeyRequests): boolean {
+function mayBeRaw({ update: { body, send } }: KeyRequests): boolean {
   const isEmbedded =
     typeof body === 'string' && body !== '{value}' && /\{value(\|raw)?\}/.test(body);
-  return !isTyped(read) && !isEmbedded && hasPlaceholder([body, send], 'value');
+  return !isEmbedded && hasPlaceholder([body, send], 'value');
 }
 
 /** `ifMissing` inherits the rules of its cas. */
@@ -70,36 +71,50 @@ export class Keys {
     this.last = await this.#exchange.delete(request, key);
   }
 
-  /** Sends no bytes at all if reads can tell that from a missing key, and otherwise `""`. */
-  async writeEmpty(key: string, deletion: ClientRequest | undefined): Promise<null> {
-    if (this.#seen.emptyText === undefined) {
-      const isRaw = mayBeRaw(this.#requests) && (await this.#storesNoBytes(key, deletion));
-      this.#seen.emptyText ??= isRaw ? '' : '""';
-    }
-    const text = this.#seen.emptyText;
-    this.last = (await this.#exchange.update(this.#requests, key, '', { text })).response;
+  /** `value` is what reads must return afterwards: "", or null. */
+  async writeEmpty(
+    key: string,
+    value: unknown,
+    deletion: ClientRequest | undefined,
+  ): Promise<null> {
+    const found = this.#seen.emptyForm ?? (await this.#findEmptyForm(key, deletion));
+    // Another client may have found out meanwhile.
+    this.#seen.emptyForm ??= found;
+    const form = this.#seen.emptyForm;
+    if (value === null && form !== 'missing') return this.update(key, null).then(() => null);
+    if (form === 'unsendable') throw new Inapplicable(emptyValueErrors.unsendable);
+    if (form === 'missing' && value !== null)
+      throw new Inapplicable(emptyValueErrors.readsAsMissing);
+    const text = form === 'json' ? '""' : '';
+    this.last = (await this.#exchange.update(this.#requests, key, value, { text })).response;
     return null;
   }
 
-  async #storesNoBytes(beside: string, deletion: ClientRequest | undefined): Promise<boolean> {
+  async #findEmptyForm(beside: string, deletion: ClientRequest | undefined): Promise<EmptyForm> {
+    if (isTyped(this.#requests.read)) return 'json';
     const key = this.#seen.probeKey(beside);
     const read = () => this.#exchange.read(this.#requests, key, true);
-    if ((await read()).value !== null) return false;
+    const missing = (await read()).value;
     // A server that parses values, and so may crash on no bytes, does not preserve this escape.
     const escaped = '"\\u0061"';
     await this.#exchange.update(this.#requests, key, 'a', { text: escaped });
-    if (!mentions((await read()).response, escaped)) return false;
+    const { value, response } = await read();
+    if (value !== 'a') throw new Inapplicable(emptyValueErrors.unverified);
+    if (!mentions(response, escaped)) return 'json';
+    if (!mayBeRaw(this.#requests)) return 'unsendable';
     try {
       await this.#exchange.update(this.#requests, key, '', { text: '' });
-      // The former value means that the write was lost, which the workload should see.
-      if (!['', 'a'].includes((await read()).value as string)) return false;
     } catch (error) {
-      this.#seen.emptyText ??= '""';
+      this.#seen.emptyForm ??= 'unsendable';
       throw error;
     }
-    if (deletion === undefined) return true;
+    const stored = (await read()).value;
+    // The former value means that the write was lost, which the workload should see.
+    if (stored !== null && stored !== '' && stored !== 'a') return 'unsendable';
+    if (missing === '' || stored === null) return 'missing';
+    if (deletion === undefined) return 'bytes';
     await this.#exchange.delete(deletion, key);
-    return (await read()).value === null;
+    return (await read()).value === null ? 'bytes' : 'missing';
   }
 
   #read(key: string): Promise<Reply> {

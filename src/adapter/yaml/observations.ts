@@ -25,6 +25,16 @@ export const unexplained = (
  */
 const persistent = { count: 10, ms: 3000 };
 
+/**
+ * How the server takes the empty value.
+ *
+ * - `bytes`: as no bytes at all.
+ * - `missing`: the same, but it then reads like a missing key.
+ * - `json`: as `""`, which it parses.
+ * - `unsendable`: it would store the quotes, and a request without them is malformed or rejected.
+ */
+export type EmptyForm = 'bytes' | 'missing' | 'json' | 'unsendable';
+
 export class Observations {
   /** The operations whose `field` some response has had. */
   readonly fields = new Set<Operation>();
@@ -41,8 +51,8 @@ export class Observations {
    * needs several operations to show that.
    */
   missingErrors = 0;
-  /** How the empty value is sent, once that is known: as no bytes at all, or as JSON. */
-  emptyText: '' | '""' | undefined;
+  /** Undefined until the first write of the empty value has found out. */
+  emptyForm: EmptyForm | undefined;
   /** The grants of a lock without fencing tokens. */
   grants = 0;
   #probes = 0;

@@ -7,6 +7,7 @@ import { type Pair, pairs } from '#packages/core/history/pairs';
 import { isRefusal } from '#packages/core/history/refusal';
 import { getOrCreate } from '#packages/core/maps';
 import { isReadOnly } from '#packages/core/metrics/read-only';
+import { isDeclinedEmptyValue } from '#workloads/empty-value';
 import type { Workload } from '#workloads/workload';
 
 /** Consecutive failures of like operations, without a later success. */
@@ -74,7 +75,7 @@ export function failingOperations(
     ({ invoke, completion }) =>
       repeatableWrites.includes(invoke.f) &&
       !isReadOnly(invoke) &&
-      !(completion && isNoOp(completion)),
+      !(completion && (isNoOp(completion) || isDeclinedEmptyValue(completion.error))),
   );
   const byKey = streaksIn(writes, writtenKeys).filter(({ count }) => count >= fewestFailures.ofKey);
   // If keys are written once, none has a streak. An earlier key says nothing about new ones.

@@ -8,7 +8,9 @@ import { keyValueInvoker } from '#src/adapter/kv/invoker';
 import { canServe } from '#src/adapter/kv/requests';
 import { UnexplainedResponse } from '#src/adapter/mistakes';
 import { workloadsFor } from '#src/run/spec/abilities';
+import { emptyValueErrors } from '#workloads/empty-value';
 import { withPurpose } from '#workloads/purpose';
+import { registerCall } from '#workloads/register';
 import { atOf, testServers } from './yaml-support.ts';
 
 const key = 'k';
@@ -54,20 +56,48 @@ describe('a YAML client', () => {
     assert.equal(await last(write, remove, remove, read), null);
   });
 
+  const deleting = { ...plain, delete: { DELETE: '/{key}' } };
+  const parsed = (text) => JSON.stringify(JSON.parse(text));
+
   for (const [server, handlers, stored, result] of [
     ['stores bytes', {}, '', ''],
-    ['parses JSON', { PUT: (_, body) => [200, '', JSON.stringify(JSON.parse(body))] }, '""', ''],
-    ['returns no bytes for a missing key', { GET: (text) => [200, text] }, '""', ''],
-    ['takes no bytes for a delete', { PUT: (_, body) => [200, '', body || undefined] }, '""', ''],
-    ['keeps empty tombstones', { DELETE: () => [200, '', ''] }, '""', ''],
+    ['parses JSON', { PUT: (_, body) => [200, '', parsed(body)] }, '""', ''],
     ['drops it', { PUT: (text, body) => [200, '', body || text] }, '1', 1],
   ] as const) {
     it(`writes the empty value to a server that ${server}`, async () => {
-      const { last, table } = await open({ ...plain, delete: { DELETE: '/{key}' } }, handlers);
+      const { last, table } = await open(deleting, handlers);
       assert.equal(await last(write, empty, read), result);
       assert.equal(table.get('/k'), stored);
     });
   }
+
+  for (const [server, handlers, stored] of [
+    ['returns no bytes for a missing key', { GET: (text) => [200, text] }, ''],
+    ['takes no bytes for a delete', { PUT: (_, body) => [200, '', body || undefined] }, undefined],
+    ['keeps empty tombstones', { DELETE: () => [200, '', ''] }, ''],
+  ] as const) {
+    it(`writes the empty value only as null to a server that ${server}`, async () => {
+      const { last, table } = await open(deleting, handlers);
+      await assert.rejects(last(write, empty), { message: emptyValueErrors.readsAsMissing });
+      assert.equal(table.get('/k'), '1');
+      assert.equal(await last(registerCall({ f: 'write', key, value: null }), read), null);
+      assert.equal(table.get('/k'), stored);
+    });
+  }
+
+  it('never sends quotes that the server would store as the empty value', async () => {
+    const embedded = { ...plain, write: { PUT: '/{key}', body: 'v {value}' } };
+    const raw = await open(embedded, { PUT: (_, body) => [200, '', body.slice(2)] });
+    await assert.rejects(raw.last(write, empty), { message: emptyValueErrors.unsendable });
+    assert.equal(raw.table.get('/k'), '1');
+    const parsing = await open(embedded, { PUT: (_, body) => [200, '', parsed(body.slice(2))] });
+    assert.equal(await parsing.last(write, empty, read), '');
+  });
+
+  it('does not take a stale read for a server that parses JSON', async () => {
+    const { last } = await open(plain, { GET: () => [404] });
+    await assert.rejects(last(empty), { message: emptyValueErrors.unverified });
+  });
 
   it('lets a server refuse the empty value in any words', async () => {
     for (const refusal of [[400], [200, { error: 'value required' }]]) {

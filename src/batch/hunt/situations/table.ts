@@ -4,6 +4,7 @@
  */
 
 import { remarksIn } from '#packages/core/history/long';
+import { writesEmptyValue } from '#workloads/register';
 import { startCrashRemark } from '../../../run/programs/jobs.ts';
 import type { Focus } from '../generate/focus.ts';
 import * as is from './evidence.ts';
@@ -226,11 +227,8 @@ const table = {
       operations: 160,
       limits: 'default',
     }),
-    sign: is.some(
-      is.crash,
-      is.afterWrite(({ value }) => value === ''),
-    ),
-    remedy: 'ignore this if the server refuses empty values',
+    sign: is.some(is.crash, is.afterWrite(writesEmptyValue)),
+    remedy: "write with `body: '{value}'`, or ignore this if the server refuses empty values",
   },
   increments: replayed('add', 'counter'),
   appends: replayed('append', 'set-full'),
