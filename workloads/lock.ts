@@ -149,7 +149,7 @@ export const lockWorkload: WorkloadKind<Options> = {
     repeatableWrites: ['acquire'],
     finalOperations: (history) =>
       newestKeys(history, 2 * chosen.activeKeys).map((key) => ({ f: 'acquire', key, value: null })),
-    finalReads: { read: (key) => ({ f: 'acquire', key, value: null }) },
+    finalReads: { read: (key) => ({ f: 'acquire', key, value: null }), blockedMs: chosen.leaseMs },
     call: (op) => call(op, chosen),
     completion: completing((f) => f === 'look', interpret),
     checkers: [

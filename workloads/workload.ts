@@ -47,6 +47,8 @@ export interface FinalReads {
    * converge.
    */
   readonly mayBeStale?: boolean;
+  /** How long a correct system may refuse such a read, as it does an acquire during a lease. */
+  readonly blockedMs?: number | undefined;
 }
 
 /**

@@ -138,6 +138,7 @@ const stalls: ReadonlyMap<string, string> = new Map([
   ['calm-leader-stays', 'kept changing its leader after all faults were healed'],
   ['majority-serves', 'stopped serving requests during an outage that it should tolerate'],
   ['returning-node-recovers', 'did not recover when a node returned'],
+  ['leases-expire', 'kept a lock held after its lease had ended'],
   ['traffic-is-bounded', 'exceeded the limit on traffic between nodes'],
   ['state-is-bounded', 'has state that grows without bound'],
   ['transfer-completes', 'did not complete a leadership transfer in a healthy cluster'],

@@ -28,6 +28,7 @@ export const livenessRules = [
   'follower-catches-up',
   'majority-serves',
   'returning-node-recovers',
+  'leases-expire',
 ] as const;
 
 /** A violated rule, and the interval in which the nodes were observed. */

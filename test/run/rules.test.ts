@@ -45,7 +45,8 @@ function shutdown(seconds) {
   };
 }
 
-function runOf({ main = round(1, 'write'), final = round(22, 'read'), probes = [], declared }) {
+function runOf({ main = round(1, 'write'), final = round(22, 'read'), probes = [], ...given }) {
+  const { declared } = given;
   const lines = [
     phase(0, 'main'),
     ...main,
@@ -56,7 +57,7 @@ function runOf({ main = round(1, 'write'), final = round(22, 'read'), probes = [
   ];
   const start = { kind: 'start', nodes, declared: { reportsCommits: true, ...declared } };
   return {
-    spec,
+    spec: { ...spec, ...given.spec },
     history: lines.map((line, index) => ({ ...line, index })),
     probes: [start, ...probes, { kind: 'end' }].map((one) => probeSchema.parse(one)),
   };
@@ -121,8 +122,50 @@ const sentinel = (mayBeStale, ...outcomes) =>
     ...time,
   });
 
+const acquire = (s, type, process = 0, untilS = s) => {
+  const op = { process, f: 'acquire', key: 'm', value: null, node: 'n1' };
+  const result = { ok: { value: s }, fail: { error: 'precondition: held' }, info: {} }[type];
+  return [
+    { ...op, time: s * 1e9, type: 'invoke' },
+    { ...op, time: untilS * 1e9, type, ...result },
+  ];
+};
+
+/** A lock with a lease of 1 s is granted before the heal at 21 s. The recovery limit is 3 s. */
+const leased = (final, { main = [], workloadOptions = { leaseMs: 1000 } as object } = {}) => ({
+  spec: { system: 'kv', workload: 'lock', workloadOptions, recoveryTimeoutMs: 3000 },
+  main: [...acquire(1, 'ok'), ...main],
+  final: [...round(22, 'read'), ...final].toSorted((a, b) => a.time - b.time),
+});
+const stillHeld = leased(acquire(26, 'fail'));
+const skew = { index: 0, resolved: ['n1'], outcome: { kind: 'installed' } };
+const skewed = {
+  main: [remark(2, 'clock', { type: 'invoke', value: skew }), remark(2, 'clock', { value: skew })],
+};
+
+const leaseCases = [
+  ['only after the lease and the limit', leased(acquire(24, 'fail')), stillHeld],
+  ['only with a lease', leased(acquire(26, 'fail'), { workloadOptions: {} }), stillHeld],
+  [
+    'unless the lock may have been granted again',
+    leased([...acquire(23, 'info', 1), ...acquire(26, 'fail')]),
+    leased([...acquire(26, 'fail'), ...acquire(27, 'ok')]),
+  ],
+  [
+    'unless a concurrent acquire came first',
+    leased([...acquire(26, 'fail', 0, 28), ...acquire(27, 'ok', 1)]),
+    leased([...acquire(26, 'fail', 0, 28), ...acquire(27, 'fail', 1)]),
+  ],
+  [
+    'after a clock fault only by a later grant',
+    leased(acquire(28, 'fail'), skewed),
+    leased([...acquire(23, 'ok'), ...acquire(28, 'fail')], skewed),
+  ],
+].map((row) => ['leases-expire', ...row]);
+
 /** The rule, the title, a run that satisfies it, and one that violates it. */
 const table = [
+  ...leaseCases,
   [
     'old-data-survives',
     'by one replica',
@@ -288,10 +331,12 @@ const table = [
 const violatedIn = (run) =>
   rules.filter((rule) => rule.check(evidenceIn(run)).length > 0).map(({ name }) => name);
 
-/** The same records with other messages. */
+/** The same records with other messages. A failed precondition has no other mark. */
 const reworded = (run) =>
   JSON.parse(JSON.stringify(run), (key, value) =>
-    ['error', 'explanation', 'line', 'lastRead'].includes(key) ? 'anders' : value,
+    ['error', 'explanation', 'line', 'lastRead'].includes(key) && !value?.startsWith('precondition')
+      ? 'anders'
+      : value,
   );
 
 describe('the rules', () => {

@@ -220,7 +220,10 @@ class Sweep implements Generator {
   /** Whether there is another round. */
   #planRound(alive: readonly NodeWork[], nowNs: number): boolean {
     const { patienceNs, reads } = this.#plan;
-    if (alive.length === 0 || nowNs - this.#lastOkNs > patienceNs + pauseMaxNs) return false;
+    const blockedNs = (reads.blockedMs ?? 0) * 1e6;
+    // With a longer lease, every node would wait that long for every lock.
+    const limitNs = patienceNs + pauseMaxNs + (blockedNs <= patienceNs ? blockedNs : 0);
+    if (alive.length === 0 || nowNs - this.#lastOkNs > limitNs) return false;
     const missing = this.#isSettled ? [] : this.#missing();
     if (missing.length === 0 && alive.every(({ owed }) => owed.size === 0)) return false;
     if (missing.length > 0) {

@@ -13,6 +13,7 @@ import {
   transferCompletes,
 } from './fault-tolerance.ts';
 import { dataIsReadable, finalReadsInTime, replicasServeReads } from './final-reads.ts';
+import { leasesExpire } from './leases.ts';
 import { inspectedRules, trafficIsBounded } from './monitored.ts';
 import { oldDataIsRead, oldDataSurvives } from './old-data.ts';
 import {
@@ -43,6 +44,7 @@ export const rules: readonly Rule[] = [
   followerCatchesUp,
   transferCompletes,
   membershipChangeCompletes,
+  leasesExpire,
   ...inspectedRules,
   trafficIsBounded,
   calmMajorityServes,

@@ -6,6 +6,7 @@ import type { FinalCheck } from '../../system-kind/tolerance.ts';
 import { isStepped } from '../../systems/index.ts';
 import { evidenceIn, type RecordedRun } from './all.ts';
 import { outageChecks } from './fault-tolerance.ts';
+import { expiriesIn, leaseMsOf } from './leases.ts';
 import { type ProbeRecord, recordsOf, requestsOf } from './probes.ts';
 import type { Evidence } from './rule.ts';
 
@@ -83,6 +84,16 @@ function memberClaims(probes: readonly ProbeRecord[]): Claim[] {
   return [claimOf('members', { 'views compared': length > 1 ? length : 0 }, miss)];
 }
 
+function leaseClaims({ spec, history }: Evidence): Claim[] {
+  if (leaseMsOf(spec) === undefined) return [];
+  const miss: Miss = {
+    cause: 'no abandoned lock was granted again',
+    remedy: 'test for longer, or set --recovery-timeout to at least the lease',
+    isOptional: true,
+  };
+  return [claimOf('leases', { 'expired leases': expiriesIn(history) }, miss)];
+}
+
 export function finalClaims(run: RecordedRun): Claim[] {
   const evidence = evidenceIn(run);
   const { spec, probes } = evidence;
@@ -107,6 +118,7 @@ export function finalClaims(run: RecordedRun): Claim[] {
       : untestedFailover(evidence)),
     ...(requestsOf(probes, 'return').length > 0 ? [catchUp] : []),
     ...memberClaims(probes),
+    ...leaseClaims(evidence),
   ];
 }
 
