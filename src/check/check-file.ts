@@ -23,11 +23,11 @@ import {
 } from '#packages/core/history/index';
 import { invocationCounts } from '#packages/core/history/long';
 import { checkSuccesses } from '../run/rules/min-successes.ts';
-import { checkAllOrders } from './coarse-clock.ts';
 import { fittingModels } from './fitting-models.ts';
 import { withIncrementResults } from './increments.ts';
 import { withLostWrites } from './lost-writes.ts';
 import { type CheckModelOptions, checkerFor, checkModels, type ModelOptions } from './models.ts';
+import { checkAllOrders } from './orders.ts';
 import { sessionOptions } from './sessions.ts';
 import { checkWarnings } from './warnings.ts';
 

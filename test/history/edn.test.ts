@@ -125,9 +125,9 @@ describe("Jepsen's EDN", () => {
     assertRejected(line('[nil 1]').replace('nil', '[1]'), /key \[1\]/, true);
   });
 
-  it('trusts file order and warns when timestamps regress slightly', () => {
+  it('trusts the order of indexed lines and warns when timestamps regress slightly', () => {
     const text = [5, 9, 7, 8]
-      .map((t) => `{:process ${t} :type :invoke :f :read :time ${t}}`)
+      .map((t, i) => `{:index ${i} :process ${t} :type :invoke :f :read :time ${t}}`)
       .join('\n');
     const read = parse(text);
     assert.deepEqual(

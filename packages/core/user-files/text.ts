@@ -67,6 +67,11 @@ export function readUserText(path: string, what: string): string {
   const encoding = encodingOf(bytes);
   if (encoding === 'UTF-32') throw refusal('it is binary or UTF-32. Save it as UTF-8');
   const text = new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
+  const [before] = /^\s*(?=```|~~~)/.exec(text) ?? [];
+  if (before !== undefined) {
+    const line = lineAt(text, before.length);
+    throw refusal(`line ${line} is a Markdown code fence. Remove it and the closing fence`);
+  }
   if (isValid(bytes, encoding)) return text;
   const line = text.split('\n').findIndex((one) => one.includes('\ufffd') && !/^\s*#/.test(one));
   if (line < 0) return text;

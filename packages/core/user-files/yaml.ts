@@ -108,6 +108,11 @@ export function parseUserYaml(
   });
   const [error] = document.errors;
   if (error !== undefined) {
+    const fence = text.search(/^(?:```|~~~)/m);
+    if (fence >= 0)
+      throw new BadInput(
+        `${file}:${lineAt(text, fence)}: not YAML: remove the Markdown code fences`,
+      );
     const why =
       error.code === 'MULTIPLE_DOCS' ? 'a second document begins here; keep one' : error.message;
     const { line } = lines.linePos(error.pos[0]);

@@ -3,7 +3,9 @@
 import { check } from '../check.ts';
 import { BadInput } from '../errors.ts';
 import {
+  inRecordedOrder,
   loosenings,
+  ordersDisagree,
   pairs,
   type ReadHistory,
   unrecordedReads,
@@ -94,12 +96,26 @@ export function checkEvents(subject: Subject, events: ReadHistory, timeLimitMs: 
     : { ...found, verdict: result.verdict };
 }
 
-/** Reports a violation only if it holds for every order of tied timestamps. */
+/** Gives a verdict only if it holds in every order that the file may mean. */
 export function checkAllowingTies(
   subject: Subject,
   events: ReadHistory,
   timeLimitMs: number,
 ): Checked {
+  const first = checkOrder(subject, events, timeLimitMs);
+  const other = first.verdict === 'unknown' ? undefined : inRecordedOrder(events);
+  if (other === undefined) return first;
+  const second = checkOrder(subject, other, timeLimitMs);
+  if (second.verdict === first.verdict || second.verdict === 'unknown') return second;
+  return {
+    ...(first.verdict === 'ok' ? first : second),
+    verdict: 'unknown',
+    reason: ordersDisagree,
+  };
+}
+
+/** Reports a violation only if it holds for every order of tied timestamps. */
+function checkOrder(subject: Subject, events: ReadHistory, timeLimitMs: number): Checked {
   const first = checkEvents(subject, events, timeLimitMs);
   if (first.verdict !== 'illegal' || events.coarse === undefined) return first;
   let relaxed = first;

@@ -34,20 +34,18 @@ export function settle(
   { isOrdered, hasGaps, wentBack, hasTies, hasFractions }: Times,
 ): Settled {
   if (hasFractions) toIntegers(history);
+  const warnings: Warning[] = [];
   if (wentBack) {
-    if (isOrdered || hasGaps || !isByProcess(history)) {
-      return { warnings: [clampBackwardTimes(file, history, lines)] };
+    const isGrouped = isByProcess(history);
+    if (isOrdered || hasGaps || !(isGrouped || isOrderedWithinProcesses(history))) {
+      return { warnings: [clampBackwardTimes(file, history, lines, isOrdered)] };
     }
-    sort(history, lines);
+    sortByTime(history, lines);
+    const what = isGrouped
+      ? 'it lists the operations process by process; they were sorted by time'
+      : 'its lines were sorted by time; if they were in the true order, number them with an index';
+    warnings.push({ kind: 'sorted-by-time', message: `${file}: ${what}` });
   }
-  const warnings: Warning[] = wentBack
-    ? [
-        {
-          kind: 'sorted-by-time',
-          message: `${file}: it lists the operations process by process; they were sorted by time`,
-        },
-      ]
-    : [];
   if (isOrdered || hasGaps || !(hasTies || wentBack)) return { warnings };
   // A time that is always 0 carries no information.
   if (history[0]?.time === 0 && history.at(-1)?.time === 0) return { warnings };
@@ -60,7 +58,17 @@ function toIntegers(history: readonly Draft[]): void {
   for (const op of history) op.time = Math.round((op.time - first) * nsPerUnit);
 }
 
-function sort(history: Draft[], lines: number[]): void {
+/** Otherwise the clock has jumped, or one process stands for several clients. */
+function isOrderedWithinProcesses(history: readonly Draft[]): boolean {
+  const latest = new Map<Draft['process'], number>();
+  for (const { process, time } of history) {
+    if (process !== 'nemesis' && time < (latest.get(process) ?? time)) return false;
+    latest.set(process, time);
+  }
+  return true;
+}
+
+export function sortByTime(history: Draft[], lines: number[]): void {
   const order = Array.from(history, (op, i) => ({ op, line: lines[i] as number }));
   order.sort((a, b) => a.op.time - b.op.time);
   const first = Math.min(0, order[0]?.op.time ?? 0);
@@ -72,11 +80,17 @@ function sort(history: Draft[], lines: number[]): void {
   }
 }
 
+export const ambiguousOrder = (cause: string): Warning => ({
+  kind: 'ambiguous-order',
+  message: `${cause}; a verdict must hold both in the order of the lines and in that of the times`,
+});
+
 /** Raises each timestamp that goes backwards to the running maximum. */
 function clampBackwardTimes(
   file: string,
   history: readonly Draft[],
   lines: readonly number[],
+  isOrdered: boolean,
 ): Warning {
   let latest = 0;
   let count = 0;
@@ -90,9 +104,12 @@ function clampBackwardTimes(
     if (count === 0) first = lines[i] ?? 0;
     count += 1;
     mostNs = Math.max(mostNs, latest - op.time);
+    if (!isOrdered) op.recordedTime = op.time;
     op.time = latest;
   }
   const more = count > 1 ? ` and on ${count - 1} more lines` : '';
-  const message = `${file}:${first}: time goes backwards here${more}, by up to ${mostNs} ns; the order of the lines was taken as the truth`;
+  const found = `${file}:${first}: time goes backwards here${more}, by up to ${mostNs} ns`;
+  if (!isOrdered) return ambiguousOrder(found);
+  const message = `${found}; the order of the lines was taken as the truth`;
   return { kind: 'time-went-back', line: first, message };
 }

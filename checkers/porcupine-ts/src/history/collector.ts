@@ -1,14 +1,14 @@
 /** Builds operations from the fields that a format's reader finds, and refuses invalid ones. */
 
 import { isNil } from '../unknown-values.ts';
-import { settle } from './clock.ts';
+import { ambiguousOrder, settle } from './clock.ts';
 import { codeOf, mapFlag } from './field-map.ts';
 import { type Lookalike, lookalikesIn } from './lookalikes.ts';
 import { refuseIfFull } from './memory.ts';
 import type { Key, Operation, OperationType, Process } from './operation.ts';
 import { clientOf, isNatural, Processes } from './processes.ts';
 import { badLine, show } from './source.ts';
-import { Stamps } from './stamps.ts';
+import { isByProcess, Stamps } from './stamps.ts';
 import type { CoarseTick, Draft } from './ticks.ts';
 import { isTimeless, timeOf } from './times.ts';
 
@@ -18,7 +18,9 @@ export type Warning =
   | { readonly kind: 'torn-last-line'; readonly line: number; readonly message: string }
   /** Timestamps that go backwards were raised, since the order of the lines takes precedence. */
   | { readonly kind: 'time-went-back'; readonly line: number; readonly message: string }
-  /** The operations were listed process by process. */
+  /** Neither the lines nor the timestamps certainly give the order. See `inRecordedOrder`. */
+  | { readonly kind: 'ambiguous-order'; readonly message: string }
+  /** The lines had no index, and were not in the order of their timestamps. */
   | { readonly kind: 'sorted-by-time'; readonly message: string }
   /** Which file of a folder was read. */
   | { readonly kind: 'chosen'; readonly message: string }
@@ -96,7 +98,6 @@ export class Collector {
   readonly #stamps = new Stamps();
   /** Named processes with an open invocation. */
   readonly #busy = new Set<string>();
-  readonly #followsOrder: boolean;
   readonly #isMappable: boolean;
   #lastIndex = -1;
   #anonymous = false;
@@ -110,20 +111,10 @@ export class Collector {
   #hasFractions = false;
   #wentBack = false;
 
-  /**
-   * `followsOrder`: timestamps may be slightly out of order, as Jepsen's are, and the lines take
-   * precedence. `isMappable`: `--map` applies.
-   */
-  constructor(
-    file: string,
-    {
-      followsOrder = false,
-      isMappable = false,
-    }: { readonly followsOrder?: boolean; readonly isMappable?: boolean } = {},
-  ) {
+  /** `isMappable`: `--map` applies. */
+  constructor(file: string, { isMappable = false }: { readonly isMappable?: boolean } = {}) {
     this.#isMappable = isMappable;
     this.#file = file;
-    this.#followsOrder = followsOrder;
   }
 
   /** The operation that was added last. */
@@ -166,14 +157,24 @@ export class Collector {
   }
 
   finish(): Collected {
-    if (!this.#timed && this.#lastIndex < 0 && this.#stamps.applyTo(this.#history)) {
+    const stamps = this.#timed || this.#lastIndex >= 0 ? undefined : this.#stamps.ifUnordered();
+    // Such a field may have another meaning, such as a server's timestamp of a commit.
+    if (stamps !== undefined && !isByProcess(this.#history)) {
+      for (const [i, op] of this.#history.entries()) op.recordedTime = stamps.times[i] ?? 0;
+      const warning = ambiguousOrder(
+        `${this.#file}: the field ${show(stamps.name)} goes backwards`,
+      );
+      return { history: this.#history, lines: this.#lines, warnings: [warning] };
+    }
+    if (stamps !== undefined) {
+      for (const [i, op] of this.#history.entries()) op.time = stamps.times[i] ?? 0;
       this.#timed = true;
       this.#hasGaps = false;
       this.#wentBack = true;
       this.#hasFractions = this.#history.some(({ time }) => !Number.isInteger(time));
     }
     const settled = settle(this.#file, this.#history, this.#lines, {
-      isOrdered: this.#lastIndex >= 0 || !this.#timed || (this.#followsOrder && this.#wentBack),
+      isOrdered: this.#lastIndex >= 0 || !this.#timed,
       hasGaps: this.#hasGaps,
       hasTies: this.#hasTies,
       hasFractions: this.#hasFractions,

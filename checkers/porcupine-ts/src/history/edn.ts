@@ -32,7 +32,7 @@ function reader(
   file: string,
   check: (raw: RawOperation, line: number) => RawOperation,
 ): FormatReader {
-  const collector = new Collector(file, { followsOrder: true });
+  const collector = new Collector(file);
   const values = new EdnValues(file, (value, line) => {
     for (const one of operationsIn(value)) {
       collector.add(check(rawOperation(file, line, one), line), line);

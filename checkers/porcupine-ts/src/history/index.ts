@@ -49,6 +49,7 @@ export { type Pair, type PairsByKey, pairs, pairsByKey } from './pairs.ts';
 export { detectFormat, historyFormat, parseHistory, readHistory } from './read.ts';
 export { formats, type HistoryFormat, type ReadHistory, type ReadOptions } from './reader.ts';
 export { type JudgePart, recordedAsFailed } from './recorded-as-failed.ts';
+export { inRecordedOrder, ordersDisagree } from './recorded-order.ts';
 export { describeOperation, processOf, type Source, show } from './source.ts';
 export { type CoarseTick, loosenings } from './ticks.ts';
 export { readToCheck } from './to-check.ts';

@@ -20,7 +20,7 @@ import {
   type ReadOptions,
 } from './reader.ts';
 import { dbcopReader, plumeReader } from './sessions.ts';
-import { show } from './source.ts';
+import { fenceAt, show } from './source.ts';
 import { tableReader } from './table.ts';
 import { notText, type TextChunk, textOf } from './text.ts';
 
@@ -62,6 +62,13 @@ function known(file: string, format: HistoryFormat | 'unknown', isEmpty: boolean
   );
 }
 
+/** The reader of logs skips all other lines, and so also a fence. */
+function refuseFence(file: string, text: string, format: HistoryFormat): void {
+  const [before] = /^\s*(?=```|~~~)/.exec(text) ?? [];
+  if (before !== undefined && format !== 'jepsen-log')
+    throw fenceAt(file, before.split('\n').length);
+}
+
 /** Buffers the input until its format is known, so that a pipe is read only once. */
 class SniffingReader {
   readonly #file: string;
@@ -94,11 +101,14 @@ class SniffingReader {
   }
 
   #begin(isComplete: boolean): FormatReader | undefined {
+    // A pipe may deliver the start of a fence by itself.
+    if (!isComplete && /^\s*[`~]{0,2}$/.test(this.#buffered)) return undefined;
     const format = this.#format ?? formatOf(this.#file, this.#buffered, isComplete, this.#mapping);
     if (format === undefined) return undefined;
     // Report binary input as such, not as an unknown format.
     if (format === 'unknown' && this.#isDamaged) throw notText(this.#file, 1);
     this.#format = known(this.#file, format, this.#buffered === '');
+    refuseFence(this.#file, this.#buffered, this.#format);
     this.#reader = readerFor(this.#format, this.#file, this.#mapping);
     this.#pass(this.#reader, this.#buffered, this.#isDamaged);
     this.#buffered = '';
@@ -164,6 +174,7 @@ export function parseHistory(
   options: ReadOptions & { readonly format: HistoryFormat; readonly file?: string },
 ): ReadHistory {
   const file = options.file ?? 'history';
+  refuseFence(file, text, options.format);
   const reader = readerFor(options.format, file, new Mapping(options.map));
   reader.write(text);
   return finishRead(file, { ...reader.finish(), format: options.format }, options);

@@ -17,10 +17,21 @@ export interface Source {
 /** Longer values are truncated in errors. */
 const maxShownCharacters = 120;
 
-/** A value as JSON, truncated to a readable length. */
+/** Spaces other than U+0020, and characters without a glyph. */
+const invisible = /(?! )[\p{Z}\p{Cf}\u007f-\u009f]/gu;
+
+const escaped = (text: string): string =>
+  text.replace(
+    /./gs,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`,
+  );
+
+/** A value as JSON, truncated to a readable length. Values that differ also look different. */
 export function show(value: unknown): string {
   const text = typeof value === 'bigint' ? String(value) : (JSON.stringify(value) ?? String(value));
-  return text.length <= maxShownCharacters ? text : `${text.slice(0, maxShownCharacters)}...`;
+  const short =
+    text.length <= maxShownCharacters ? text : `${text.slice(0, maxShownCharacters)}...`;
+  return short.replace(invisible, escaped);
 }
 
 /** What the file calls the process of an operation. */
@@ -66,3 +77,10 @@ export function badOperation(source: Source, op: Operation, complaint: Complaint
     `${source.file}: operation ${op.index}, ${problem}. Allowed: ${complaint.allowed}.${next}`,
   );
 }
+
+export const fenceAt = (file: string, line: number): BadInput =>
+  badLine(file, line, {
+    problem: 'a Markdown code fence',
+    allowed: 'the history alone',
+    next: 'Remove both fences',
+  });

@@ -1,7 +1,4 @@
-/**
- * Timestamps under other names than `time`. The order of the lines takes precedence, unless the
- * file lists one process after another.
- */
+/** Timestamps under other names than `time`, which matter only if they contradict the lines. */
 
 import type { RawOperation } from './collector.ts';
 import type { Draft } from './ticks.ts';
@@ -29,15 +26,11 @@ export class Stamps {
     this.#times.push(time);
   }
 
-  /**
-   * Applies the timestamps if the file is grouped by process and not in time order. Returns whether
-   * it did.
-   */
-  applyTo(history: readonly Draft[]): boolean {
-    if (this.#name === undefined || !this.#wentBack || !isByProcess(history)) return false;
+  /** The field and each operation's time since the earliest, unless they are in time order. */
+  ifUnordered(): { readonly name: string; readonly times: readonly number[] } | undefined {
+    if (this.#name === undefined || !this.#wentBack) return undefined;
     const earliest = this.#times.reduce((a, b) => (b < a ? b : a));
-    for (const [i, op] of history.entries()) op.time = since(earliest, this.#times[i] ?? earliest);
-    return true;
+    return { name: this.#name, times: this.#times.map((time) => since(earliest, time)) };
   }
 }
 

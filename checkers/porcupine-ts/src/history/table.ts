@@ -10,7 +10,7 @@ import { type Line, lineReader } from './lines.ts';
 import type { FormatReader } from './reader.ts';
 import { FieldSorter } from './record-fields.ts';
 import { Records } from './records.ts';
-import { badLine, show } from './source.ts';
+import { badLine, fenceAt, show } from './source.ts';
 
 const delimiters = [',', ';', '\t', '|'];
 
@@ -132,6 +132,7 @@ class Table {
   }
 
   #add({ delimiter, names, hasIntervals }: Header, row: string, line: number): void {
+    if (/^(?:```|~~~)\s*$/.test(row)) throw fenceAt(this.#file, line);
     const cells = cellsOf(row, delimiter);
     if (cells.every((cell) => cell === '')) return;
     const fields = names.map((name, i): [string, unknown] => {

@@ -14,7 +14,10 @@ import type { History, Operation } from './operation.ts';
 import type { Source } from './source.ts';
 
 /** A mutable operation, used while reading. */
-export type Draft = { -readonly [Field in keyof Operation]: Operation[Field] };
+export type Draft = { -readonly [Field in keyof Operation]: Operation[Field] } & {
+  /** The time in the file, if that contradicts the order of the lines and may be the truth. */
+  recordedTime?: number;
+};
 
 /** The ranges [start, end) of two or more events with the same time. */
 function* ticksOf(history: History): Generator<readonly [number, number]> {
