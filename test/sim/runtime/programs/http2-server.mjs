@@ -26,10 +26,21 @@ await call(Buffer.alloc(300_000), (stream) => {
   stream.on('wantTrailers', () => stream.sendTrailers({ result: 'done' })).pipe(stream);
 });
 await call('unread', (stream) => stream.respond({ ':status': 404 }, { endStream: true }));
+await call('no content', (stream) => stream.resume().respond({ ':status': 204 }));
+await call('closed early', (stream) => stream.resume().end(Buffer.alloc(200_000)).close());
 await call('cancelled', (_, request) => request.close(constants.NGHTTP2_CANCEL));
 client.once('goaway', (code, lastId) => console.log('goaway', code, lastId));
 await call('during a shutdown', (stream) => {
   stream.session.close();
   setTimeout(() => stream.resume().end('last'), 20);
 });
+
+const second = connect(`http://127.0.0.1:${server.address().port}`);
+await once(second, 'remoteSettings');
+await new Promise((resolve) => second.ping(resolve));
+second.request().on('error', () => {});
+const [doomed] = await once(server, 'stream');
+doomed.on('error', () => {}).session.destroy(new Error('broken'));
+const [{ message }] = await once(second, 'error');
+console.log(message);
 server.close(() => console.log('closed'));

@@ -14,6 +14,15 @@ export const flags = { endStream: 1, ack: 1, endHeaders: 4, padded: 8, priority:
 export const settings = { enablePush: 2, maxConcurrentStreams: 3, initialWindowSize: 4 } as const;
 export const errorCodes = { none: 0, internal: 2, refusedStream: 7, cancel: 8 } as const;
 
+/** By code, as Node's errors name them. */
+export const errorNames: readonly string[] = (
+  'NO_ERROR PROTOCOL_ERROR INTERNAL_ERROR FLOW_CONTROL_ERROR SETTINGS_TIMEOUT STREAM_CLOSED ' +
+  'FRAME_SIZE_ERROR REFUSED_STREAM CANCEL COMPRESSION_ERROR CONNECT_ERROR ENHANCE_YOUR_CALM ' +
+  'INADEQUATE_SECURITY HTTP_1_1_REQUIRED'
+)
+  .split(' ')
+  .map((name) => `NGHTTP2_${name}`);
+
 export const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 export const defaultWindow = 65_535;
 /** The largest payload that every peer accepts. */

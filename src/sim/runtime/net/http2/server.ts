@@ -4,26 +4,33 @@ import type { OutgoingHttpHeaders, ServerOptions, ServerStreamResponseOptions } 
 import { Server, type Socket } from 'node:net';
 import { refuse, refusing } from '../../kernel/escapes.ts';
 import { nodeError } from '../../system-error.ts';
-import { errorCodes, preface, settings, types, uint32 } from './frames.ts';
+import { preface, settings, types, uint32 } from './frames.ts';
 import type { Field } from './hpack.ts';
 import { Session } from './session.ts';
 import { type Done, fieldsOf, headersOf, Stream } from './stream.ts';
 
+const statusesWithoutBody: readonly unknown[] = [204, 205, 304];
+
 class ServerStream extends Stream {
+  headRequest = false;
   headersSent = false;
   readonly pushAllowed = false;
   #waitsForTrailers = false;
   #afterTrailers: (() => void) | undefined;
 
   respond(headers: OutgoingHttpHeaders = {}, options: ServerStreamResponseOptions = {}): void {
-    if (!this.isOpen)
+    if (this.closed)
       throw nodeError(Error, 'ERR_HTTP2_INVALID_STREAM', 'The stream has been destroyed');
     if (this.headersSent)
       throw nodeError(Error, 'ERR_HTTP2_HEADERS_SENT', 'Response has already been initiated.');
-    const { endStream = false, waitForTrailers = false } = options;
+    const fields = fieldsOf({ ':status': 200, ...headers });
+    const endStream =
+      options.endStream === true ||
+      this.headRequest ||
+      statusesWithoutBody.includes(Number(headers[':status']));
     this.headersSent = true;
-    this.#waitsForTrailers = waitForTrailers && !endStream;
-    this.sendHeaders(fieldsOf({ ':status': 200, ...headers }), endStream);
+    this.#waitsForTrailers = options.waitForTrailers === true && !endStream;
+    this.sendHeaders(fields, endStream);
     if (endStream) this.end();
   }
 
@@ -44,13 +51,12 @@ class ServerStream extends Stream {
 
   /** A handler must learn of a cancellation even if it is not reading. */
   override onReset(code: number): void {
-    if (!this.writableEnded) this.emit('aborted');
     super.onReset(code);
     this.destroy();
   }
 
   override _write(bytes: Buffer | undefined, encoding: string, done: Done): void {
-    if (!this.headersSent && this.isOpen) this.respond();
+    if (!this.headersSent && !this.closed) this.respond();
     super._write(bytes, encoding, done);
   }
 
@@ -59,7 +65,8 @@ class ServerStream extends Stream {
       this.#afterTrailers = undefined;
       super._final(done);
       // As in Node, an unread request does not keep its stream open.
-      if (this.readableFlowing === null && !this.readableDidRead) setImmediate(() => this.close());
+      if (this.readableFlowing === null && !this.readableDidRead)
+        setImmediate(() => (this.closed ? this.resume() : this.close()));
     };
     if (!(this.#waitsForTrailers && this.isOpen && this.emit('wantTrailers')))
       this.#afterTrailers();
@@ -71,7 +78,6 @@ for (const name of ['pushStream', 'respondWithFile', 'respondWithFD'])
 
 class ServerSession extends Session {
   #awaitedPreface = preface;
-  #lastId = 0;
   #isAccepting = true;
 
   constructor(socket: Socket, options: ServerOptions) {
@@ -80,24 +86,9 @@ class ServerSession extends Session {
     this.send(types.settings, 0, 0, Buffer.of(0, settings.maxConcurrentStreams, ...limit));
   }
 
-  /** Names the last stream that it has accepted, whichever the caller gives. */
-  goaway(
-    code: number = errorCodes.none,
-    _lastId?: number,
-    data: Uint8Array = Buffer.alloc(0),
-  ): void {
-    this.send(types.goaway, 0, 0, Buffer.concat([uint32(this.#lastId), uint32(code), data]));
+  override goaway(code?: number, lastId?: number, data?: Uint8Array): void {
+    super.goaway(code, lastId, data);
     this.#isAccepting = false;
-  }
-
-  override close(closed?: () => void): void {
-    if (!this.closed) this.goaway();
-    super.close(closed);
-  }
-
-  /** gRPC passes an error code instead of an error. */
-  override destroy(cause?: Error | number): void {
-    super.destroy(typeof cause === 'number' ? undefined : cause);
   }
 
   /** Closing with unread input would reset the connection, and lose the last responses. */
@@ -115,13 +106,15 @@ class ServerSession extends Session {
   }
 
   protected override onFields(id: number, fields: readonly Field[], bits: number): void {
-    if (id <= this.#lastId) return super.onFields(id, fields, bits);
+    if (id <= this.lastId) return super.onFields(id, fields, bits);
     // The client may retry what follows a GOAWAY, so it must not take effect here.
     if (!this.#isAccepting) return;
-    this.#lastId = id;
+    this.lastId = id;
     const stream = Object.assign(new ServerStream(this.transport), { id, session: this });
+    const headers = headersOf(fields);
+    stream.headRequest = headers[':method'] === 'HEAD';
     this.open.set(id, stream);
-    this.emit('stream', stream, headersOf(fields), bits, fields.flat());
+    this.emit('stream', stream, headers, bits, fields.flat());
     stream.onData(Buffer.alloc(0), 0, bits);
   }
 }

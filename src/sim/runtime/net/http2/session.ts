@@ -27,6 +27,9 @@ type OnPong = (error: Error | null, durationMs?: number, payload?: Buffer) => vo
 
 const empty = Buffer.alloc(0);
 
+const sessionError = (code: number): Error =>
+  nodeError(Error, 'ERR_HTTP2_SESSION_ERROR', `Session closed with error code ${code}`);
+
 const cancelledPing = (): Error =>
   nodeError(Error, 'ERR_HTTP2_PING_CANCEL', 'HTTP2 ping cancelled');
 
@@ -45,6 +48,7 @@ export abstract class Session extends EventEmitter {
   protected readonly transport: Transport = {
     window: defaultWindow,
     initialWindow: defaultWindow,
+    endCode: errorCodes.none,
     send: (...frame) => this.send(...frame),
     release: (stream) => this.release(stream),
   };
@@ -52,13 +56,19 @@ export abstract class Session extends EventEmitter {
   #headers: Frame[] = [];
   /** Received bytes that the peer has not been given credit for. */
   #owed = 0;
+  #hasGoaway = false;
+  /** The last stream that the peer has opened. */
+  protected lastId = 0;
 
   constructor(socket: Socket) {
     super();
     this.socket = socket;
     socket.on('data', (chunk: Buffer) => this.onData(chunk));
-    socket.on('error', (error) => this.destroy(error));
-    socket.on('close', () => this.destroy());
+    socket.on('error', (error: NodeJS.ErrnoException) => {
+      // A peer that has said goodbye may close its socket with unread input.
+      this.destroy(error.code === 'ECONNRESET' && this.#hasGoaway ? undefined : error);
+    });
+    socket.on('close', () => this.#onSocketClose());
     socket.on('timeout', () => this.emit('timeout'));
   }
 
@@ -101,16 +111,27 @@ export abstract class Session extends EventEmitter {
     this.socket.unref();
   }
 
+  /** Names the last stream that it has accepted, whichever the caller gives. */
+  goaway(code: number = errorCodes.none, _lastId?: number, data: Uint8Array = empty): void {
+    this.send(types.goaway, 0, 0, Buffer.concat([uint32(this.lastId), uint32(code), data]));
+  }
+
   /** Lets the existing streams finish. */
   close(closed?: () => void): void {
     if (closed) this.once('close', closed);
+    if (!this.closed) this.goaway();
     this.closed = true;
     this.advance();
   }
 
-  destroy(error?: Error): void {
+  destroy(cause?: Error | number | null, given?: number): void {
     if (this.destroyed) return;
+    const isCode = typeof cause === 'number';
+    const code = isCode ? cause : (given ?? (cause ? errorCodes.internal : errorCodes.none));
+    const error = (isCode ? cause !== errorCodes.none && sessionError(cause) : cause) || undefined;
+    if (!this.closed || code !== errorCodes.none) this.goaway(code);
     this.destroyed = true;
+    this.transport.endCode ||= code;
     this.endStreams(error);
     for (const { onPong } of this.#pings.splice(0)) onPong(cancelledPing());
     this.socket.uncork();
@@ -137,10 +158,14 @@ export abstract class Session extends EventEmitter {
   }
 
   protected endStreams(error: Error | undefined): void {
-    for (const stream of this.open.values()) {
-      if (error) stream.destroy(error);
-      else stream.onReset(errorCodes.cancel);
-    }
+    for (const stream of this.open.values()) stream.destroy(error);
+  }
+
+  #onSocketClose(): void {
+    if (this.destroyed) return;
+    for (const stream of this.open.values()) stream.close(errorCodes.cancel);
+    this.closed = true;
+    this.destroy();
   }
 
   protected release(stream: Stream): void {
@@ -226,11 +251,9 @@ export abstract class Session extends EventEmitter {
   #onGoaway(payload: Buffer): void {
     const [lastId, code] = [payload.readUInt32BE(), payload.readUInt32BE(4)];
     this.emit('goaway', code, lastId, payload.subarray(8));
-    if (code !== errorCodes.none) {
-      return this.destroy(
-        nodeError(Error, 'ERR_HTTP2_SESSION_ERROR', `Session closed with error code ${code}`),
-      );
-    }
+    this.#hasGoaway = true;
+    this.transport.endCode = code;
+    if (code !== errorCodes.none) return this.destroy(sessionError(code), errorCodes.none);
     this.onLastStream(lastId);
     this.close();
   }

@@ -3,7 +3,7 @@
 import type { OutgoingHttpHeaders } from 'node:http2';
 import { Duplex } from 'node:stream';
 import { nodeError } from '../../system-error.ts';
-import { errorCodes, flags, payloadMax, types, uint32 } from './frames.ts';
+import { errorCodes, errorNames, flags, payloadMax, types, uint32 } from './frames.ts';
 import { encodeFields, type Field } from './hpack.ts';
 
 export type Done = (error?: Error | null) => void;
@@ -14,14 +14,35 @@ export interface Transport {
   window: number;
   /** The send window of a new stream. */
   initialWindow: number;
+  /** The error code with which the session is ending, or 0. */
+  endCode: number;
   send(type: number, bits: number, id: number, payload?: Buffer): void;
   release(stream: Stream): void;
 }
 
+/** RFC 9113, section 8.2.2. */
+const connectionSpecific =
+  /^(?:connection|upgrade|http2-settings|keep-alive|proxy-connection|transfer-encoding|te)$/;
+
+function fieldOf(given: string, value: unknown): Field {
+  const name = given.toLowerCase();
+  if (!connectionSpecific.test(name) || (name === 'te' && value === 'trailers'))
+    return [name, String(value)];
+  const message = `HTTP/1 Connection specific headers are forbidden: "${name}"`;
+  throw nodeError(TypeError, 'ERR_HTTP2_INVALID_CONNECTION_HEADERS', message);
+}
+
 export const fieldsOf = (headers: OutgoingHttpHeaders): Field[] =>
   Object.entries(headers).flatMap(([name, values]) =>
-    [values ?? []].flat().map((value): Field => [name.toLowerCase(), String(value)]),
+    [values ?? []].flat().map((value) => fieldOf(name, value)),
   );
+
+/** As in Node, a cancelled stream ends without an error. */
+function errorOf(code: number): Error | null {
+  if (code === errorCodes.none || code === errorCodes.cancel) return null;
+  const message = `Stream closed with error code ${errorNames[code] ?? code}`;
+  return nodeError(Error, 'ERR_HTTP2_STREAM_ERROR', message);
+}
 
 export function headersOf(fields: readonly Field[]): Record<string, unknown> {
   const headers = Object.create(null) as Record<string, unknown>;
@@ -37,6 +58,8 @@ export abstract class Stream extends Duplex {
   /** Undefined while it waits for the connection, or for other streams to end. */
   id: number | undefined;
   rstCode: number = errorCodes.none;
+  aborted = false;
+  #isClosed = false;
   readonly #transport: Transport;
   /** The send window, relative to the initial one. */
   #credit = 0;
@@ -59,10 +82,39 @@ export abstract class Stream extends Duplex {
     return this.id === undefined;
   }
 
+  /** Whether HTTP/2 has closed it, which may be before its data was read. */
+  // @ts-expect-error: Node declares an accessor of streams as a property.
+  override get closed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Without an error, a body that has ended is still sent in full. */
   close(code: number = errorCodes.none, closed?: () => void): void {
+    if (this.#isClosed) return;
     if (closed) this.once('close', closed);
-    if (this.isOpen) this.#transport.send(types.reset, 0, this.id as number, uint32(code));
-    this.onReset(code);
+    const isDraining = code === errorCodes.none && this.writableEnded && !this.writableFinished;
+    const reset = (): void => {
+      if (this.isOpen) this.#transport.send(types.reset, 0, this.id as number, uint32(code));
+      this.onReset(code);
+    };
+    this.#markClosed(code);
+    if (isDraining) this.once('finish', reset);
+    else reset();
+  }
+
+  #markClosed(code: number): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.rstCode = code;
+    if (this.writableEnded) return;
+    this.aborted = true;
+    this.emit('aborted');
+  }
+
+  /** Both directions have ended, or the stream was reset. */
+  #release(): void {
+    this.#isClosed = true;
+    this.#transport.release(this);
   }
 
   setTimeout(ms: number, callback?: () => void): this {
@@ -122,20 +174,17 @@ export abstract class Stream extends Duplex {
       if (this.isOpen && !this.#hasEndedWithHeaders)
         transport.send(types.data, flags.endStream, id as number);
       this.#hasSentEnd = true;
-      if (!this.isOpen) transport.release(this);
+      if (!this.isOpen) this.#release();
     }
     outgoing.done();
   }
 
-  /** As in Node, a cancelled stream ends without an error. */
   onReset(code: number): void {
     if (this.#isReset) return;
     this.#isReset = true;
-    this.rstCode = code;
-    if (code !== errorCodes.none && code !== errorCodes.cancel) {
-      this.destroy(
-        nodeError(Error, 'ERR_HTTP2_STREAM_ERROR', `Stream closed with error code ${code}`),
-      );
+    this.#markClosed(code);
+    if (errorOf(code) !== null) {
+      this.destroy();
       return;
     }
     this.#endInput();
@@ -151,7 +200,7 @@ export abstract class Stream extends Duplex {
     this.#hasReceivedEnd = true;
     this.push(null);
     this.read(0);
-    if (!this.isOpen) this.#transport.release(this);
+    if (!this.isOpen) this.#release();
   }
 
   override _read(): void {
@@ -171,13 +220,15 @@ export abstract class Stream extends Duplex {
   }
 
   override _destroy(error: Error | null, done: Done): void {
-    if (this.isOpen) {
-      this.rstCode = error && error.name !== 'AbortError' ? errorCodes.internal : errorCodes.cancel;
-      this.#transport.send(types.reset, 0, this.id as number, uint32(this.rstCode));
-    }
+    const { endCode } = this.#transport;
+    const own = error?.name === 'AbortError' ? errorCodes.cancel : errorCodes.internal;
+    const code = error ? endCode || own : this.#isClosed ? this.rstCode : endCode;
+    if (this.isOpen) this.#transport.send(types.reset, 0, this.id as number, uint32(code));
     this.#isReset = true;
+    this.#markClosed(code);
+    this.push(null);
     clearTimeout(this.#idle);
-    this.#transport.release(this);
-    done(error);
+    this.#release();
+    done(error ?? errorOf(code));
   }
 }
