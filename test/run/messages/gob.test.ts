@@ -58,6 +58,18 @@ describe('gob', () => {
     assertReads([post(first)], [`POST / ${fields}`]);
   });
 
+  it('may have a tag before each struct', () => {
+    const [granted, refused] = ['Term=1 Success=true', 'Term=2 Success=false'];
+    assertReads([stream('named')], [`Vote ${granted}`, `Ack ${refused}`, 'Relay Entries=[]']);
+    assertReads([stream('numbered')], [`Reply _tag=300 ${granted}`, `Reply _tag=2 ${refused}`]);
+    assertReads([stream('introduced')], [`Reply _tag=n1 ${granted}`, `Reply ${refused}`]);
+  });
+
+  it('is named by its struct if that only holds a list or a map', () => {
+    const expected = ['Forward Entries=[{Term=1 Command=null}]', 'Progress Match={a=1}'];
+    assertReads([stream('collections')], expected);
+  });
+
   it("pairs net/rpc's responses by their numbers, with or without HTTP", async () => {
     const [[connect, ...requests], [connected, ...responses]] = ['requests', 'responses'].map(
       writes,

@@ -88,17 +88,29 @@ const keyText = (key: unknown): string =>
     ? `(${Object.values(key).map(keyText).join()})`
     : String(key);
 
+/** What one call of Go's `Encode` wrote. */
+export interface Encoded {
+  /** Of its struct. */
+  readonly name: string | undefined;
+  readonly value: unknown;
+  /** The name of the struct's only field, if that is a list, a map or bytes. */
+  readonly collection?: string | undefined;
+}
+
 /** Keeps the types that a stream has defined. Its methods throw GobError. */
 export class GobDecoder {
   readonly #defined = new Map<number, Type>();
 
-  /** What one call of Go's `Encode` wrote, with the name of its struct. */
-  next(from: Cursor): { name: string | undefined; value: unknown } {
+  next(from: Cursor): Encoded {
     from.beginSegment();
     const type = this.#announcedType(from);
     const value = this.#standalone(from, type, 0);
     if (from.at !== from.segmentEnd) throw new GobError('malformed');
-    return { name: (type.kind === 'struct' && type.name) || undefined, value };
+    if (type.kind !== 'struct') return { name: undefined, value };
+    const [only, second] = type.fields;
+    const held = second === undefined && only !== undefined ? this.#find(only[1]) : undefined;
+    const isCollection = held === opaque || held?.kind === 'list' || held?.kind === 'map';
+    return { name: type.name || undefined, value, ...(isCollection && { collection: only?.[0] }) };
   }
 
   #find(id: number): Type | undefined {

@@ -31,6 +31,8 @@ type Reply struct {
 	Term    int
 	Success bool
 }
+type Forward struct{ Entries []Entry }
+type Progress struct{ Match map[string]int }
 type Kinds struct {
 	Least   int64
 	Most    uint64
@@ -134,6 +136,10 @@ func main() {
 		[2]bool{false, true}, map[Point][]string{{1, 2}: {"a", ""}}, time.Unix(0, 0).UTC(), &Kinds{}})
 	record("deep", deep)
 	call()
+	record("named", "Vote", Reply{1, true}, "Ack", Reply{2, false}, "Relay", Forward{})
+	record("numbered", 300, Reply{1, true}, uint8(2), Reply{2, false})
+	record("introduced", "n1", Reply{1, true}, Reply{2, false})
+	record("collections", Forward{[]Entry{{Term: 1}}}, Progress{map[string]int{"a": 1}})
 	output := json.NewEncoder(os.Stdout)
 	output.SetIndent("", "  ")
 	check(output.Encode(recorded))
