@@ -24,16 +24,25 @@ const pythonDisconnect =
 const beamDisconnect =
   /\{:?error, ?:?(?:closed|timeout|econn\w+|enotconn|epipe|etimedout|e(?:host|net)unreach)\}|\{:?(?:nodedown|timeout|noproc), ?[{'a-z]|\bnoconnection\b|\(EXIT\) (?:time out|no connection|no process)/;
 
-const pythonHandlerTask =
-  /^future: .*? coro=<(?:\S*\.)?\w*(?:handle|serve|accept|client|conn|session)\w*\(\)/im;
+const pythonTask = /^future: .*? coro=<(?:\S*\.)?(\w+)\(\)/m;
+const pythonStreamCall = /asyncio[\\/]streams\.py", line \d+, in (?:read|drain|wait_closed)/;
+const handlerName = /handle|serve|accept|client|conn|session/i;
+const senderName = /heartbeat|replicat|elect|gossip|broadcast/i;
 
 /**
- * Up to Python 3.11, asyncio may report a connection's handler like any other task, so only its
- * name tells. A task that opens a connection is no handler: its end may stop replication.
+ * Up to Python 3.11, asyncio reports a connection's handler like any other task. It ends in a call
+ * on its stream, unless it wraps that. A task that opens a connection or sends by itself is no
+ * handler: its end may stop replication.
  */
-const isOldPythonHandler = (report: string): boolean =>
-  pythonHandlerTask.test(report) &&
-  !/python3\.(?:1[2-9]|[2-9]\d)|\b(?:open|create)_connection\b/.test(report);
+function isOldPythonHandler(report: string): boolean {
+  const [, name] = pythonTask.exec(report) ?? [];
+  if (
+    name === undefined ||
+    /python3\.(?:1[2-9]|[2-9]\d)|\b(?:open|create)_connection\b/.test(report)
+  )
+    return false;
+  return handlerName.test(name) || (pythonStreamCall.test(report) && !senderName.test(name));
+}
 
 /**
  * Whether a report is of a connection's handler, or of an Erlang process, that ended because its

@@ -153,12 +153,17 @@ describe('log-pattern', () => {
     const handler = `Unhandled exception in client_connected_cb\ntransport: <T>\n${traceback}`;
     const task = (name: string, version: string, call = 'readuntil') =>
       `Task exception was never retrieved\nfuture: <Task finished name='Task-4' coro=<${name}() done, defined at a.py:8>>\n${traceback}  File "/usr/lib/python${version}/asyncio/streams.py", line 6, in ${call}\n`;
+    const receiving = '  File "/usr/lib/python3.11/asyncio/selector_events.py", line 9, in _read\n';
     const crash = '=CRASH REPORT==== 2-Jan-2026 ===\n  crasher:\n    exception error: ';
     const exit = 'Error in process <0.80.0> with exit value:\n';
     for (const [text, valid] of [
       [`${handler}ConnectionResetError: reset`, true],
       [`${task('serve', '3.11')}asyncio.exceptions.IncompleteReadError: 0 bytes`, true],
       [`${task('Node._handle_peer', '3.9', 'drain')}ConnectionResetError: lost`, true],
+      [`${task('echo', '3.11', 'readexactly')}asyncio.exceptions.IncompleteReadError: 0`, true],
+      [`${task('Kv.pump', '3.11', 'drain')}${receiving}ConnectionResetError: reset`, true],
+      [`${task('echo', '3.11').replace('streams', 'tasks')}TimeoutError`, false],
+      [`${task('echo', '3.11')}KeyError: 1`, false],
       [`${task('serve', '3.11')}KeyError: 1`, false],
       [`${task('serve', '3.13')}ConnectionResetError: lost`, false],
       [`${task('Server.heartbeat', '3.11')}ConnectionResetError: lost`, false],
