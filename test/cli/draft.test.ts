@@ -300,6 +300,15 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
     { program: 'node --import tsx http/index.ts', build: '(test -d node_modules || npm install)' },
   ],
   [
+    'one that runs with tsx, whose settings tsc cannot emit as CommonJS',
+    {
+      'package.json': '{"devDependencies": {"tsx": "4", "typescript": "5"}}',
+      'tsconfig.json': '{"compilerOptions": {"module": "ESNext", "moduleResolution": "bundler"}}',
+      'src/app.ts': 'process.argv',
+    },
+    { program: 'node --import tsx src/app.ts', build: '(test -d node_modules || npm install)' },
+  ],
+  [
     'a member of an npm workspace',
     npmWorkspace,
     {

@@ -110,6 +110,8 @@ function sourceOf(file: string, sources: readonly string[]): string | undefined 
   )[0];
 }
 
+const usesTsx = (own: Package): boolean => dependsOn(own, 'tsx') || dependsOn(rootOf(own), 'tsx');
+
 function compilerOf(
   own: Package,
   sources: readonly string[],
@@ -133,8 +135,9 @@ function compilerOf(
       rewrites: (file) => isOutput(file) && config?.mayBeIncremental !== true,
     };
   }
-  if (config === undefined) return { outputOf: (source) => source };
-  // Such a project runs with ts-node or tsx, which load the modules of a CommonJS package as such.
+  // tsx accepts settings and type errors with which tsc would emit nothing that runs.
+  if (config === undefined || usesTsx(own)) return { outputOf: (source) => source };
+  // Such a project runs with ts-node, which loads the modules of a CommonJS package as such.
   const isCommonJs = packageIn(tree, folder)['type'] !== 'module' && /^es/i.test(config.module);
   return {
     command: runTsc(
@@ -153,7 +156,7 @@ function candidatesOf(own: Package, sources: readonly string[]): readonly Candid
   const declared = [...fromRoot, ...[bin, scriptOf(own, 'start')].flatMap(filesIn)];
   const named = [...declared, ...filesIn(scripts)];
   const { command, outputOf: compiled, rewrites } = compilerOf(own, sources, declared);
-  const hasTsx = dependsOn(own, 'tsx') || dependsOn(rootOf(own), 'tsx');
+  const hasTsx = usesTsx(own);
   const install =
     (command || dependencies || hasTsx || workspace.members.size > 0) &&
     inFolder(rootOf(own), `(test -d node_modules || ${workspace.tool} install)`);
