@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { maelstromWorkloads } from '#src/maelstrom/workloads/index';
+import { buildSpec } from '#src/run/spec/build-spec';
 
 describe('the key options of Maelstrom workloads', () => {
   for (const [name, option, fallback, max] of [
@@ -16,4 +17,14 @@ describe('the key options of Maelstrom workloads', () => {
       assert.deepEqual(accepted, [false, true, true, false]);
     });
   }
+});
+
+describe('a membership change of Maelstrom nodes', () => {
+  it('is refused with the kind of node that has one', () => {
+    for (const durable of [false, true]) {
+      const systemOptions = { bin: 'examples/maelstrom/echo.js', durable };
+      const request = { system: 'maelstrom', systemOptions, nemesis: ['membership'] };
+      assert.throws(() => buildSpec(request, 1), /next: for membership, write a stepped node/);
+    }
+  });
 });

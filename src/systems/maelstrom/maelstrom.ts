@@ -119,12 +119,14 @@ async function start(context: StartContext<Options>): Promise<RunningSystem> {
 const faults = ['partition', 'flapping', 'slow-link', 'loss', 'pause', 'slow-cpu'];
 const durableFaults = ['kill', 'power-loss', 'disk', 'clock'];
 
-const faultAdvice = `for ${durableFaults.join(', ')}, add --durable; see docs/maelstrom.md`;
+const membershipAdvice = 'for membership, write a stepped node; see docs/stepped-nodes.md';
+const faultAdvice = `for ${durableFaults.join(', ')}, add --durable; see docs/maelstrom.md\nnext: ${membershipAdvice}`;
 
 const whenDurable = {
   // Maelstrom's rate and timeout would leave few requests around a crash.
   defaults: { clients: 10, rate: 50 },
   faults: [...faults, ...durableFaults],
+  faultAdvice: membershipAdvice,
   huntSpace: {
     faults: ['power-loss'],
     options: {
