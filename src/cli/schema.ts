@@ -5,14 +5,22 @@ import { scheduleJsonSchema } from '#nemesis/schedule/json-schema';
 import { BadInput } from '#packages/core/errors';
 import { invocation } from '#packages/core/invocation';
 import { adapterJsonSchema } from '../adapter/yaml/json-schema.ts';
+import { steppedSchema } from '../adapter/yaml/stepped.ts';
 import { loadFaultFiles } from '../run/spec/fault-files.ts';
 import { newCommand } from './command.ts';
 
+const schemas = new Map<string, () => object>([
+  ['schedule', () => scheduleJsonSchema()],
+  ['adapter', () => adapterJsonSchema()],
+  ['stepped', () => adapterJsonSchema(steppedSchema)],
+]);
+
 async function run(what: string, flags: { readonly fault?: string[] }): Promise<void> {
-  if (what !== 'schedule' && what !== 'adapter')
-    throw new BadInput(`no schema of "${what}"; allowed: schedule, adapter`);
+  const schemaOf = schemas.get(what);
+  if (schemaOf === undefined)
+    throw new BadInput(`no schema of "${what}"; allowed: ${[...schemas.keys()].join(', ')}`);
   await loadFaultFiles(flags.fault ?? []);
-  const schema = what === 'adapter' ? adapterJsonSchema() : scheduleJsonSchema();
+  const schema = schemaOf();
   invocation().stdout.write(`${JSON.stringify(schema, null, 2)}\n`);
 }
 
@@ -22,6 +30,6 @@ export const schemaCommand = (): Command =>
     'dissent schema schedule > schedule.schema.json',
     'dissent schema adapter > dissent.schema.json',
   )
-    .argument('<what>', 'schedule, or adapter')
+    .argument('<what>', 'schedule, adapter, or stepped for the adapter of a stepped node')
     .option('--fault <file...>', 'include a custom fault; see docs/write-a-fault.md')
     .action(run);

@@ -5,6 +5,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { adapterJsonSchema } from '#src/adapter/yaml/json-schema';
+import { dissentInProcess } from '#test/support/command';
 
 describe('the JSON Schema of adapters', () => {
   let schema: Record<string, unknown>;
@@ -25,6 +26,14 @@ describe('the JSON Schema of adapters', () => {
       lacking.map(([name]) => name),
       [],
     );
+  });
+
+  it('is printed for stepped nodes too', async () => {
+    const { stdout } = await dissentInProcess(['schema', 'stepped']);
+    const stepped = z.fromJSONSchema(JSON.parse(stdout));
+    const example = parse(readFileSync('examples/libraries/typescript/dissent.yaml', 'utf8'));
+    assert(stepped.safeParse(example).success);
+    assert(!stepped.safeParse({ name: 'kv', client }).success);
   });
 
   it('accepts the examples, and every form of a field', () => {
