@@ -6,6 +6,7 @@ import type { FinalCheck } from '../../system-kind/tolerance.ts';
 import { systems } from '../../systems/index.ts';
 import { evidenceIn, type RecordedRun } from './all.ts';
 import { outageChecks } from './fault-tolerance.ts';
+import { expiriesIn, leaseMsOf } from './leases.ts';
 import { type ProbeRecord, recordsOf, requestsOf } from './probes.ts';
 import type { Evidence } from './rule.ts';
 
@@ -101,6 +102,16 @@ function catchUpClaims({ spec, probes }: Evidence): Claim[] {
   return [claimOf('catch-up', counts, { cause, remedy: own ?? remedy, isOptional: true })];
 }
 
+function leaseClaims({ spec, history }: Evidence): Claim[] {
+  if (leaseMsOf(spec) === undefined) return [];
+  const miss: Miss = {
+    cause: 'no abandoned lock was granted again',
+    remedy: 'test for longer, or set --recovery-timeout to at least the lease',
+    isOptional: true,
+  };
+  return [claimOf('leases', { 'expired leases': expiriesIn(history) }, miss)];
+}
+
 export function finalClaims(run: RecordedRun): Claim[] {
   const evidence = evidenceIn(run);
   const { spec, probes } = evidence;
@@ -113,6 +124,7 @@ export function finalClaims(run: RecordedRun): Claim[] {
       : untestedFailover(evidence)),
     ...catchUpClaims(evidence),
     ...memberClaims(probes),
+    ...leaseClaims(evidence),
   ];
 }
 
