@@ -16,11 +16,5 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: source .ci/tools.sh && install_debian gcc libc6-dev gdb
       - run: npm ci --no-audit --no-fund
-      - run: npx dissent doctor
-      - name: Compare system calls with Linux, and follow the guide
-        run: >-
-          npx mocha --no-config --extension ts --timeout 900000 --exit --forbid-pending
-          test/integration/sim-native/{self-test,conformance,scheduling}.test.ts
-          test/integration/examples/{,real/}guide.test.ts
+      - run: .ci/job native-simulation

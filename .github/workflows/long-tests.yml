@@ -21,8 +21,4 @@ jobs:
       # Ubuntu restricts user namespaces, which --network namespaces needs.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci --no-audit --no-fund
-      - run: |
-          source .ci/tools.sh
-          install_tools
-          install_stacks
-          as_root env PATH="$PATH" CI=true npm run test:nightly
+      - run: .ci/job long-tests

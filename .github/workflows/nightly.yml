@@ -12,6 +12,8 @@ on:
         default: ''
 permissions:
   contents: read
+env:
+  SEED: ${{ inputs.seed || github.run_number }}
 concurrency:
   group: nightly-chaos
 jobs:
@@ -26,7 +28,6 @@ jobs:
         shard: [1, 2]
     env:
       MINUTES: ${{ inputs.minutes || '20' }}
-      SEED: ${{ inputs.seed || github.run_number }}
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -44,12 +45,7 @@ jobs:
           path: corpus
           key: corpus-${{ matrix.faults }}-2-${{ github.run_id }}
           restore-keys: corpus-${{ matrix.faults }}-2-
-      # Every shard takes seeds of its own, simulated first and then on real processes; what it found is in campaign.json, so a
-      # failure does not stop the others.
-      - run: >
-          npm run chaos:nightly --
-          --minutes "$MINUTES" --seed "${SEED}0000" --groups ${{ matrix.faults }} --shard ${{ matrix.shard }}/2
-          --corpus corpus --keep failures --out shard-${{ matrix.faults }}-${{ matrix.shard }}
+      - run: .ci/job chaos ${{ matrix.faults }} ${{ matrix.shard }}
       - if: always()
         uses: actions/cache/save@v5
         with:
@@ -71,11 +67,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --no-audit --no-fund
-      # The gate always begins with the same seed.
-      - run: npm run test
-        env:
-          DISSENT_SEED: ${{ github.run_number }}
-          DISSENT_HUNT_SALT: ${{ github.run_number }}
+      - run: .ci/job properties
   long-tests:
     uses: ./.github/workflows/long-tests.yml
   upstream-toxiproxy:
@@ -90,10 +82,7 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version: stable
-      - run: |
-          source .ci/tools.sh
-          install_toxiproxy
-          npx dissent chaos raft paxos --world real --groups cuts,links --toxiproxy real --minutes 10 --seed ${{ github.run_number }} --keep failures
+      - run: .ci/job upstream-toxiproxy
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
@@ -112,11 +101,7 @@ jobs:
           go-version: stable
       - uses: mamba-org/setup-micromamba@v3
       - run: npm ci --no-audit --no-fund
-      # Power loss and corruption need root.
-      - run: |
-          source .ci/tools.sh
-          install_servers
-          as_root env PATH="$PATH" npx dissent reproduce --findings --attempts 3 --seed ${{ github.run_number }}
+      - run: .ci/job findings
       # The data directories belong to root and to the servers' users.
       - if: always()
         run: if [ -d store ]; then sudo tar -czf findings.tar.gz store; fi
@@ -143,16 +128,7 @@ jobs:
         with:
           go-version: ${{ matrix.go }}
       - run: npm ci --no-audit --no-fund
-      - run: npx mocha --no-config --extension ts --timeout 900000 test/integration/sim-go test/integration/sim-native/logging.test.ts
-      - run: npx mocha --config .mocharc.integration.cjs test/integration/sim-native/threads.test.ts --grep 'stripped-go|wasm-go'
-      # Without power loss, under which this release has the finding etcd-snapshot-divergence.
-      - run: >
-          npx dissent hunt etcd --world sim --time-budget 1200 --seed ${{ github.run_number }}0000
-          --nemesis kill,pause,partition,flapping,slow-link,loss,reset,client-cut,disk,clock,maintenance,transfer
-      # The hunt of the README. It must find a violation, which is exit code 1.
-      - run: |
-          npx dissent hunt etcd --world sim --server-version 3.5.0 --time-budget 600 && code=0 || code=$?
-          test "$code" = 1
+      - run: .ci/job simulated-etcd
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
@@ -171,7 +147,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --no-audit --no-fund
-      - run: npm run -s mutants -- --algorithm ${{ matrix.algorithm }} --strict --no-outside --workers 4 --seconds 300 --runs 5000
+      - run: .ci/job mutants ${{ matrix.algorithm }}
   report:
     needs: chaos
     if: always()
@@ -187,8 +163,21 @@ jobs:
         with:
           pattern: shard-*
           path: merged
-      # Exits with the worst code of all shards, and is inconclusive if any cell of the matrix is missing.
-      - run: npm run -s dissent -- chaos merge merged/shard-*/* --groups all --out merged
+      # The results of the last seven nights, from which the report says what changed.
+      - uses: actions/cache/restore@v5
+        with:
+          path: earlier-*
+          key: nights-${{ github.run_id }}
+          restore-keys: nights-
+      - run: .ci/job report
+        env:
+          # It names the night, so it must increase.
+          SEED: ${{ github.run_number }}
+      - if: always()
+        uses: actions/cache/save@v5
+        with:
+          path: earlier-*
+          key: nights-${{ github.run_id }}
       - if: always()
         run: cat merged/summary.md >> "$GITHUB_STEP_SUMMARY"
       - if: always()

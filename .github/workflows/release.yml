@@ -9,6 +9,16 @@ jobs:
     uses: ./.github/workflows/ci.yml
   long-tests:
     uses: ./.github/workflows/long-tests.yml
+  released:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: npm ci --no-audit --no-fund
+      - run: .ci/job released
   archives:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
@@ -50,7 +60,7 @@ jobs:
           hunt-args: --runs=20
       - run: dissent test examples/systems/kv.yaml --world sim --nodes 3 --nemesis partition --time 5 --seed 1
   publish:
-    needs: [gate, long-tests, action]
+    needs: [gate, long-tests, released, action]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

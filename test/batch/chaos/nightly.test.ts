@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { groupNames } from '#src/batch/chaos/fault-groups';
-import { chaosCommand } from '#src/cli/chaos';
+import { commandsFor } from '#src/cli/commands';
 import { mutants } from '#test/mutants/catalogue/index';
+import { dryRun } from '#test/support/hosted-jobs';
 
 const workflow = (name: string): string =>
   readFileSync(
@@ -34,39 +35,64 @@ const matrixOf = (name: string, job: string): Readonly<Record<string, readonly u
   return matrix;
 };
 
-const flagsIn = (command: string): string[] =>
-  [...command.matchAll(/ (--[a-z]+)/g)].map((match) => match[1] ?? '');
+/** The words of each command that the workflow's calls of `.ci/job` would run. */
+const jobCommandsOf = (name: string): string[][] =>
+  commandsOf(name)
+    .filter((command) => command.startsWith('.ci/job '))
+    .flatMap((command) =>
+      dryRun(
+        command
+          .replaceAll(/\$\{\{.*?\}\}/g, '1')
+          .split(' ')
+          .slice(1),
+      ),
+    );
+
+const linesOf = (name: string): string =>
+  jobCommandsOf(name)
+    .map((words) => words.join(' '))
+    .join('\n');
 
 describe('workflows', () => {
-  it('nightly runs one campaign per shard and merges them, using valid flags', () => {
-    const commands = commandsOf('nightly.yml');
-    const campaign = commands.find((one) => one.startsWith('npm run chaos:nightly -- '));
-    assert.ok(campaign !== undefined);
-    const chaos = chaosCommand();
-    const known = chaos.options.map(({ long }) => long);
+  it('run only commands, flags, scripts and files that exist', async () => {
+    const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));
+    const all = ['nightly.yml', 'long-tests.yml', 'release.yml', 'arm64.yml'].flatMap(
+      jobCommandsOf,
+    );
+    let parsed = 0;
+    for (const words of all) {
+      const line = words.join(' ');
+      const script = /\bnpm run (?:-s )?(\S+)/.exec(line)?.[1];
+      assert.ok(script === undefined || script in scripts, line);
+      for (const file of words.filter((word) => /^(test\/|\.mocharc)/.test(word)))
+        assert.ok(existsSync(file), file);
+      const expanded = line.replace('npm run chaos:nightly --', scripts['chaos:nightly']);
+      const [name, ...args] =
+        / (?:dissent|bin\/dissent\.js) (.*)/.exec(expanded)?.[1].split(' ') ?? [];
+      if (name === undefined) continue;
+      const command = (await commandsFor([name])).find((one) => one.name() === name);
+      const known = command.options.map(({ long }) => long);
+      const unknown = args.filter((arg) => arg.startsWith('--') && !known.includes(arg));
+      assert.deepEqual(unknown, [], line);
+      parsed += 1;
+    }
+    assert.equal(parsed, 7);
+  });
+
+  it('nightly runs one campaign per group and shard, and merges them', () => {
     const { faults, shard } = matrixOf('nightly.yml', 'chaos');
     assert.deepEqual(faults?.toSorted(), groupNames().toSorted());
-    assert.ok(campaign.includes(`--shard \${{ matrix.shard }}/${shard?.length}`));
-    assert.ok(campaign.includes(`--groups \${{ matrix.faults }}`));
-    const flags = flagsIn(campaign);
-    assert.ok(flags.length >= 4);
-    assert.deepEqual(
-      flags.filter((flag) => !known.includes(flag)),
-      [],
-    );
-    const merge = commands.find((one) => one.includes('chaos merge'));
-    assert.ok(chaos.commands.some((one) => one.name() === 'merge'));
-    assert.deepEqual(flagsIn(merge ?? ''), ['--groups', '--out']);
-    assert.match(merge ?? '', /--groups all/);
-    assert.match(merge ?? '', /--out merged/);
-    assert.ok(commands.some((one) => one.includes('GITHUB_STEP_SUMMARY')));
+    const [campaign] = dryRun(['chaos', 'links', '2']);
+    assert.ok(campaign.join(' ').includes(`--groups links --shard 2/${shard?.length}`));
+    assert.match(linesOf('nightly.yml'), /chaos merge .* --groups all --out merged$/m);
+    assert.ok(commandsOf('nightly.yml').some((one) => one.includes('GITHUB_STEP_SUMMARY')));
   });
 
   it("nightly uses upstream Toxiproxy, reproduces the findings and hunts every algorithm's mutants", () => {
-    const commands = commandsOf('nightly.yml');
-    assert.ok(commands.some((one) => /install_toxiproxy.*--toxiproxy real/s.test(one)));
-    assert.ok(commands.some((one) => /mutants -- .*--strict/.test(one)));
-    assert.ok(commands.some((one) => /install_servers.*reproduce --findings/s.test(one)));
+    const lines = linesOf('nightly.yml');
+    assert.match(lines, /install_toxiproxy\n.*--toxiproxy real/);
+    assert.match(lines, /mutants -- .*--strict/);
+    assert.match(lines, /install_servers\n.*reproduce --findings/);
     const algorithms = new Set(mutants.map(({ algorithm }) => algorithm));
     algorithms.delete('both');
     assert.deepEqual(new Set(matrixOf('nightly.yml', 'mutants')['algorithm']), algorithms);
@@ -79,7 +105,13 @@ describe('workflows', () => {
   it('a release waits for the gate and the nightly suite, both on a pinned Go', () => {
     const { jobs } = parse(workflow('release.yml'));
     const called = jobs.publish.needs.flatMap((job) => jobs[job].uses?.split('/').at(-1) ?? []);
-    assert.match(called.flatMap(commandsOf).join('\n'), /bash \.ci\/run.*npm run test:nightly/s);
+    assert.match(called.flatMap(commandsOf).join('\n'), /bash \.ci\/run.*\.ci\/job long-tests/s);
+    assert.match(linesOf('long-tests.yml'), /npm run test:nightly/);
     for (const name of called) assert.match(workflow(name), /go-version: '1\.\d+'/);
+  });
+
+  it('a release waits for the scripts of test/released', () => {
+    assert.ok(parse(workflow('release.yml')).jobs.publish.needs.includes('released'));
+    assert.match(linesOf('release.yml'), /check-surface.*run-programs.*open-stored/s);
   });
 });
