@@ -1,11 +1,12 @@
 /**
  * The false-positive rate and the power of a comparison:
  *
- *     npm run bench -- compare [--comparisons N --rounds R --clients C --seed S --world sim|real --json]
+ *     npm run bench -- compare [--comparisons N --rounds R|auto --clients C --seed S --world sim|real --json]
  *
  * Each comparison runs one schedule on Raft, on Raft again (any significant difference is a false
  * positive), and on Raft with a doubled election timeout (a true difference). Every run has its own
- * seed, as if the systems had nothing in common but the schedule.
+ * seed, as if the systems had nothing in common but the schedule. `--rounds auto` stops as a
+ * simulated comparison without `--rounds` does, if its time budget is not reached.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -16,6 +17,7 @@ import { BadInput, exitCodes } from '#packages/core/errors';
 import type { Round } from '#packages/core/metrics/alike';
 import { type ComparedMetric, compareEpisodes } from '#packages/core/metrics/compare';
 import type { Episode } from '#packages/core/metrics/episodes';
+import { looks, stoppingAt } from '#packages/core/metrics/sequential';
 import { withFixedMix } from '#src/batch/compare/same-mix';
 import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
@@ -34,18 +36,17 @@ type Run = (spec: TestSpec) => Promise<readonly Episode[]>;
 
 interface Plan {
   readonly comparisons: number;
-  readonly rounds: number;
+  readonly rounds: number | 'auto';
   readonly clients: number;
   /** The seed of the first comparison; later ones count up. */
   readonly seed: number;
   readonly world: 'sim' | 'real';
 }
 
-async function roundsOf(
-  comparison: number,
-  { rounds, clients, world }: Plan,
-  run: Run,
-): Promise<Round[]> {
+type Play = (name: Subject, round: number) => Promise<readonly Episode[]>;
+
+/** Each run is made once, when it is first needed. */
+function playerOf(comparison: number, { rounds, clients, world }: Plan, run: Run): Play {
   const test = {
     system: 'raft',
     nemesis: ['partition', 'kill', 'pause'],
@@ -57,22 +58,37 @@ async function roundsOf(
   };
   const draft = buildSpec(test, comparison);
   const shared = { ...test, ...withFixedMix(draft, undefined), schedule: draft.schedule };
-  const played: Record<Subject, readonly Episode[]>[] = [];
-  for (let round = 0; round < rounds; round += 1) {
-    const episodes: Partial<Record<Subject, readonly Episode[]>> = {};
-    for (const [place, name] of names.entries()) {
-      const seed = (comparison * rounds + round) * names.length + place;
-      episodes[name] = await run(buildSpec({ ...shared, systemOptions: subjects[name] }, seed));
-    }
-    played.push(episodes as Record<Subject, readonly Episode[]>);
-  }
-  return played;
+  const roundsMax = rounds === 'auto' ? Math.max(...looks) : rounds;
+  const played = new Map<number, readonly Episode[]>();
+  return async (name, round) => {
+    const seed = (comparison * roundsMax + round) * names.length + names.indexOf(name);
+    const episodes =
+      played.get(seed) ??
+      (await run(buildSpec({ ...shared, systemOptions: subjects[name] }, seed)));
+    played.set(seed, episodes);
+    return episodes;
+  };
 }
 
-const significantDifferences = (rounds: readonly Round[], other: Subject): ComparedMetric[] =>
-  compareEpisodes(
-    rounds.map(({ raft = [], [other]: episodes = [] }) => ({ raft, [other]: episodes })),
-  ).filter(({ verdict }) => verdict.kind === 'larger-than-noise');
+async function significantDifferences(
+  play: Play,
+  other: Subject,
+  plan: Plan,
+): Promise<ComparedMetric[]> {
+  const rounds: Round[] = [];
+  let table: ComparedMetric[] = [];
+  const tableAt = (levelShare: number): ComparedMetric[] => {
+    table = compareEpisodes(rounds, {}, levelShare);
+    return table;
+  };
+  for (const look of plan.rounds === 'auto' ? looks : [plan.rounds]) {
+    for (let round = rounds.length; round < look; round += 1)
+      rounds.push({ raft: await play('raft', round), [other]: await play(other, round) });
+    if (plan.rounds !== 'auto') tableAt(1);
+    else if (stoppingAt(look, true, tableAt) !== undefined) break;
+  }
+  return table.filter(({ verdict }) => verdict.kind === 'larger-than-noise');
+}
 
 interface Counts {
   comparisons: number;
@@ -87,10 +103,10 @@ interface Counts {
   reversed: number;
 }
 
-function count(counts: Counts, rounds: readonly Round[]): void {
+async function count(counts: Counts, play: Play, plan: Plan): Promise<void> {
   counts.comparisons += 1;
-  if (significantDifferences(rounds, 'again').length > 0) counts.wrong += 1;
-  const better = significantDifferences(rounds, 'slower').flatMap(
+  if ((await significantDifferences(play, 'again', plan)).length > 0) counts.wrong += 1;
+  const better = (await significantDifferences(play, 'slower', plan)).flatMap(
     ({ isMain, isSeparate, verdict }) =>
       (isMain || isSeparate) && verdict.kind === 'larger-than-noise' ? [verdict.better] : [],
   );
@@ -130,7 +146,7 @@ function planOf(values: Flags): Plan {
   return {
     world,
     comparisons: whole('comparisons', comparisons),
-    rounds: whole('rounds', values.rounds),
+    rounds: values.rounds === 'auto' ? 'auto' : whole('rounds', values.rounds),
     clients: whole('clients', values.clients),
     seed: whole('seed', values.seed),
   };
@@ -151,10 +167,10 @@ async function main(): Promise<void> {
   const store = mkdtempSync(join(tmpdir(), 'dissent-bench-'));
   const run: Run = plan.world === 'sim' ? simulatedEpisodes : (spec) => realEpisodes(spec, store);
   const counts: Counts = { comparisons: 0, wrong: 0, right: 0, reversed: 0 };
-  const every = plan.world === 'sim' ? 50 : 1;
+  const every = plan.world === 'sim' ? 10 : 1;
   try {
     for (let comparison = 0; comparison < plan.comparisons; comparison += 1) {
-      count(counts, await roundsOf(plan.seed + comparison, plan, run));
+      await count(counts, playerOf(plan.seed + comparison, plan, run), plan);
       if (counts.comparisons % every === 0) process.stderr.write(`${inWords(counts)}\n`);
     }
   } finally {

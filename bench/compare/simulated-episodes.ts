@@ -3,7 +3,7 @@
  * of comparisons take minutes.
  */
 
-import { type Episode, episodesOf } from '#packages/core/metrics/episodes';
+import { type Episode, episodesOf, faultFreeEpisode } from '#packages/core/metrics/episodes';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { campaignsOf, type RoleEvent, roleEventsOf } from '#packages/core/metrics/leaderships';
 import { measure } from '#packages/core/metrics/measure';
@@ -50,7 +50,7 @@ export async function simulatedEpisodes(spec: TestSpec): Promise<readonly Episod
     isColdStart: true,
     samples: [],
   };
-  return episodesOf({
+  const whole = {
     ...evidence,
     nodes: spec.nodes,
     leaderships: measure({ ...evidence, roleEvents }).leaderships,
@@ -59,5 +59,6 @@ export async function simulatedEpisodes(spec: TestSpec): Promise<readonly Episod
       .map(({ timeNs }) => timeNs)
       .sort((a, b) => a - b),
     campaignsNs: campaignsOf(roleEvents),
-  });
+  };
+  return episodesOf(whole).concat(faultFreeEpisode(whole) ?? []);
 }

@@ -13,7 +13,7 @@ export function campaignMarkdown(data: CampaignReportData): string {
     .slice(0, shown.failures)
     .map((one) => ({ ...one, report: '', reasons: one.reasons.slice(0, shown.reasons) }));
   const failuresLeft = data.failuresLeft + data.failures.length - failures.length;
-  const sheet = campaignSheet({ ...data, failures, failuresLeft, counters: [] });
+  const sheet = campaignSheet({ ...data, failures, failuresLeft, counters: [] }, shown.failures);
   return sheetMarkdown({
     ...sheet,
     word: `${signs[`${data.valid}`]} ${sheet.word}`,

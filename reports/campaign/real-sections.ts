@@ -4,9 +4,15 @@ import { hitRoleName, hitRoles } from '#packages/core/metrics/coverage';
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
 import { capital, errorNote, spreadInWords } from '../compare/text.ts';
 import { type Cell, type Section, type Span, tableSection } from '../curves/sheet.ts';
-import { duration, percent, plural } from '../kit/text.ts';
+import { duration, listed, percent, plural } from '../kit/text.ts';
 import { contestSentence, outcomeWords, signTestText } from './text.ts';
-import type { CampaignReportData, ImpactDistribution, ImpactMetric, Outcome } from './types.ts';
+import type {
+  CampaignReportData,
+  DowntimeRow,
+  ImpactDistribution,
+  ImpactMetric,
+  Outcome,
+} from './types.ts';
 
 export const lookOf = (outcome: Outcome): Span['look'] =>
   outcome === 'valid' ? undefined : outcome === 'violation' ? 'bad' : 'unsure';
@@ -17,18 +23,54 @@ const undecided = {
   'not-ranked': 'not ranked',
 };
 
+/** One bar for each fault and system. */
+export function downtimeSections({ downtime, contest, systems }: CampaignReportData): Section[] {
+  const meansOf = (row: DowntimeRow): number[] =>
+    Object.values(row.systems).map(({ mean }) => mean);
+  const most = Math.max(0, ...downtime.flatMap(meansOf));
+  const harmless = downtime.filter((row) => Math.max(...meansOf(row)) === 0);
+  const cell = ({ kind, systems: means }: DowntimeRow, system: string): Cell => {
+    const own = means[system];
+    if (own === undefined) return '–';
+    const isBetter = contest.some(
+      (row) => row.kind === kind && row.verdict === 'more-than-noise' && row.less === system,
+    );
+    const text = `${inWords('lostMs', Math.round(own.mean))}${isBetter ? ' *' : ''}`;
+    return { text, note: plural(own.injections, 'injection'), bar: { ...own, most } };
+  };
+  const section = {
+    id: 'downtime',
+    title: 'Mean downtime per fault',
+    findings:
+      harmless.length === 0
+        ? []
+        : [`No downtime under ${listed(harmless.map(({ kind }) => kind))}.`],
+    notes: [
+      `Of real runs with one fault at a time: the downtime of all operations, of reads or of writes, whichever is longest.${systems.length > 1 ? ' *\u00a0Significantly less in the paired injections.' : ''}`,
+    ],
+  };
+  const rows = downtime
+    .filter((row) => !harmless.includes(row))
+    .map((row) => [row.kind, ...systems.map((system) => cell(row, system))]);
+  return downtime.length > 0 && rows.length === 0
+    ? [section]
+    : tableSection(section, ['fault', ...systems], rows);
+}
+
 export function contestSections({ contest, systems, differences }: CampaignReportData): Section[] {
   const [all] = contest;
   if (all === undefined) return [];
+  // The report's downtime is the longest of three, and has its own test.
+  const others = differences.filter(({ metric }) => metric !== 'lostMs');
   const notes = [
     'Totals over the faults that took effect in every system. Each is a paired sample, and a difference is significant if a sign test gives p ≤ 0.05.',
-    ...(differences.length === 0 ? [`No other metric differs significantly. ${errorNote}`] : []),
+    ...(others.length === 0 ? [`No other metric differs significantly. ${errorNote}`] : []),
   ];
   return [
     ...tableSection(
       {
         id: 'contest',
-        title: 'Downtime by system',
+        title: 'Total downtime of the paired injections',
         findings: [contestSentence(all, systems)],
         notes,
       },
@@ -43,9 +85,9 @@ export function contestSections({ contest, systems, differences }: CampaignRepor
       ]),
     ),
     ...tableSection(
-      { title: 'Other metrics that differ significantly', isDetail: true, notes: [errorNote] },
-      ['metric', ...systems],
-      differences.map((row) => [
+      { title: 'Other metrics that differ significantly', notes: [errorNote] },
+      ['metric: median and range', ...systems],
+      others.map((row) => [
         `${capital(row.title)}: ${metricWords[row.metric].name}`,
         ...systems.map((name) => spreadInWords(row, row.values[name])),
       ]),
@@ -71,8 +113,7 @@ export const groupSections = ({ groups }: CampaignReportData): Section[] =>
   );
 
 const metrics: readonly (readonly [ImpactMetric, string])[] = [
-  ['lostMs', 'downtime'],
-  ['detectionMs', 'noticed'],
+  ['detectionMs', 'detection time'],
   ['timeToFirstOkMs', 'first success'],
   ['recoveryMs', 'recovery'],
   ['degradedMs', 'slow tail'],
@@ -93,7 +134,7 @@ export const impactSections = ({ impacts }: CampaignReportData): Section[] =>
   tableSection(
     {
       id: 'impacts',
-      title: 'Impact of each fault',
+      title: 'Detection and recovery under each fault',
       findings: [
         'The median, then the 90th percentile and the maximum, over the real runs with one fault at a time.',
       ],
@@ -110,7 +151,7 @@ export const impactSections = ({ impacts }: CampaignReportData): Section[] =>
 
 export const targetSections = ({ coverage }: CampaignReportData): Section[] =>
   tableSection(
-    { id: 'coverage', title: 'Fault coverage by kind and target', isDetail: true },
+    { id: 'coverage', title: 'Fault coverage by kind and target' },
     ['fault', 'system', 'took effect', 'skipped', 'failed', ...hitRoles.map(hitRoleName)],
     coverage.flatMap(({ system, kinds }) =>
       kinds.map(({ kind, installed, skipped, failed, hit }) => {
@@ -125,7 +166,6 @@ export const runSections = ({ runs, runsLeft, systems }: CampaignReportData): Se
     {
       id: 'runs',
       title: 'Every real run, with its availability',
-      isDetail: true,
       notes: runsLeft === 0 ? [] : [`${plural(runsLeft, 'more run')} in campaign.json`],
     },
     ['faults', ...systems],

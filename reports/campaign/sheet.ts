@@ -1,21 +1,32 @@
-/** The report of a campaign, with its failures first. */
+/**
+ * The report of a campaign. Its first screen says what failed, what changed, and which system
+ * suffers from which fault. The rest is collapsed.
+ */
 
 import { type Card, type Section, type Sheet, tableSection } from '../curves/sheet.ts';
 import { counterSections, featureSections } from '../hunt/coverage-sections.ts';
 import { worldInWords } from '../kit/setup-text.ts';
-import { duration, grouped } from '../kit/text.ts';
+import { duration, grouped, plural } from '../kit/text.ts';
 import {
   contestSections,
+  downtimeSections,
   groupSections,
   impactSections,
   lookOf,
   runSections,
   targetSections,
 } from './real-sections.ts';
-import { campaignNotes, campaignSentence, campaignWord, outcomeWords } from './text.ts';
+import {
+  campaignNotes,
+  campaignSentence,
+  campaignTotals,
+  campaignWord,
+  outcomeWords,
+} from './text.ts';
+import { changeSentence, isRegression, trendSentences } from './trend.ts';
 import type { CampaignReportData } from './types.ts';
 
-function failureSections({ failures, failuresLeft }: CampaignReportData): Section[] {
+function failureSections({ failures, failuresLeft }: CampaignReportData, open: number): Section[] {
   const cards = failures.map(
     ({ outcome, world, system, group, seed, reasons, report, replay }): Card => ({
       title: `${outcomeWords[outcome]}: ${system}, ${group}, seed ${seed} (${worldInWords(world)})`,
@@ -26,7 +37,11 @@ function failureSections({ failures, failuresLeft }: CampaignReportData): Sectio
   );
   const findings =
     failuresLeft === 0 ? [] : [`${grouped(failuresLeft)} more are in campaign.json.`];
-  return cards.length === 0 ? [] : [{ id: 'failures', title: 'Failures', findings, cards }];
+  const rest = cards.slice(open);
+  return [
+    { id: 'failures', title: 'Failures', findings, cards: cards.slice(0, open) },
+    { title: plural(rest.length, 'more failure'), cards: rest, isDetail: true },
+  ].filter((section) => section.cards.length > 0);
 }
 
 const huntSections = ({ hunts, counters, systems }: CampaignReportData): Section[] => [
@@ -52,37 +67,58 @@ const huntSections = ({ hunts, counters, systems }: CampaignReportData): Section
   ...counterSections(counters, systems),
 ];
 
-export function campaignSheet(data: CampaignReportData): Sheet {
+function totalsSection(data: CampaignReportData): Section {
   const { totals, shards, seconds, minutes, startedAt } = data;
   const shardCount = shards.had.length + shards.missing.length;
+  return {
+    id: 'totals',
+    title: 'What ran',
+    isDetail: true,
+    findings: [
+      `Started ${startedAt.replace(/T(.*)\.\d+Z$/, ' $1 UTC')} with seed ${data.seed}.`,
+      `Took ${duration(seconds * 1000)}, requested ${duration(minutes * 60_000)}.`,
+      ...(shardCount > 1 ? [`Has ${shards.had.length} of ${shardCount} shards.`] : []),
+      ...(totals.runs > 0
+        ? [`Valid real runs: ${grouped(totals.outcomes.valid)} of ${grouped(totals.runs)}.`]
+        : []),
+      ...campaignTotals(data),
+    ],
+  };
+}
+
+/** `openFailures`: how many failures are not collapsed. */
+export function campaignSheet(data: CampaignReportData, openFailures = 2): Sheet {
+  const regression = data.trend.changes.find(isRegression);
+  const headline =
+    regression && data.valid !== false ? changeSentence(regression) : campaignSentence(data);
+  const details = [
+    contestSections,
+    groupSections,
+    impactSections,
+    huntSections,
+    targetSections,
+    runSections,
+  ]
+    .flatMap((sectionsOf) => sectionsOf(data))
+    .map((section) => ({ ...section, isDetail: true }));
   return {
     valid: data.valid,
     setup: `campaign on ${data.systems.join(', ')}`,
     word: campaignWord(data),
-    headline: campaignSentence(data),
+    headline,
     warnings: [],
-    findings: campaignNotes(data),
-    figures: [
-      [`${grouped(totals.outcomes.valid)} of ${grouped(totals.runs)}`, 'real runs valid'],
-      [grouped(totals.seeds), 'simulated seeds'],
-      [grouped(totals.faults), 'faults on real clusters'],
-      [grouped(totals.kinds), 'kinds of fault'],
-      [grouped(totals.operations), 'operations by clients'],
-    ],
+    findings: [
+      campaignSentence(data),
+      ...trendSentences(data.trend),
+      ...campaignNotes(data),
+    ].filter((sentence) => sentence !== headline),
     sections: [
-      failureSections,
-      contestSections,
-      groupSections,
-      impactSections,
-      huntSections,
-      targetSections,
-      runSections,
-    ].flatMap((sectionsOf) => sectionsOf(data)),
-    notes: [
-      `Started ${startedAt.replace(/T(.*)\.\d+Z$/, ' $1 UTC')} with seed ${data.seed}.`,
-      `Took ${duration(seconds * 1000)}, requested ${duration(minutes * 60_000)}.`,
-      ...(shardCount > 1 ? [`Has ${shards.had.length} of ${shardCount} shards.`] : []),
+      ...failureSections(data, openFailures),
+      ...downtimeSections(data),
+      totalsSection(data),
+      ...details,
     ],
+    notes: [],
     command: data.command,
   };
 }

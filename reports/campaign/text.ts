@@ -3,6 +3,7 @@
 import { entryLines } from '../hunt/entries.ts';
 import { thresholdNote } from '../kit/availability-text.ts';
 import { duration, grouped, listed, percent, plain, plural, shorten } from '../kit/text.ts';
+import { trendSentences } from './trend.ts';
 import type { CampaignReportData, ContestRow, Outcome } from './types.ts';
 
 export const outcomeWords: Readonly<Record<Outcome, string>> = {
@@ -94,16 +95,10 @@ const untestedNotes = ({ hunts }: CampaignReportData): Set<string> =>
     ),
   );
 
-/** Caveats, one sentence each. */
-export function campaignNotes(data: CampaignReportData): string[] {
-  const { totals, notRun, shards, leftOut, interrupted, contest } = data;
+/** How much ran. */
+export function campaignTotals(data: CampaignReportData): string[] {
+  const { totals } = data;
   return [
-    ...untestedNotes(data),
-    ...data.signatures.flatMap((row) =>
-      entryLines(row).map(
-        (line) => `${row.known === undefined ? 'New' : 'Known'} signature: ${line}`,
-      ),
-    ),
     ...(totals.faults > 0
       ? [
           `${plural(totals.faults, 'fault')} of ${plural(totals.kinds, 'kind')} took effect on real clusters while clients ran ${grouped(totals.operations)} operations.`,
@@ -114,8 +109,20 @@ export function campaignNotes(data: CampaignReportData): string[] {
           `The simulated clusters ran for ${duration(totals.virtualSeconds * 1000)} of virtual time.`,
         ]
       : []),
-    ...(contest[0] === undefined ? [] : [contestSentence(contest[0], data.systems)]),
     ...thresholdNote(data.outageThreshold),
+  ];
+}
+
+/** Caveats, one sentence each. */
+export function campaignNotes(data: CampaignReportData): string[] {
+  const { notRun, shards, leftOut, interrupted } = data;
+  return [
+    ...untestedNotes(data),
+    ...data.signatures.flatMap((row) =>
+      entryLines(row).map(
+        (line) => `${row.known === undefined ? 'New' : 'Known'} signature: ${line}`,
+      ),
+    ),
     ...(interrupted ? ['The campaign was interrupted, so these results are partial.'] : []),
     ...(shards.missing.length > 0 ? [missingShards(shards)] : []),
     ...(leftOut.length > 0
@@ -170,7 +177,7 @@ export function contestSentence(row: ContestRow, systems: readonly string[]): st
     'too-few': 'too few pairs of faults for a significance test',
     'not-ranked': 'not ranked',
   }[row.verdict];
-  return `Downtime ${what}: ${each}; ${conclusion} ${proof}.`;
+  return `Total downtime ${what}: ${each}; ${conclusion} ${proof}.`;
 }
 
 /** The end of a campaign, for a terminal. */
@@ -178,7 +185,9 @@ export function campaignConsole(data: CampaignReportData): string[] {
   return [
     '',
     `${campaignWord(data)}: ${campaignSentence(data)}`,
-    ...campaignNotes(data).map((line) => `  ${line}`),
+    ...[...campaignNotes(data), ...trendSentences(data.trend), ...campaignTotals(data)].map(
+      (line) => `  ${line}`,
+    ),
     ...data.failures
       .slice(0, 10)
       .flatMap(({ world, system, group, seed, outcome, reasons, replay }) => [
@@ -189,6 +198,6 @@ export function campaignConsole(data: CampaignReportData): string[] {
     ...(data.failures.length > 10
       ? [`  and ${data.failures.length - 10 + data.failuresLeft} more in the report`]
       : []),
-    ...data.contest.slice(1).map((row) => `  ${contestSentence(row, data.systems)}`),
+    ...data.contest.map((row) => `  ${contestSentence(row, data.systems)}`),
   ];
 }

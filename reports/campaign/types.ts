@@ -5,7 +5,9 @@
 
 import type { Valid } from '#checkers/checker';
 import type { KindCoverage } from '#packages/core/metrics/coverage';
+import type { EpisodeMetric } from '#packages/core/metrics/episodes';
 import type { OutageThreshold } from '#packages/core/metrics/outage-threshold';
+import type { Parts } from '#packages/core/metrics/phases';
 import type { TitledMetric } from '../compare/types.ts';
 import type { SignatureRow } from '../hunt/types.ts';
 
@@ -70,6 +72,47 @@ export interface ContestRow {
   readonly ties: number;
   readonly chance: number;
   readonly verdict: 'more-than-noise' | 'within-noise' | 'too-few' | 'not-ranked';
+}
+
+/** In ms per injection. `parts`: by phase. */
+export interface MeanDowntime {
+  readonly injections: number;
+  readonly mean: number;
+  readonly parts?: Parts;
+}
+
+export interface DowntimeRow {
+  readonly kind: string;
+  /** Omits a system in which the fault never took effect. */
+  readonly systems: Readonly<Record<string, MeanDowntime>>;
+}
+
+/** The mean of some runs. */
+interface Level {
+  readonly runs: number;
+  readonly mean: number;
+  readonly parts?: Parts;
+}
+
+/** A figure that differs significantly from that of earlier campaigns. Less is better. */
+export interface Change {
+  readonly system: string;
+  readonly metric: EpisodeMetric;
+  /** Omitted for the time without faults, and for the failover time. */
+  readonly fault?: string;
+  /** Only the outages in which a majority replaced its leader count. */
+  readonly isFailover?: true;
+  readonly before: Level;
+  readonly now: Level;
+}
+
+export interface Trend {
+  /** The number of earlier campaigns, and of the figures with enough runs for a test. */
+  readonly campaigns: number;
+  readonly tested: number;
+  readonly changes: readonly Change[];
+  /** The signatures that none of them had, after the name of the system. */
+  readonly newFailures: readonly string[];
 }
 
 export interface GroupRow {
@@ -150,6 +193,9 @@ export interface CampaignReportData {
   readonly failuresLeft: number;
   /** Of all runs. Omitted in results of older versions. */
   readonly outageThreshold?: OutageThreshold;
+  readonly trend: Trend;
+  /** Of the faults that did not overlap, the most harmful first. */
+  readonly downtime: readonly DowntimeRow[];
   /** All kinds together first. Empty with fewer than two systems. */
   readonly contest: readonly ContestRow[];
   /** Other metrics with a significant difference, by fault and role. */

@@ -8,6 +8,8 @@ import { aligned } from '../kit/aligned.ts';
 import { thresholdNote } from '../kit/availability-text.ts';
 import { timeoutsInWords } from '../kit/setup-text.ts';
 import { plain, plural } from '../kit/text.ts';
+import { causeRows, dividedCosts, phaseTable } from './cause-rows.ts';
+import { differingSettings, otherDifferences, stoppingNote } from './findings.ts';
 import { regionHead, regionRows } from './regions.ts';
 import { sparklines } from './sparklines.ts';
 import {
@@ -18,13 +20,14 @@ import {
   costRows,
   downtimeDifferences,
   endedEarly,
+  episodeRows,
   estimateInWords,
+  faultFreeCostRows,
+  ifDowntime,
   intervalNote,
   isBetter,
   latencyRows,
-  mainRows,
   notCompared,
-  otherDifferences,
   overall,
   rankingWarnings,
   unmeasuredNote,
@@ -50,7 +53,7 @@ const cell = (row: ComparedMetric | undefined, system: string): string =>
 /** One row per system, with the difference in downtime below the name of the fault. */
 const faultTable = ({ systems, table }: Overview): string[][] => [
   ['fault, and difference in downtime', '', 'downtime', 'p50 latency', 'p99 latency', ''],
-  ...mainRows(table).flatMap((row) => {
+  ...episodeRows(table).flatMap((row) => {
     const labels = [
       capital(row.title),
       ...downtimeDifferences(table, row).map((text) => `  ${text}`),
@@ -58,7 +61,7 @@ const faultTable = ({ systems, table }: Overview): string[][] => [
     const lines = systems.map((system, at) => [
       labels[at] ?? '',
       system,
-      ...[row, ...latencyRows(table, row)].map((one) => cell(one, system)),
+      ...[ifDowntime(row), ...latencyRows(table, row)].map((one) => cell(one, system)),
       accessInWords(table, row, system),
     ]);
     return [...lines, ...labels.slice(systems.length).map((label) => [label])];
@@ -70,10 +73,15 @@ const regionTable = ({ systems, latencyByRegion }: Overview): string[][] =>
 
 function costTable(overview: Overview): string[][] {
   const { systems, table } = overview;
-  const rows = costRows(table);
+  const rows = [...costRows(table), ...faultFreeCostRows(table)];
   return [
-    ['whole run', ...systems],
-    ...rows.map((row) => [costName(row, overview), ...systems.map((system) => cell(row, system))]),
+    ['throughput and cost', ...systems],
+    ...rows.flatMap((row) => [
+      [costName(row, overview), ...systems.map((system) => cell(row, system))],
+      ...(dividedCosts(table).includes(row) ? causeRows(row, systems) : []).map(
+        ([name, ...cells]) => [`  ${name}`, ...cells],
+      ),
+    ]),
   ];
 }
 
@@ -87,10 +95,12 @@ export function compareSummary(comparison: CompareSummary): string {
     ...(notValid.length > notValidMax ? [`  · and ${notValid.length - notValidMax} more`] : []),
     overall(comparison),
     ...otherDifferences(table),
+    ...differingSettings(comparison),
     ...rankingWarnings(comparison),
     ...[
       sparklines(comparison),
       faultTable(comparison),
+      phaseTable(comparison),
       regionTable(comparison),
       costTable(comparison),
     ].flatMap((rows) => (rows.length === 0 ? [] : ['', ...aligned(rows)])),
@@ -101,6 +111,7 @@ export function compareSummary(comparison: CompareSummary): string {
     ...thresholdNote(comparison.outageThreshold),
     ...timeoutsInWords(comparison.timeouts),
     `${plural(rounds, 'round')} of ${time} s; ${network}.`,
+    ...stoppingNote(comparison),
     ...(harnessFailure === undefined ? [] : [endedEarly(harnessFailure)]),
     `Report: ${report}`,
   ]

@@ -4,6 +4,8 @@ import { thresholdNote } from '../kit/availability-text.ts';
 import { timeoutsInWords } from '../kit/setup-text.ts';
 import { type Case, junitSuite } from '../run/junit.ts';
 import { fenced, md, table } from '../run/markdown.ts';
+import { causeTables, phaseTable } from './cause-rows.ts';
+import { differingSettings, otherDifferences, stoppingNote } from './findings.ts';
 import { regionHead, regionRows } from './regions.ts';
 import {
   accessInWords,
@@ -13,13 +15,14 @@ import {
   costRows,
   describeDifference,
   downtimeDifferences,
+  episodeRows,
   errorNote,
   estimateInWords,
+  faultFreeCostRows,
+  ifDowntime,
   intervalNote,
   latencyRows,
-  mainRows,
   notCompared,
-  otherDifferences,
   unmeasuredNote,
 } from './text.ts';
 import type { CompareReportData } from './types.ts';
@@ -68,7 +71,7 @@ export function compareMarkdown(data: CompareReportData): string {
   return [
     `# ${md(systems.join(' vs '))}`,
     `**${md(consistencyInWords(data))}**`,
-    [headlines[0] ?? '', ...otherDifferences(data.table)].map(md).join(' '),
+    ...[headlines[0] ?? '', ...otherDifferences(data.table), ...differingSettings(data)].map(md),
     ...warnings.map(md),
     table(
       [
@@ -79,13 +82,13 @@ export function compareMarkdown(data: CompareReportData): string {
         ['p99 latency', 'right'],
         ['difference in downtime', 'left'],
       ],
-      mainRows(data.table).flatMap((row) =>
+      episodeRows(data.table).flatMap((row) =>
         systems.map((system, at) => {
           const access = accessInWords(data.table, row, system);
           return [
             at === 0 ? md(capital(row.title)) : '',
             md(system),
-            `${estimateInWords(row, system)}${access === '' ? '' : ` (${access})`}`,
+            `${estimateInWords(ifDowntime(row), system)}${access === '' ? '' : ` (${access})`}`,
             ...latencyRows(data.table, row).map((one) => estimateInWords(one, system)),
             at === 0 ? md(downtimeDifferences(data.table, row).join('; ')) : '',
           ];
@@ -93,17 +96,20 @@ export function compareMarkdown(data: CompareReportData): string {
       ),
     ),
     ...notCompared(data.table).map(md),
+    ...plainTable(phaseTable(data)),
     table(
-      [['whole run', 'left'], ...right, ['difference', 'left']],
-      costRows(data.table).map((row) => [
+      [['metric', 'left'], ...right, ['difference', 'left']],
+      [...costRows(data.table), ...faultFreeCostRows(data.table)].map((row) => [
         costName(row, data),
         ...systems.map((system) => estimateInWords(row, system)),
         md(describeDifference(row)),
       ]),
     ),
     ...unmeasuredNote(data.table),
-    ...regionTable(data),
+    ...causeTables(data).flatMap(([name, rows]) => plainTable([[name, ...systems], ...rows])),
+    ...plainTable([[regionHead, ...systems], ...regionRows(systems, data.latencyByRegion)]),
     `${intervalNote} ${errorNote} ${md(capital(data.network))}.`,
+    ...stoppingNote(data).map(md),
     ...thresholdNote(data.outageThreshold).map(md),
     ...timeoutsInWords(data.timeouts).map(md),
     ...(bad.length === 0 ? [] : ['## Runs that are not valid', bad.join('\n')]),
@@ -113,8 +119,15 @@ export function compareMarkdown(data: CompareReportData): string {
   ].join('\n\n');
 }
 
-function regionTable({ systems, latencyByRegion }: CompareReportData): string[] {
-  const rows = regionRows(systems, latencyByRegion).map((row) => row.map(md));
-  const heads = systems.map((system) => [md(system), 'right'] as const);
-  return rows.length === 0 ? [] : [table([[regionHead, 'left'], ...heads], rows)];
+/** Nothing without rows. */
+function plainTable([head = [], ...rows]: readonly (readonly string[])[]): string[] {
+  const heads = head.map((text, at) => [md(text), at === 0 ? 'left' : 'right'] as const);
+  return rows.length === 0
+    ? []
+    : [
+        table(
+          heads,
+          rows.map((row) => row.map(md)),
+        ),
+      ];
 }

@@ -1,6 +1,6 @@
 /** A comparison's table of latency by region. */
 
-import { duration } from '../kit/text.ts';
+import { duration, withMargin } from '../kit/text.ts';
 
 export interface RegionLatency {
   /** Of the clients. */
@@ -22,7 +22,7 @@ export const regionRows = (
   rows.map(({ region, f, p50Ms }) => [
     `${region}: ${f}`,
     ...systems.map((system) => {
-      const { mean = null, margin } = p50Ms[system] ?? {};
-      return margin === undefined ? duration(mean) : `${duration(mean)} ± ${duration(margin)}`;
+      const own = p50Ms[system];
+      return own === undefined ? duration(null) : withMargin(own.mean, own.margin, duration);
     }),
   ]);

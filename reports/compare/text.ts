@@ -7,13 +7,19 @@ import {
   headlineMetrics,
   type Spread,
 } from '#packages/core/metrics/compare';
-import { type EpisodeMetric, resourceMetrics, wholeRun } from '#packages/core/metrics/episodes';
+import {
+  type EpisodeMetric,
+  faultFree,
+  resourceMetrics,
+  wholeRun,
+} from '#packages/core/metrics/episodes';
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
 import { accessMetrics } from '#packages/core/metrics/ranking';
 import { fewestRounds } from '#packages/core/metrics/significance';
 import { downtimesDiffer } from '#packages/core/metrics/waits';
 import { listed, plural, significant } from '../kit/text.ts';
 import type { Results } from '../run/results.ts';
+import { largestPart } from './causes.ts';
 import type { Overview, TitledMetric } from './types.ts';
 
 /** With a capital at the start, for headings; `n1` stays as it is. */
@@ -60,6 +66,20 @@ export function mainRows(table: readonly TitledMetric[]): TitledMetric[] {
   ];
 }
 
+/**
+ * The main rows, with the time without faults after the whole run. That has no downtime, so its
+ * p50 latency stands for it.
+ */
+export function episodeRows(table: readonly TitledMetric[]): TitledMetric[] {
+  const [whole, ...faults] = mainRows(table);
+  const quiet = table.find(({ fault, metric }) => fault === faultFree && metric === 'latencyP50Ms');
+  return [whole, quiet, ...faults].filter((row) => row !== undefined);
+}
+
+/** The row if it is one of downtime. */
+export const ifDowntime = (row: TitledMetric): TitledMetric | undefined =>
+  row.isMain ? row : undefined;
+
 /** A sentence that names the faults excluded from the main rows, if any. */
 export function notCompared(table: readonly TitledMetric[]): string[] {
   const titles = table
@@ -73,7 +93,7 @@ export function notCompared(table: readonly TitledMetric[]): string[] {
 export const errorNote =
   'Equal systems show a significant difference in at most 5 % of comparisons.';
 
-export const intervalNote = 'Values are means of the rounds ± their 95 % confidence interval.';
+export const intervalNote = 'Values are means of the rounds with their 95 % confidence interval.';
 
 /** The row of another metric of the same fault and role. */
 export const siblingRow = (
@@ -99,22 +119,17 @@ export const latencyRows = (
     : (['latencyP50Ms', 'latencyP99Ms'] as const)
   ).map((metric) => siblingRow(table, row, metric));
 
-/** The headline metrics of the whole run that were measured. */
-function headlineRows(
-  table: readonly TitledMetric[],
-  metrics: readonly EpisodeMetric[] = headlineMetrics,
-): TitledMetric[] {
+/** Throughput, and the cost per operation as far as it was measured. */
+export function costRows(table: readonly TitledMetric[]): TitledMetric[] {
   const whole = mainRows(table).find(({ fault }) => fault === wholeRun);
-  return whole === undefined
-    ? []
-    : metrics.flatMap((metric) => siblingRow(table, whole, metric) ?? []);
+  return [...new Set([...headlineMetrics, ...resourceMetrics])]
+    .filter((metric) => !metric.startsWith('latency'))
+    .flatMap((metric) => (whole && siblingRow(table, whole, metric)) ?? []);
 }
 
-/** Throughput, and the cost per operation as far as it was measured. */
-export const costRows = (table: readonly TitledMetric[]): TitledMetric[] =>
-  headlineRows(table, [...new Set([...headlineMetrics, ...resourceMetrics])]).filter(
-    ({ metric }) => !metric.startsWith('latency'),
-  );
+/** The costs in the time without faults. */
+export const faultFreeCostRows = (table: readonly TitledMetric[]): TitledMetric[] =>
+  table.filter(({ fault, metric }) => fault === faultFree && metric.endsWith('PerOp'));
 
 /** A sentence that names the resources that were measured for no system, if any. */
 export function unmeasuredNote(table: readonly TitledMetric[]): string[] {
@@ -130,6 +145,7 @@ export function unmeasuredNote(table: readonly TitledMetric[]): string[] {
  */
 export function costName(row: ComparedMetric, { offered }: Pick<Overview, 'offered'>): string {
   const name = metricName(row).replace(' per operation', '/op');
+  if (row.fault === faultFree) return `${name} without faults`;
   return row.metric === 'throughput' && offered !== undefined
     ? `${name} (${significant(offered)}/s offered)`
     : name;
@@ -173,7 +189,7 @@ function meanInWords({ metric, values }: ComparedMetric, system: string): string
 }
 
 /** Two digits: a few rounds support no more. */
-const roughly = ({ metric }: ComparedMetric, value: number): string =>
+export const roughly = ({ metric }: ComparedMetric, value: number): string =>
   differenceInWords(metric, Number(value.toPrecision(2)));
 
 /** The size of each display unit in the metric's base unit. */
@@ -186,7 +202,7 @@ const unitSizes: Readonly<Record<string, number>> = {
 
 /**
  * `412 ± 38 ms`, `1.20 ± 0.09 s`: both to the third digit of the larger. The mean alone where there
- * is no interval.
+ * is no interval, and `411 ms (0 to 5.57 s)` where it would reach below zero.
  */
 export function estimateInWords(row: ComparedMetric | undefined, system: string): string {
   if (row === undefined) return '–';
@@ -199,7 +215,9 @@ export function estimateInWords(row: ComparedMetric | undefined, system: string)
     Math.max(0, 2 - Math.floor(Math.log10(Math.max(mean, margin) / size))),
   );
   const [middle, half] = [mean, margin].map((value) => (value / size).toFixed(digits));
-  const estimate = Number(half) === 0 ? written : `${middle} ± ${half}${unit}`;
+  const symmetric = Number(half) === 0 ? written : `${middle} ± ${half}${unit}`;
+  const estimate =
+    margin > mean ? `${written} (0 to ${inWords(row.metric, mean + margin)})` : symmetric;
   return isLowerBound ? `at least ${estimate}` : estimate;
 }
 
@@ -247,9 +265,20 @@ export function downtimeRows(table: readonly TitledMetric[], row: TitledMetric):
 const accessName = ({ metric }: ComparedMetric): string =>
   metric === 'readDowntimeMs' ? 'read' : 'write';
 
+export const downtimeName = (row: ComparedMetric): string =>
+  row.isSeparate ? `${accessName(row)} downtime` : 'downtime';
+
+/** The phase that accounts for a significant difference, after a comma. Empty if it is unknown. */
+export function downtimeCause({ metric, values, verdict }: ComparedMetric): string {
+  if (verdict.kind !== 'larger-than-noise') return '';
+  const [more, less] = [values[verdict.worse]?.parts, values[verdict.better]?.parts];
+  const part = more && less && largestPart(metric, more, less);
+  return part ? `, ${part}` : '';
+}
+
 /** The difference in the downtime of a main row: one phrase, or one each for writes and reads. */
 export function downtimeDifferences(table: readonly TitledMetric[], row: TitledMetric): string[] {
-  const rows = downtimeRows(table, row);
+  const rows = row.isMain ? downtimeRows(table, row) : [];
   const phrases = new Set(rows.map(describeDifference));
   return phrases.size === 1
     ? [...phrases]
@@ -265,9 +294,17 @@ export function overall(compared: Compared): string {
   const { table, rounds, invalid = [] } = compared;
   const row = mainRows(table).find(({ fault }) => fault === wholeRun);
   if (row === undefined) return 'Nothing was measured.';
+  const [alike = 0, unlike = 0] = table
+    .filter(({ fault, isMain }) => fault === wholeRun && isMain)
+    .map(({ values }) => Math.max(...Object.values(values).map((spread) => spread?.n ?? 0)));
   const needed = rounds < fewestRounds ? 'rounds' : 'rounds with the same fault targets';
   return [
     ...downtimeRows(table, row).map((one) => downtimeSentence(one, compared)),
+    ...(unlike > 0
+      ? [
+          `The whole run covers the ${alike} of ${alike + unlike} rounds in which all faults hit the same roles.`,
+        ]
+      : []),
     ...(row.verdict.kind === 'too-few'
       ? [`A significance test needs ${fewestRounds} ${needed}.`]
       : []),
@@ -276,14 +313,14 @@ export function overall(compared: Compared): string {
 }
 
 function downtimeSentence(row: ComparedMetric, { systems, time }: Compared): string {
-  const downtime = row.isSeparate ? `${accessName(row)} downtime` : 'downtime';
+  const downtime = downtimeName(row);
   const { verdict, metric, smallest } = row;
   const run = `per ${inWords(metric, time * 1000)} run`;
   const each = `${systems.map((system) => `${system} ${meanInWords(row, system)}`).join(', ')} ${run}`;
   switch (verdict.kind) {
     case 'larger-than-noise': {
       const { by, from, to } = verdict.difference;
-      return `${verdict.better} had ${roughly(row, by)} less ${downtime} (${roughly(row, from)} to ${roughly(row, to)}): ${each}.`;
+      return `${verdict.better} had ${roughly(row, by)} less ${downtime} (${roughly(row, from)} to ${roughly(row, to)}): ${each}${downtimeCause(row).replace(',', `; ${verdict.worse} lost it`)}.`;
     }
     case 'within-noise':
       return smallest === undefined || smallest === 0
@@ -295,28 +332,6 @@ function downtimeSentence(row: ComparedMetric, { systems, time }: Compared): str
     case 'unlike-hits':
       return `${capital(downtime)} is not comparable, because faults hit different roles: ${each}.`;
   }
-}
-
-/**
- * `raft had 18 % fewer messages per operation than paxos.` A sentence for each pair of systems that
- * differ significantly.
- */
-export function otherDifferences(table: readonly TitledMetric[]): string[] {
-  const found = headlineRows(table).flatMap((row) => {
-    if (row.verdict.kind !== 'larger-than-noise') return [];
-    const { better, worse, difference } = row.verdict;
-    const base = row.values[worse]?.mean ?? 0;
-    const amount = base === 0 ? '' : `${Math.round((100 * difference.by) / base)} % `;
-    return [
-      { better, worse, words: `${amount}${metricWords[row.metric].better} ${metricName(row)}` },
-    ];
-  });
-  return [
-    ...Map.groupBy(found, ({ better, worse }) => JSON.stringify([better, worse])).values(),
-  ].map(
-    (all) =>
-      `${all[0]?.better} had ${listed(all.map(({ words }) => words))} than ${all[0]?.worse}.`,
-  );
 }
 
 /**

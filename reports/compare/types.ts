@@ -4,6 +4,7 @@ import type { Valid } from '#checkers/checker';
 import type { Firing } from '#packages/core/metrics/alike';
 import type { ComparedMetric } from '#packages/core/metrics/compare';
 import type { OutageThreshold } from '#packages/core/metrics/outage-threshold';
+import type { Stopping } from '#packages/core/metrics/sequential';
 import type { Throughput } from '#packages/core/metrics/throughput';
 import type { Timeline } from '#packages/core/metrics/timeline';
 import type { FaultFigures, Leadership } from '#packages/core/metrics/types';
@@ -39,6 +40,10 @@ export interface Overview {
    * none.
    */
   readonly harnessLimited?: readonly string[];
+  /** Why it ran no more rounds. Omitted if their number was fixed. */
+  readonly stopping?: Stopping;
+  /** By system, the settings that are not equal in all. Omitted in results of older versions. */
+  readonly differences?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly table: readonly TitledMetric[];
   /** Omitted without regions. */
   readonly latencyByRegion?: readonly RegionLatency[];

@@ -3,7 +3,7 @@
 import type { CommonLoad, CostName } from '#packages/core/metrics/common-load';
 import type { Saturation } from '#packages/core/metrics/saturation';
 import { fewestRounds } from '#packages/core/metrics/significance';
-import { byteSize, duration, listed } from '../kit/text.ts';
+import { byteSize, duration, listed, withMargin } from '../kit/text.ts';
 import { coresInWords } from '../run/resource-text.ts';
 import { rateInWords, wholePercent } from './capacity-text.ts';
 import type { Section } from './sheet.ts';
@@ -55,7 +55,7 @@ export function commonLoadSection(
     const cells = systems.map((system) => {
       const { mean, margin } = values[system] ?? {};
       if (mean === undefined) return '–';
-      return margin === undefined ? words(mean) : `${words(mean)} ± ${words(margin)}`;
+      return withMargin(mean, margin, words);
     });
     const savings = differences.map(({ cheaper, dearer }) => {
       const saving = 1 - (values[cheaper]?.mean ?? 0) / (values[dearer]?.mean ?? 1);

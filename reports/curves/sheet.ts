@@ -4,6 +4,7 @@
  */
 
 import type { Valid } from '#checkers/checker';
+import type { Spread } from '#packages/core/metrics/compare';
 import { endedEarly } from '../compare/text.ts';
 import type { Chart } from './chart.ts';
 import type { Outcome } from './types.ts';
@@ -14,6 +15,8 @@ export interface Span {
   /** In small print. */
   readonly note?: string | undefined;
   readonly tooltip?: string;
+  /** On the page it precedes the text. `most` is the end of its scale. */
+  readonly bar?: Pick<Spread, 'mean' | 'parts'> & { readonly most: number };
   /** It links to this file, relative to the page, or to the section with this `id`. */
   readonly path?: string | undefined;
   readonly anchor?: string;

@@ -1,12 +1,7 @@
 /** The report of `compare --vary`: one chart per metric. */
 
-import {
-  capital,
-  consistencyInWords,
-  intervalNote,
-  otherDifferences,
-  rankingWarnings,
-} from '../compare/text.ts';
+import { otherDifferences } from '../compare/findings.ts';
+import { capital, consistencyInWords, intervalNote, rankingWarnings } from '../compare/text.ts';
 import { listed, plural } from '../kit/text.ts';
 import {
   allowanceInWords,

@@ -3,7 +3,7 @@
 import { faults, type Subject } from '#nemesis/index';
 import type { Firing } from '#packages/core/metrics/alike';
 import type { ComparedMetric } from '#packages/core/metrics/compare';
-import { wholeRun } from '#packages/core/metrics/episodes';
+import { faultFree, wholeRun } from '#packages/core/metrics/episodes';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import type { Titled } from '../compare/types.ts';
 import { hitOf, rangesOf } from './fault-name.ts';
@@ -95,6 +95,7 @@ const inTurn = / in turn$/;
 /** Describes all injections of a kind on one role: `the leader is killed`, `the whole run`. */
 export function roleInWords({ fault, role }: Pick<ComparedMetric, 'fault' | 'role'>): string {
   if (fault === wholeRun) return 'the whole run';
+  if (fault === faultFree) return 'no fault is in effect';
   const name = role.replace(cutOff, '').replace(inTurn, '');
   const subject = roles.get(name) ?? subjectOf({ target: name, resolved: name.split(',') });
   const words = faultInWords(fault, { ...subject, isCutOff: cutOff.test(role) });

@@ -90,3 +90,15 @@ export const listed = (names: readonly string[]): string =>
 /** `1 fault`, `3 faults`. */
 export const plural = (count: number, one: string, many = `${one}s`): string =>
   `${grouped(count)} ${count === 1 ? one : many}`;
+
+/** `4 ms ± 1 ms`, or `4 ms (0 to 9 ms)` if the interval would reach below zero. */
+export function withMargin(
+  mean: number,
+  margin: number | undefined,
+  write: (value: number) => string,
+): string {
+  if (margin === undefined) return write(mean);
+  return margin > mean
+    ? `${write(mean)} (0 to ${write(mean + margin)})`
+    : `${write(mean)} ± ${write(margin)}`;
+}

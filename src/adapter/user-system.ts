@@ -279,7 +279,11 @@ export const userSystem = (system: System, file?: string): SystemKind<Options> =
   electionTimeoutMs: (options) => electionTimeoutOf(system, options),
   events: (_, world) => eventOfferOf(system, world),
   logRules: () => logRulesOf(system.logs),
-  controls: (options) => options,
+  // A shipped system names its timeouts among its options and settings.
+  controls: (options) =>
+    file === undefined || system.electionTimeoutMs === undefined
+      ? options
+      : { electionTimeoutMs: system.electionTimeoutMs, ...options },
   start: (context) => start(watched(system, context), file, context),
 });
 

@@ -7,7 +7,7 @@ import { Interrupted } from '#packages/core/errors';
 import { createRunFolder } from '../run/folder/folder.ts';
 import type { RunOptions } from '../run/run-test.ts';
 import { ResultsFile } from './results-file.ts';
-import { type Batch, runBatch } from './run-batch.ts';
+import { type Batch, runBatch, Stopwatch } from './run-batch.ts';
 
 export interface BatchResult<Result> {
   /** Where the reports are. */
@@ -36,6 +36,7 @@ export async function runInFolder<Job, Result>(
   { name, request, schema }: { name: string; request: object; schema: z.ZodType<Result> },
   { store, words, signal, commandLine, ...options }: RunOptions & ResumeOptions,
   batchIn: (folder: string) => Batch<Job, Result>,
+  watch: Stopwatch = new Stopwatch(),
 ) {
   const folder = options.folder ?? createRunFolder(store, name, new Date());
   const results = await ResultsFile.open({
@@ -45,7 +46,7 @@ export async function runInFolder<Job, Result>(
     schema,
     onTrouble: (message) => words?.write(`${message}\n`),
   });
-  const error = await runBatch(batchIn(folder), { workers: 1, signal, results });
+  const error = await runBatch(batchIn(folder), { workers: 1, signal, results, watch });
   const failure = error instanceof Interrupted ? undefined : error;
   return { folder, startedAt: results.startedAt, failure };
 }

@@ -89,7 +89,9 @@ async function run(
   if (flags.dryRun) return dryRun(request, shell);
   const chosen = flags.seed === undefined ? ['--seed', `${seed}`] : [];
   const options = { ...runOptions(flags, shell), ...resumeOptions(flags, chosen) };
-  const { result, exitCode, folder } = await compareAny(request, options);
+  const { rounds: _, ...open } = request;
+  const hasRounds = command.getOptionValueSource('rounds') !== 'default';
+  const { result, exitCode, folder } = await compareAny(hasRounds ? request : open, options);
   shell.line(summaryOf(result));
   return { result, exitCode, resumable: folder };
 }
@@ -131,7 +133,7 @@ export const compareCommand = (): Command =>
   )
     .option(
       '--rounds <n>',
-      'runs of each system; 3 test downtime and cost, 5 or more test every metric',
+      'runs of each system; if omitted, a simulation adds rounds until it is decided',
       number,
       fewestRounds,
     )

@@ -20,6 +20,8 @@ export type SimEvent = { readonly timeNs: number } & (
       readonly id: number;
       readonly from: Node;
       readonly to: Node;
+      /** Omitted unless bytes are measured. */
+      readonly bytes?: number;
     } & MessageLabel)
   | { readonly kind: 'delivered'; readonly id: number; readonly from: Node; readonly to: Node }
   | {

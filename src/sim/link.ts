@@ -177,8 +177,14 @@ export class Link<Message> {
       hash.number(this.#key);
       hash.json(message);
     }
-    witness?.({ kind: 'sent', timeNs, ...this.#names(flight), ...labelOf(message) });
     const bytes = measure ? utf8Bytes(JSON.stringify(message)) + 4 : 0;
+    witness?.({
+      kind: 'sent',
+      timeNs,
+      ...this.#names(flight),
+      ...labelOf(message),
+      ...(measure && { bytes }),
+    });
     this.#traffic.bytes += bytes;
     return bytes;
   }

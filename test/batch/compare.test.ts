@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { exitCodes } from '#packages/core/errors';
+import { useBudgetClock } from '#src/batch/budget-clock';
 import { compare } from '#src/batch/compare/compare';
 import { concludeAgain } from '#src/batch/compare/conclude-again';
+import { budgetSeconds } from '#src/batch/compare/looks';
 import { compareStored, storedRun } from '#src/batch/compare/stored';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -66,6 +68,29 @@ describe('a comparison', () => {
     const junit = readFileSync(join(folder, 'junit.xml'), 'utf8');
     assert.match(junit, /tests="3" failures="0" errors="1"/, 'concluded after a kill: unknown');
     assert.match(readFileSync(join(folder, 'summary.md'), 'utf8'), /^# raft vs raft:/);
+  });
+
+  it('stops by itself in simulation, divides downtime and cost, and can be reanalyzed', async () => {
+    // Each line of progress takes 11 % of the budget, so that five rounds would not fit.
+    let nowMs = 0;
+    using _clock = useBudgetClock({ nowMs: () => nowMs, after: () => undefined });
+    const words = new PassThrough().on('data', () => {
+      nowMs += budgetSeconds * 110;
+    });
+    const schedule = [{ at: 1200, for: 1000, fault: { kind: 'kill' }, target: 'leader' }];
+    const { folder, result } = await compare(
+      { ...small, systems: ['raft', 'paxos'], schedule },
+      { store, words: words as unknown as NodeJS.WriteStream },
+    );
+    assert.deepEqual([result.rounds, result.stopping], [3, { reason: 'budget', levelShare: 1 }]);
+    const whole = (name: string) => result.table.find(({ metric }) => metric === name).values.raft;
+    for (const metric of ['lostMs', 'messagesPerOp', 'bytesPerOp', 'fsyncsPerOp']) {
+      const { mean, parts } = whole(metric);
+      assert.ok(Math.abs(Object.values(parts).reduce((a, b) => a + b) - mean) < 1e-6, metric);
+    }
+    assert.ok(whole('lostMs').parts.detection > 200);
+    assert.ok(whole('fsyncsPerOp').parts.append > whole('fsyncsPerOp').mean / 2);
+    assert.deepEqual((await concludeAgain(folder, { checks: false })).result, result);
   });
 
   it('applies withLeader consistently across systems', async () => {

@@ -14,7 +14,7 @@ describe('the library: batch commands', function () {
   after(() => rmSync(store, { recursive: true }));
   const hasReport = (folder: string): boolean => existsSync(join(folder, 'report.html'));
 
-  it('compare finds a longer election timeout with its default of three rounds', async () => {
+  it('compare finds a longer election timeout in three rounds', async () => {
     const { folder, result, exitCode } = await compare(
       {
         systems: ['raft', 'raft:electionTimeoutMs=900'],
@@ -24,6 +24,7 @@ describe('the library: batch commands', function () {
         clients: 3,
         rate: 40,
         time: 5,
+        rounds: 3,
         seed: 1,
       },
       { store },

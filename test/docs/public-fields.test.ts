@@ -18,16 +18,10 @@ import { regenerated } from '../../tools/docs/pages.ts';
 
 /** The page of each field that is new since `surface.txt`. */
 const documented: Readonly<Record<string, string>> = {
-  stepMs: 'stepped-nodes.md',
-  continuesPast: 'options.md',
-  stopsAtAnomaly: 'options.md',
-  startCrash: 'formats.md',
-  sharedStart: 'hunt-reference.md',
-  workloadVersion: 'formats.md',
-  leaseMs: 'clients.md',
-  delete: 'adapter-reference.md',
-  sigterm: 'adapter-reference.md',
-  mayHaveLeft: 'write-a-fault.md',
+  stopping: 'compare.md',
+  differences: 'compare.md',
+  downtime: 'compare.md',
+  trend: 'compare.md',
 };
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));

@@ -42,7 +42,7 @@ describe('reports: a comparison in the terminal', () => {
     for (const expected of [
       /^a and b: linearizable in all 6 runs\.$/m,
       /^a had 2\.2 s less write downtime .* a had 800 ms less read downtime \(\d+ ms to \d+ ms\): a 410 ms, b 1\.21 s per 9 s run\.$/m,
-      /^a had 50 % fewer bytes per operation than b\.$/m,
+      /^b sent 2\.01 kB per operation and a 1\.01 kB\.$/m,
       /throughput +a +█▁▅ +0 to 200\/s/,
       /p99 latency +a +▁ █ +4 ms to 400 ms/,
       / a +410 ± 25 ms \* +2 ms +40 ms$/m,

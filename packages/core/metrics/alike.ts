@@ -4,7 +4,7 @@
  * grouped separately and are not tested for differences.
  */
 
-import { type Episode, wholeRun } from './episodes.ts';
+import { type Episode, faultFree, wholeRun } from './episodes.ts';
 import { meanOf } from './student.ts';
 
 /** By system: the episodes of one run, all with the same schedule. */
@@ -86,8 +86,8 @@ function unlikeFirings(round: Round): ReadonlySet<string> {
 }
 
 /**
- * In order of appearance, except that the whole run comes first and comparable groups precede the
- * others.
+ * In order of appearance, except that the whole run and the time without faults come first, and
+ * comparable groups precede the others.
  */
 export function groupsOf(rounds: readonly Round[]): EpisodeGroup[] {
   const groups = new Map<string, EpisodeGroup & { readonly episodes: GroupedEpisode[] }>();
@@ -99,7 +99,8 @@ export function groupsOf(rounds: readonly Round[]): EpisodeGroup[] {
     for (const one of all) {
       const { fault, target, firing } = one.episode;
       // Whole runs are comparable if all their injections are.
-      const isAlike = firing === undefined ? unlike.size === 0 : !unlike.has(firing);
+      const isAlike =
+        firing === undefined ? fault === faultFree || unlike.size === 0 : !unlike.has(firing);
       const role = isAlike || target === undefined ? one.episode.role : target;
       const key = JSON.stringify([fault, role, isAlike]);
       const group = groups.get(key) ?? { fault, role, isAlike, episodes: [] };
@@ -108,7 +109,7 @@ export function groupsOf(rounds: readonly Round[]): EpisodeGroup[] {
     }
   }
   const place = ({ fault, isAlike }: EpisodeGroup): number =>
-    (fault === wholeRun ? 0 : 2) + (isAlike ? 0 : 1);
+    [wholeRun, faultFree, fault].indexOf(fault) * 2 + (isAlike ? 0 : 1);
   return [...groups.values()].toSorted((a, b) => place(a) - place(b));
 }
 

@@ -2,7 +2,7 @@
  * The metrics of several systems side by side, and which differences are statistically significant.
  *
  *     main      downtime in the whole run and under each fault    3 %
- *     headline  throughput, latency and cost of the whole run     1 %
+ *     headline  throughput, latency and cost, whole or fault-free 1 %
  *     other     everything else                                   1 %
  *
  * Each family is one test (`significance.ts`), so a comparison of equal systems reports any
@@ -10,8 +10,9 @@
  */
 
 import { type EpisodeGroup, type GroupedEpisode, groupsOf, type Round } from './alike.ts';
-import { awaited, type EpisodeMetric, episodeMetrics, wholeRun } from './episodes.ts';
+import { awaited, type EpisodeMetric, episodeMetrics, faultFree, wholeRun } from './episodes.ts';
 import { inWords, metricWords } from './metric-words.ts';
+import { meanParts, type Parts } from './phases.ts';
 import { accessMetrics, withoutPooledWinners, worseAccess } from './ranking.ts';
 import { type Hypothesis, type Significance, significanceOf } from './significance.ts';
 import { marginOf, meanOf } from './student.ts';
@@ -35,6 +36,8 @@ export interface Spread {
    * true values may be higher.
    */
   readonly isLowerBound?: true;
+  /** The mean by phase, message type or cause. Omitted unless every episode has them. */
+  readonly parts?: Parts;
 }
 
 export interface ComparedMetric {
@@ -173,7 +176,24 @@ function spreadOf(row: Row, system: string, { harnessLimited = [] }: Unranked): 
     mean: meanOf(means),
     ...(margin !== undefined && { margin }),
     ...(isLowerBound && { isLowerBound }),
+    ...partsOf(row, system),
   };
+}
+
+/** Averaged like the figure, first within each run, so that they add up to its mean. */
+function partsOf({ group, metric }: Row, system: string): Pick<Spread, 'parts'> {
+  const own = group.episodes.filter(
+    (one) => one.system === system && measured(one, metric) !== undefined,
+  );
+  // A figure of 0 has no parts.
+  const isKnown = ({ episode }: GroupedEpisode): boolean => episode.parts?.[metric] !== undefined;
+  if (!own.some(isKnown) || !own.every((one) => isKnown(one) || measured(one, metric) === 0))
+    return {};
+  const runs = [...Map.groupBy(own, ({ round }) => round).values()];
+  const means = runs.map((run) =>
+    meanParts(run.map(({ episode }) => episode.parts?.[metric] ?? {})),
+  );
+  return { parts: meanParts(means) };
 }
 
 /** How many episodes should have had a value and have none. */
@@ -213,10 +233,11 @@ const isSeparate = ({ worse, metric }: Row): boolean =>
 function familyOf(row: Row): keyof typeof levels {
   const { group, metric } = row;
   if (metric === mainMetric || isSeparate(row)) return 'main';
-  return group.fault === wholeRun && headlineMetrics.some((name) => name === metric)
-    ? 'headline'
-    : 'other';
+  return isHeadline({ fault: group.fault, metric }) ? 'headline' : 'other';
 }
+
+export const isHeadline = ({ fault, metric }: Pick<ComparedMetric, 'fault' | 'metric'>): boolean =>
+  fault === faultFree || (fault === wholeRun && headlineMetrics.some((name) => name === metric));
 
 function rankOf(row: Row): Omit<Hypothesis, 'runs'> {
   const family = familyOf(row);
@@ -239,10 +260,12 @@ export interface Unranked {
 
 /**
  * Rows in order of fault, role and metric; one per metric that at least one system has a value for.
+ * `levelShare` is the fraction of the significance level that this test may spend.
  */
 export function compareEpisodes(
   rounds: readonly Round[],
   unranked: Unranked = {},
+  levelShare = 1,
 ): ComparedMetric[] {
   const systems = [...new Set(rounds.flatMap((round) => Object.keys(round)))];
   const rows = groupsOf(rounds).flatMap((group) => {
@@ -259,7 +282,9 @@ export function compareEpisodes(
     const own = rows.filter((row) => row.group.isAlike && familyOf(row) === kind);
     return own.length === 0
       ? []
-      : pairs.map((pair) => testPair(pair, own, rounds, levels[kind] / pairs.length));
+      : pairs.map((pair) =>
+          testPair(pair, own, rounds, (levelShare * levels[kind]) / pairs.length),
+        );
   });
   return [...Map.groupBy(rows, ({ group }) => group).values()].flatMap((own) =>
     withoutPooledWinners(own.map((row) => comparedRow(row, systems, pairTests, unranked))),

@@ -9,17 +9,20 @@
 
 import type { History } from '../history/operation.ts';
 import type { Attempts } from './attempts.ts';
-import { availability } from './availability.ts';
+import { availability, downtimeSpans } from './availability.ts';
 import type { CounterSample } from './cost.ts';
+import { betweenSamples, costIn } from './episode-cost.ts';
 import { faultFigures } from './faults.ts';
 import { firstAtLeast } from './gaps.ts';
 import { describeTargets } from './hits.ts';
 import { impactsOf } from './impact.ts';
 import { quantiles } from './latency.ts';
 import { leaderChanges } from './leaderships.ts';
-import { measuredAttempts } from './outage-threshold.ts';
+import { faultFreeSpans, measuredAttempts } from './outage-threshold.ts';
 import { outcomeCodes } from './outcome-codes.ts';
+import { downtimeByPhase, type Milestones, type Parts } from './phases.ts';
 import { successesIn, throughputIn } from './throughput.ts';
+import type { TrafficBin } from './traffic.ts';
 import type { Availability, FaultImpact, Leadership } from './types.ts';
 import { resourcesIn, type UsageSample } from './usage.ts';
 import type { Span } from './waits.ts';
@@ -79,6 +82,8 @@ export type EpisodeMetric = (typeof episodeMetrics)[number];
  */
 export type EpisodeFigures = Readonly<Partial<Record<EpisodeMetric, number | null>>>;
 
+export type EpisodeParts = Readonly<Partial<Record<EpisodeMetric, Parts | undefined>>>;
+
 export interface Episode {
   /** The kind of fault, or `whole run` for the run as one episode. */
   readonly fault: string;
@@ -91,6 +96,8 @@ export interface Episode {
   /** When the fault was in effect. Omitted for a whole run. */
   readonly span?: { readonly startMs: number; readonly endMs: number };
   readonly figures: EpisodeFigures;
+  /** Downtimes by phase, and costs by cause, as far as they are known. */
+  readonly parts?: EpisodeParts;
   /**
    * Lower bounds for the `awaited` metrics that are null: the ms until the next fault or the end of
    * the history.
@@ -127,6 +134,8 @@ export interface EpisodeEvidence extends Workload {
   readonly campaignsNs?: readonly number[];
   readonly samples: readonly TimedCounters[];
   readonly usage?: readonly UsageSample[];
+  readonly milestones?: Milestones;
+  readonly traffic?: readonly TrafficBin[];
   /** The cluster size. If omitted, roles are named after the scheduled targets. */
   readonly nodes?: number;
 }
@@ -156,6 +165,7 @@ export function episodesOf(evidence: EpisodeEvidence): Episode[] {
     looks: evidence.samples,
   });
   const historyEndNs = Math.max(endNs, evidence.history.at(-1)?.time ?? 0);
+  const downtimeSpanOf = downtimeSpans(attempts, evidence);
   let quietFromNs = whole.fromNs;
   const episodes = installed.map((fault, i): Episode => {
     const healedNs = Math.min(fault.endNs, endNs);
@@ -166,7 +176,7 @@ export function episodesOf(evidence: EpisodeEvidence): Episode[] {
       After: { fromNs: healedNs, toNs: span.toNs },
     };
     quietFromNs = Math.max(quietFromNs, healedNs);
-    const latency = latencyIn(attempts, span);
+    const latency = latencyIn(attempts, [span]);
     const limitNs = installed[i + 1]?.startNs ?? historyEndNs;
     const first = inTime(figures[i]?.timeToFirstOkMs, fault.startNs, limitNs);
     const recovery = inTime(figures[i]?.recoveryMs, fault.endNs, limitNs);
@@ -187,17 +197,22 @@ export function episodesOf(evidence: EpisodeEvidence): Episode[] {
         ...latencies(attempts, phases),
         ...nodeFigures(view, span),
       },
+      parts: phasesIn(view, downtimeSpanOf.get(fault) ?? span),
       ...lowerBoundsOf(impacts[i]?.availability),
-      atLeast: {
-        ...(first.ms === null && { timeToFirstOkMs: first.atLeastMs }),
-        ...(recovery.ms === null && { recoveryMs: recovery.atLeastMs }),
-        ...(impacts[i]?.degradedMs === null && { degradedMs: recovery.atLeastMs }),
-        ...(impacts[i]?.catchUpMs === null && { catchUpMs: recovery.atLeastMs }),
-      },
+      atLeast: censored(first, recovery, impacts[i]),
     };
   });
   return [wholeEpisode(view, whole), ...episodes];
 }
+
+type Waited = ReturnType<typeof inTime>;
+
+const censored = (first: Waited, recovery: Waited, impact: FaultImpact | undefined): Awaited => ({
+  ...(first.ms === null && { timeToFirstOkMs: first.atLeastMs }),
+  ...(recovery.ms === null && { recoveryMs: recovery.atLeastMs }),
+  ...(impact?.degradedMs === null && { degradedMs: recovery.atLeastMs }),
+  ...(impact?.catchUpMs === null && { catchUpMs: recovery.atLeastMs }),
+});
 
 function lowerBoundsOf(uptime: Availability | undefined): Pick<Episode, 'lowerBounds'> {
   const lowerBounds: EpisodeMetric[] = [];
@@ -241,8 +256,59 @@ function wholeEpisode(view: View, whole: Span): Episode {
       ...nodeFigures(view, whole),
       ...resourceFigures(view, whole),
     },
+    parts: {
+      ...phasesIn(view, whole),
+      ...costIn(view.evidence, [whole], successesIn(view.attempts, whole)).parts,
+    },
     atLeast: {},
     ...lowerBoundsOf(uptime),
+  };
+}
+
+function phasesIn({ evidence: { milestones }, attempts }: View, span: Span): EpisodeParts {
+  if (milestones === undefined) return {};
+  return {
+    lostMs: downtimeByPhase(attempts.outages(), span, milestones),
+    readDowntimeMs: downtimeByPhase(attempts.outages('reads'), span, milestones),
+    writeDowntimeMs: downtimeByPhase(attempts.outages('writes'), span, milestones),
+  };
+}
+
+/** The `fault` of the episode that covers the time without faults. */
+export const faultFree = 'no faults';
+
+/** After a healing, nodes restart, reconnect and catch up. */
+const settleNs = 1e9;
+
+/**
+ * The time before the first fault, and from a second after each healing, or after the outage that
+ * is in progress then, until the next fault. Undefined for a run without faults.
+ */
+export function faultFreeEpisode(evidence: EpisodeEvidence): Episode | undefined {
+  const attempts = measuredAttempts(evidence);
+  const [first, ...later] = faultFreeSpans(evidence);
+  if (first === undefined || later.length === 0) return undefined;
+  const settled = ({ fromNs, toNs }: Span): Span => {
+    const outages = [...attempts.outages().within({ fromNs, toNs })];
+    const last = outages.findLast((one) => one.fromNs < fromNs + settleNs);
+    return { fromNs: (last?.toNs ?? fromNs) + settleNs, toNs };
+  };
+  const spans = [
+    { fromNs: measuredSpan(attempts, evidence).fromNs, toNs: first.toNs },
+    ...later.map(settled),
+  ].filter(({ fromNs, toNs }) => fromNs < toNs);
+  const { p50, p99 } = latencyIn(attempts, spans, true);
+  if (p50 === null) return undefined;
+  // In short spans, counting operations and costs over different times would bias their ratio.
+  const sampled = spans.flatMap((span) => betweenSamples(evidence.samples, span));
+  const okCount = sampled.reduce((sum, span) => sum + successesIn(attempts, span), 0);
+  const { figures, parts } = costIn(evidence, sampled, okCount);
+  return {
+    fault: faultFree,
+    role: 'all',
+    figures: { latencyP50Ms: p50, latencyP99Ms: p99, ...figures },
+    parts,
+    atLeast: {},
   };
 }
 
@@ -266,9 +332,9 @@ function clientFigures({ attempts }: View, span: Span, own?: Availability): Epis
 
 function latencies(attempts: Attempts, phases: Phases): EpisodeFigures {
   const { Before, During, After } = phases;
-  const of = (span: Span, overByNs?: number) => latencyIn(attempts, span, overByNs);
+  const of = (span: Span, isCompleted?: boolean) => latencyIn(attempts, [span], isCompleted);
   // Exclude operations in flight at the injection: they reflect the fault.
-  const before = Before && of(Before, Before.toNs);
+  const before = Before && of(Before, true);
   const [during, after] = [During && of(During), After && of(After)];
   return {
     ...(before && { latencyBeforeP50Ms: before.p50, latencyBeforeP99Ms: before.p99 }),
@@ -281,7 +347,6 @@ function latencies(attempts: Attempts, phases: Phases): EpisodeFigures {
 function nodeFigures({ evidence, attempts }: View, span: Span): EpisodeFigures {
   const { electionsNs, leaderships } = evidence;
   const okCount = successesIn(attempts, span);
-  const counted = costIn(evidence.samples, span, okCount);
   const { total } = resourcesIn(evidence.usage ?? [], span, okCount) ?? {};
   // Without traces, leadership is unknown. A traced run has at least one election or leader.
   const traced = electionsNs.length + leaderships.length > 0;
@@ -291,13 +356,8 @@ function nodeFigures({ evidence, attempts }: View, span: Span): EpisodeFigures {
     elections:
       electionsNs.length > 0 ? electionsNs.filter((timeNs) => within(timeNs, span)).length : null,
     leaderChanges: traced ? changes.length : null,
-    ...counted,
-    ...(total && {
-      // Prefer the network's byte count: unlike the systems' own counters, it is comparable across
-      // systems.
-      bytesPerOp: total.peerBytesPerOp ?? counted.bytesPerOp,
-      cpuMsPerOp: total.cpuMsPerOp,
-    }),
+    ...costIn(evidence, [span], okCount).figures,
+    ...(total && { cpuMsPerOp: total.cpuMsPerOp }),
   };
 }
 
@@ -323,56 +383,25 @@ const fewestForP99 = 200;
 const nothing = { p50: null, p99: null };
 
 /**
- * Of the successful operations that were invoked in the span and completed by `overByNs`. Null if
- * there are too few.
+ * Of the successful operations that were invoked in one of the spans, and with `isCompleted` also
+ * completed in it. Null if there are too few.
  */
 function latencyIn(
   attempts: Attempts,
-  span: Span,
-  overByNs = Infinity,
+  spans: readonly Span[],
+  isCompleted = false,
 ): { readonly p50: number | null; readonly p99: number | null } {
   const { invokeNs, completionNs, outcome } = attempts;
   const values: number[] = [];
-  const end = firstAtLeast(invokeNs, span.toNs);
-  for (let at = firstAtLeast(invokeNs, span.fromNs); at < end; at += 1) {
-    if (outcome[at] !== outcomeCodes.ok || (completionNs[at] as number) > overByNs) continue;
-    values.push(((completionNs[at] as number) - (invokeNs[at] as number)) / 1e6);
+  for (const { fromNs, toNs } of spans) {
+    const end = firstAtLeast(invokeNs, toNs);
+    for (let at = firstAtLeast(invokeNs, fromNs); at < end; at += 1) {
+      const doneNs = completionNs[at] as number;
+      if (outcome[at] !== outcomeCodes.ok || (isCompleted && doneNs > toNs)) continue;
+      values.push((doneNs - (invokeNs[at] as number)) / 1e6);
+    }
   }
   if (values.length === 0) return nothing;
   const { p50, p99 } = quantiles(Float64Array.from(values));
   return { p50, p99: values.length >= fewestForP99 ? p99 : null };
-}
-
-/**
- * The counter increase between the last samples at or before the span's two ends. A process that
- * started in between counts from zero. What the nodes counted before the run's first sample is
- * excluded.
- */
-function costIn(samples: readonly TimedCounters[], { fromNs, toNs }: Span, okCount: number) {
-  const unknown = { messagesPerOp: null, bytesPerOp: null, fsyncsPerOp: null };
-  const firstLookNs = samples[0]?.timeNs;
-  const ends = new Map<
-    string,
-    { start?: CounterSample['counters']; end?: CounterSample['counters'] }
-  >();
-  for (const { timeNs, node, pid, counters } of samples) {
-    if (timeNs > toNs) continue;
-    const key = `${node}/${pid}`;
-    const known = ends.get(key) ?? {};
-    if (timeNs <= fromNs || timeNs === firstLookNs) known.start = counters;
-    known.end = counters;
-    ends.set(key, known);
-  }
-  if (okCount === 0 || ends.size === 0) return unknown;
-  const spent = (name: keyof CounterSample['counters']): number =>
-    [...ends.values()].reduce(
-      (sum, { start, end }) => sum + (end?.[name] ?? 0) - (start?.[name] ?? 0),
-      0,
-    ) / okCount;
-  const isCounted = [...ends.values()].every(({ end }) => end?.messagesSent !== undefined);
-  return {
-    messagesPerOp: isCounted ? spent('messagesSent') : null,
-    bytesPerOp: spent('bytesSent'),
-    fsyncsPerOp: spent('fsyncs'),
-  };
 }

@@ -26,7 +26,7 @@ export const derivedThresholdsMs = Array.from({ length: 10 }, (_, i) => (i + 1) 
  * The first span ends at the first fault, and may be empty. A failed injection may have had an
  * effect.
  */
-function faultFreeSpans({ faults, workloadEndNs }: Workload): Span[] {
+export function faultFreeSpans({ faults, workloadEndNs }: Workload): Span[] {
   const disturbed = faults
     .filter(({ outcome }) => outcome.kind !== 'skipped')
     .map(({ startNs, begunNs = startNs, endNs }) => ({ begunNs, endNs }))

@@ -8,7 +8,7 @@ import { tooltip } from '../../kit/viewer/tooltip.ts';
 import type { CompareReportData } from '../types.ts';
 import { overTime } from './charts.ts';
 import { linkSections } from './linked-sections.ts';
-import { costTable, faultTable, regionTable } from './overview.ts';
+import { causeSections, costTable, faultTable, regionTable } from './overview.ts';
 import { compareRounds } from './rounds.ts';
 import { compareSettings } from './settings.ts';
 import { compareFacts, compareSummary, runsSection } from './summary.ts';
@@ -26,7 +26,8 @@ function page(data: CompareReportData): readonly HTMLElement[] {
   return [
     compareSummary(data),
     overTime(data, shared),
-    h('div', { class: 'side-by-side' }, faultTable(data), costTable(data)),
+    h('div', { class: 'side-by-side' }, faultTable(data)),
+    h('div', { id: 'causes', class: 'side-by-side' }, costTable(data), ...causeSections(data)),
     ...(data.latencyByRegion ? [regionTable(data)] : []),
     runs,
     more('figures', `All ${data.table.length} metrics`, compareTables(data, shared.tooltip)),

@@ -8,6 +8,8 @@ import { wholeRun } from '#packages/core/metrics/episodes';
 import { thresholdNote } from '../../kit/availability-text.ts';
 import { type Child, h, table } from '../../kit/viewer/dom.ts';
 import { systemName } from '../../kit/viewer/system-mark.ts';
+import { causeTables, phaseTable } from '../cause-rows.ts';
+import { stoppingNote } from '../findings.ts';
 import { regionHead, regionRows } from '../regions.ts';
 import {
   accessInWords,
@@ -16,7 +18,10 @@ import {
   costRows,
   downtimeDifferences,
   downtimeRows,
+  episodeRows,
   estimateInWords,
+  faultFreeCostRows,
+  ifDowntime,
   intervalNote,
   isBetter,
   latencyRows,
@@ -25,7 +30,7 @@ import {
   unmeasuredNote,
 } from '../text.ts';
 import type { CompareReportData, TitledMetric } from '../types.ts';
-import { drawBar } from './bars.ts';
+import { drawBar, phaseKeys } from './bars.ts';
 
 const estimate = (row: ComparedMetric | undefined, system: string): HTMLElement =>
   isBetter(row, system)
@@ -39,20 +44,14 @@ const differences = (all: readonly TitledMetric[], row: TitledMetric): HTMLEleme
   });
 
 /** A line for each system, in the same order in every cell of a row. */
-const lines = (
-  systems: readonly string[],
-  line: (system: string, at: number) => Child[],
-): HTMLElement =>
-  h('div', { class: 'lines' }, ...systems.map((system, at) => h('div', {}, ...line(system, at))));
+const lines = (systems: readonly string[], line: (system: string) => Child[]): HTMLElement =>
+  h('div', { class: 'lines' }, ...systems.map((system) => h('div', {}, ...line(system))));
 
 export function faultTable({ systems, table: all }: CompareReportData): HTMLElement {
-  const rows = mainRows(all);
-  const most = Math.max(
-    1,
-    ...rows.flatMap(({ values }) =>
-      Object.values(values).map((one) => (one?.mean ?? 0) + (one?.margin ?? 0)),
-    ),
-  );
+  const rows = episodeRows(all);
+  const bars = mainRows(all).flatMap(({ values }) => Object.values(values));
+  // One wide interval must not shrink all bars.
+  const most = Math.max(1, ...bars.map((one) => 1.25 * (one?.mean ?? 0)));
   return h(
     'section',
     { id: 'main-figures' },
@@ -78,9 +77,9 @@ export function faultTable({ systems, table: all }: CompareReportData): HTMLElem
             }),
           ),
           lines(systems, (system) => [systemName(systems, system)]),
-          lines(systems, (system, at) => [
-            drawBar(row.values[system], most, at),
-            estimate(row, system),
+          lines(systems, (system) => [
+            drawBar(ifDowntime(row)?.values[system], most),
+            estimate(ifDowntime(row), system),
           ]),
           ...latencyRows(all, row).map((one) =>
             lines(systems, (system) => [estimate(one, system)]),
@@ -88,6 +87,7 @@ export function faultTable({ systems, table: all }: CompareReportData): HTMLElem
         ],
       })),
     ),
+    phaseKeys(bars),
     ...notCompared(all).map((text) => h('p', { class: 'note' }, text)),
   );
 }
@@ -109,7 +109,7 @@ export const regionTable = ({ systems, latencyByRegion }: CompareReportData): HT
 
 export function costTable(data: CompareReportData): HTMLElement {
   const { systems, table: all } = data;
-  const rows = costRows(all);
+  const rows = [...costRows(all), ...faultFreeCostRows(all)];
   const silent = systems.filter(
     (system) => !rows.some(({ metric, values }) => metric !== 'throughput' && values[system]),
   );
@@ -119,7 +119,7 @@ export function costTable(data: CompareReportData): HTMLElement {
     table(
       'Throughput and cost',
       [
-        { head: 'whole run' },
+        { head: 'metric' },
         ...systems.map((system) => ({ head: systemName(systems, system), number: true })),
       ],
       rows.map((row) => ({
@@ -132,8 +132,43 @@ export function costTable(data: CompareReportData): HTMLElement {
       `${intervalNote.replace(' %', '\u00a0%')} `,
       h('b', { class: 'better' }, 'Highlighted'),
       ' values are significantly better.',
-      ...[...thresholdNote(data.outageThreshold), ...unmeasuredNote(all)].map((text) => ` ${text}`),
+      ...[
+        ...thresholdNote(data.outageThreshold),
+        ...unmeasuredNote(all),
+        ...stoppingNote(data),
+      ].map((text) => ` ${text}`),
       silent.length === 0 ? null : ` No cost counters from ${silent.join(', ')}.`,
     ),
   );
+}
+
+/** Empty if neither phases nor causes are known. */
+export function causeSections(data: CompareReportData): HTMLElement[] {
+  const { systems } = data;
+  const [phaseHeads, ...phaseRows] = phaseTable(data);
+  const tables = [
+    ...(phaseHeads === undefined
+      ? []
+      : [
+          table(
+            'Downtime by phase',
+            phaseHeads.map((head, at) => ({
+              head: ['fault', 'system'][at] ?? head,
+              number: at > 1,
+            })),
+            phaseRows.map((cells) => ({ cells })),
+          ),
+        ]),
+    ...causeTables(data).map(([name, rows]) =>
+      table(
+        capital(name),
+        [
+          { head: name.startsWith('fsyncs') ? 'cause' : 'type' },
+          ...systems.map((system) => ({ head: systemName(systems, system), number: true })),
+        ],
+        rows.map((cells) => ({ cells })),
+      ),
+    ),
+  ];
+  return tables.map((one, at) => h('section', at === 0 && phaseHeads ? { id: 'phases' } : {}, one));
 }

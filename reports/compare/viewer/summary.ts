@@ -5,7 +5,8 @@ import { below } from '../../kit/viewer/below.ts';
 import { type Child, h, table } from '../../kit/viewer/dom.ts';
 import { fact } from '../../kit/viewer/summary.ts';
 import { systemName } from '../../kit/viewer/system-mark.ts';
-import { consistencyInWords, otherDifferences } from '../text.ts';
+import { differingSettings, otherDifferences } from '../findings.ts';
+import { consistencyInWords } from '../text.ts';
 import type { ComparedRun, CompareReportData } from '../types.ts';
 
 const isValid = ({ valid, exitCode }: ComparedRun): boolean => valid === true && exitCode === 0;
@@ -30,6 +31,7 @@ const unbroken = (text: string): string => text.replace(/(\d) (m?s)\b/g, '$1\u00
 
 export function compareSummary(data: CompareReportData): HTMLElement {
   const runs = data.rounds.flatMap((round) => round.runs);
+  const others = [...otherDifferences(data.table), ...differingSettings(data)];
   const size = `${plural(data.nodes.length, 'node')}, ${plural(data.rounds.length, 'round')} of ${data.time} s`;
   return h(
     'header',
@@ -50,9 +52,10 @@ export function compareSummary(data: CompareReportData): HTMLElement {
         {},
         h('h1', {}, consistencyInWords(data)),
         ...[...alarms(runs), ...data.warnings].map((text) => h('p', { class: 'alarm' }, text)),
-        ...[data.headlines[0] ?? '', otherDifferences(data.table).join(' ')]
-          .filter((text) => text !== '')
-          .map((text) => h('p', { class: 'finding' }, unbroken(text))),
+        h('p', { class: 'finding' }, unbroken(data.headlines[0] ?? '')),
+        others.length === 0
+          ? null
+          : h('ul', { class: 'findings' }, ...others.map((text) => h('li', {}, unbroken(text)))),
       ),
     ),
   );

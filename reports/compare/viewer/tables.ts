@@ -1,13 +1,15 @@
 /** The metrics side by side, a table for the whole run and one for each kind of fault and role. */
 
 import type { ComparedMetric } from '#packages/core/metrics/compare';
-import { wholeRun } from '#packages/core/metrics/episodes';
+import { faultFree, wholeRun } from '#packages/core/metrics/episodes';
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
+import { phases } from '#packages/core/metrics/phases';
 import { plural } from '../../kit/text.ts';
 import { type Child, h, table } from '../../kit/viewer/dom.ts';
 import { howToRead, type Term } from '../../kit/viewer/help.ts';
 import { systemName } from '../../kit/viewer/system-mark.ts';
 import type { Tooltip } from '../../kit/viewer/tooltip.ts';
+import { phaseDefinitions, phaseNames } from '../causes.ts';
 import { capital, errorNote, type Group, groupsOf, metricName, spreadInWords } from '../text.ts';
 import type { CompareReportData } from '../types.ts';
 import { spreadDrawing } from './spread-drawing.ts';
@@ -32,6 +34,8 @@ function term(name: string, definition: string, tooltip: Tooltip): HTMLElement {
 
 function definitionOf({ fault, metric }: ComparedMetric): string {
   const { definition } = metricWords[metric];
+  if (fault === faultFree)
+    return definition.replace('from the start of the fault to the next one', 'without faults');
   if (fault !== wholeRun) return definition;
   return definition
     .replace(', of those invoked while the fault was in effect', '')
@@ -106,6 +110,7 @@ function cells(row: ComparedMetric, systems: readonly string[], tooltip: Tooltip
 /** How often the fault took effect, over all rounds. */
 function occurrences({ fault, rows }: Group, systems: readonly string[]): string {
   if (fault === wholeRun) return 'with and without faults';
+  if (fault === faultFree) return 'before the first fault, and from a second after each recovery';
   const main = rows.find(({ isMain }) => isMain === true);
   const counts = systems.map((name) => `${plural(main?.values[name]?.n ?? 0, 'time')} in ${name}`);
   return `took effect ${counts.join(', ')}`;
@@ -154,9 +159,10 @@ const hints: readonly Term[] = [
     'downtime',
     'The total length of the outages. An outage is an interval in which requests are pending and none gets a response, if it reaches the outage threshold or ends in a failure.',
   ],
+  ...phases.map((phase): Term => [phaseNames[phase], phaseDefinitions[phase]]),
   [
     'confidence interval',
-    'The value after ± is half the 95 % confidence interval of the mean of the rounds. All rounds run the same schedule; they vary with machine load, randomized timeouts and the moment at which a fault hits the protocol.',
+    'The value after ± is half the 95 % confidence interval of the mean of the rounds; an interval that would reach below zero is written as a range. All rounds run the same schedule; they vary with machine load, randomized timeouts and the moment at which a fault hits the protocol.',
   ],
   [
     'margin',

@@ -1,5 +1,6 @@
 /** The cells and cards of a sheet. */
 
+import { drawBar } from '../../compare/viewer/bars.ts';
 import { plain } from '../../kit/text.ts';
 import { copyable } from '../../kit/viewer/copyable.ts';
 import { type Child, h } from '../../kit/viewer/dom.ts';
@@ -15,7 +16,7 @@ export function cellOf(cell: Cell): Child {
     const items = cell.map((one) => h('li', {}, cellOf(one)));
     return items.length === 0 ? '–' : h('ul', { class: 'values' }, ...items);
   }
-  const { text, look, note, path, anchor, tooltip } = cell;
+  const { text, look, note, path, anchor, tooltip, bar } = cell;
   const href = path ? linkTo(path) : anchor && `#${anchor}`;
   const attributes = {
     ...(look && { class: `look-${look}` }),
@@ -23,7 +24,10 @@ export function cellOf(cell: Cell): Child {
     ...(tooltip && { title: tooltip }),
   };
   const element = h(href ? 'a' : look === 'code' ? 'code' : 'span', attributes, plain(text));
-  return note ? h('div', {}, element, h('small', {}, plain(note))) : element;
+  const small = note ? h('small', {}, plain(note)) : null;
+  return (small ?? bar)
+    ? h('div', {}, bar ? drawBar(bar, bar.most) : null, element, small)
+    : element;
 }
 
 export const cardOf = ({ title, look, lines, command }: Card): HTMLElement =>

@@ -1,5 +1,6 @@
 /** Entry point of the page of a sheet. */
 
+import { phaseKeys } from '../../compare/viewer/bars.ts';
 import { plain } from '../../kit/text.ts';
 import { below } from '../../kit/viewer/below.ts';
 import { copyable } from '../../kit/viewer/copyable.ts';
@@ -59,6 +60,7 @@ function sectionOf(section: Section): HTMLElement {
           ...paragraphs('note', [caption ?? '']),
         ]),
     section.table === undefined ? null : tableOf(title, section.table),
+    phaseKeys((section.table?.rows.flat() ?? []).map((cell) => Object(cell).bar)),
     ...cards.map(cardOf),
     ...paragraphs('note', section.notes ?? []),
   ];

@@ -4,14 +4,12 @@ import { availableParallelism } from 'node:os';
 import { maskOptions } from '#packages/core/credentials';
 import { BadInput } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
-import { shortPath } from '#packages/core/short-path';
 import type { CampaignReportData } from '#reports/campaign/types';
 import type { RunOptions } from '../../run/run-test.ts';
 import { refuseNetworkInSimulation } from '../../run/spec/network-of.ts';
 import type { BatchResult, WithDefaults } from '../batch-folder.ts';
 import { commandFor } from '../command-for.ts';
-import { summaryOf } from '../formats/campaign-summary.ts';
-import { renderCampaign } from '../formats/write-campaign.ts';
+import { renderCampaign, summaryIn } from '../formats/write-campaign.ts';
 import { systemsGiven } from '../system-argument.ts';
 import { type Campaigned, runCampaign } from './chaos.ts';
 import type { CampaignWorld } from './fault-groups.ts';
@@ -44,7 +42,7 @@ export async function chaos(
   options: RunOptions,
 ): Promise<BatchResult<CampaignReportData>> {
   const { folder, campaign } = await campaignOf(input, options);
-  const result = summaryOf(campaign, shortPath(folder));
+  const result = summaryIn(folder, campaign);
   renderCampaign(folder, campaign, result);
   return { folder, result, exitCode: result.exitCode };
 }

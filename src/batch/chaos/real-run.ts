@@ -6,19 +6,22 @@ import { assertionsReached } from '#checkers/assertions';
 import { gapsOfRun } from '#packages/core/claim';
 import { exitCodes, Interrupted, messageOf } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
+import { downtimeSpans } from '#packages/core/metrics/availability';
 import { hadEffect, rolesOf } from '#packages/core/metrics/coverage';
+import { type EpisodeEvidence, faultFreeEpisode } from '#packages/core/metrics/episodes';
+import { measuredAttempts } from '#packages/core/metrics/outage-threshold';
 import { gapTexts } from '#reports/kit/claim-text';
 import type { Results } from '#reports/run/results';
 import { findings } from '../../run/analyze/findings.ts';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
-import { readRecorded } from '../../run/folder/recorded.ts';
+import { evidenceWithCauses, readRecorded } from '../../run/folder/recorded.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import { runUnbypassed } from '../../run/run-unbypassed.ts';
 import { buildSpec } from '../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { CampaignFault, CampaignRun } from '../formats/campaign.ts';
-import { downtimeByThreshold } from '../formats/campaign-threshold.ts';
+import { downtimeByThreshold, phasesIn } from '../formats/campaign-threshold.ts';
 import { signaturesOf } from '../formats/hunt-coverage.ts';
 import { fittingNodes } from '../hunt/generate/build.ts';
 import { isSingleNode } from '../hunt/generate/declared.ts';
@@ -97,15 +100,18 @@ export async function runReal(
     if (run.signal?.aborted === true && !hasFailed) return undefined;
     const failed = hasFailed && (await outcomeIn(made, knownFailures));
     const missed = await missedIn(made.folder, results);
+    const evidence = await evidenceWithCauses(await readRecorded(made.folder));
     const byThreshold =
       spec.outageThresholdMs === undefined &&
-      downtimeByThreshold((await readRecorded(made.folder)).history);
+      downtimeByThreshold(evidence.history, evidence.milestones);
     const isKept = keep === 'all' || results.exitCode !== exitCodes.valid;
     if (!isKept) rmSync(made.folder, { recursive: true, force: true });
     return {
       ...about,
       ...(isKept ? { folder: relative(folder, made.folder) } : {}),
-      ...metricsOf(results, spec.nodes),
+      ...metricsOf(results),
+      ...faultFreeIn(evidence),
+      faults: faultsOf(results, spec.nodes, evidence),
       ...(byThreshold && { byThreshold }),
       ...(missed === undefined ? {} : { missed }),
       ...(failed && keepFailure({ spec, outcome: failed }, cell.seed, folder)),
@@ -180,7 +186,14 @@ function reachedIn({ checkers }: Results): Pick<CampaignRun, 'reached'> {
   return Object.keys(reached).length === 0 ? {} : { reached };
 }
 
-const metricsOf = (results: Results, members: number) => ({
+function faultFreeIn(evidence: EpisodeEvidence): Pick<CampaignRun, 'faultFree'> {
+  const figures = faultFreeEpisode(evidence)?.figures;
+  if (figures === undefined) return {};
+  const { latencyP50Ms = null, messagesPerOp = null, fsyncsPerOp = null } = figures;
+  return { faultFree: { latencyP50Ms, messagesPerOp, fsyncsPerOp } };
+}
+
+const metricsOf = (results: Results) => ({
   ...reachedIn(results),
   exitCode: results.exitCode,
   claims: results.claims,
@@ -191,16 +204,22 @@ const metricsOf = (results: Results, members: number) => ({
   longestOutageMs: results.availability.longestOutageMs,
   outageThresholdMs: results.availability.windowMs,
   leaderChanges: results.leader.changes ?? 0,
-  faults: faultsOf(results, members),
 });
 
 /**
  * The nth firing of a kind on a target is the same entry of the schedule in every system: schedules
  * are played in order.
  */
-function faultsOf({ faults }: Results, members: number): CampaignFault[] {
+function faultsOf(
+  { faults }: Results,
+  members: number,
+  evidence: EpisodeEvidence,
+): CampaignFault[] {
   const seen = new Map<string, number>();
-  return faults.map((fault) => {
+  const attempts = measuredAttempts(evidence);
+  const spans = downtimeSpans(attempts, evidence);
+  const spanOf = evidence.faults.map((fault) => spans.get(fault));
+  return faults.map((fault, i) => {
     const { kind, target, outcome } = fault;
     const what = `${kind} ${target} ${JSON.stringify(fault.parameters ?? null)}`;
     const count = (seen.get(what) ?? 0) + 1;
@@ -214,6 +233,7 @@ function faultsOf({ faults }: Results, members: number): CampaignFault[] {
       lostMs: fault.lostMs ?? null,
       readDowntimeMs: fault.availability?.reads?.lostMs ?? null,
       writeDowntimeMs: fault.availability?.writes?.lostMs ?? null,
+      ...phasesIn(attempts, spanOf[i], evidence.milestones),
       detectionMs: fault.detectionMs ?? null,
       timeToFirstOkMs: fault.timeToFirstOkMs,
       recoveryMs: fault.recoveryMs,

@@ -15,14 +15,16 @@ import { join, relative } from 'node:path';
 import { z } from 'zod';
 import { validateSchedule } from '#nemesis/schedule/validate';
 import { BadInput } from '#packages/core/errors';
+import { levelShareAt, looks, type Stopping } from '#packages/core/metrics/sequential';
 import { fewestRounds } from '#packages/core/metrics/significance';
-import { duration, listed, plain, plural } from '#reports/kit/text';
+import { listed, plain, plural } from '#reports/kit/text';
 import { readResults } from '../../run/folder/folder.ts';
 import { type RunOptions, runTest } from '../../run/run-test.ts';
 import { fittedToAll } from '../../run/spec/abilities.ts';
 import { buildSpec, isLeaderless, nodeNames, withoutRoles } from '../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { folderPart, folderParts, subjectName, subjectOf } from '../../run/spec/subjects.ts';
+import { worldKindOf } from '../../run/spec/worlds.ts';
 import { systems } from '../../systems/index.ts';
 import {
   type BatchResult,
@@ -30,17 +32,19 @@ import {
   runInFolder,
   type WithDefaults,
 } from '../batch-folder.ts';
-import type { Batch } from '../run-batch.ts';
+import { type Batch, Stopwatch } from '../run-batch.ts';
 import { systemsGiven } from '../system-argument.ts';
 import { hasUnknownLeader } from '../unknown-leader.ts';
 import { type CompareRequest, type Comparison, conclude, type Run, runOf } from './comparison.ts';
 import { prepareFolder } from './folder.ts';
+import { budgetSeconds, look, nextLook } from './looks.ts';
 import { withFixedMix } from './same-mix.ts';
 
 export type CompareInput = WithDefaults<Omit<CompareRequest, 'runs' | 'systemFiles'>, 'systems'>;
 
 /**
- * Runs the same test on several systems, and tests their differences for significance.
+ * Runs the same test on several systems, and tests their differences for significance. Without
+ * `rounds`, a simulated comparison adds rounds until its differences are decided.
  *
  * Throws BadInput for a request that cannot be run, and what `runTest` throws.
  */
@@ -51,7 +55,7 @@ export async function compare(
   const { rounds = fewestRounds, seed = randomInt(2 ** 31) } = input;
   const given = { ...input, systems: await systemsGiven(input.systems), rounds, seed };
   if (given.systems.length < 2) throw needsDifferent(given.systems);
-  return compareAtRate(given, options);
+  return compareAtRate(given, options, input.rounds === undefined);
 }
 
 /**
@@ -68,39 +72,62 @@ export function planRounds(request: CompareRequest) {
   return { specs, first, names };
 }
 
-/** Also takes a single system, which `--vary` compares with itself. */
+/**
+ * Also takes a single system, which `--vary` compares with itself. `mayContinue`: in simulation,
+ * the request's rounds are only the first look.
+ */
 export async function compareAtRate(
   given: CompareRequest,
   options: RunOptions & ResumeOptions,
+  mayContinue = false,
 ): Promise<BatchResult<Comparison>> {
-  const { rounds, seed } = given;
   checkRequest(given);
   const subjects = given.systems.map((name) => subjectOf(name).system);
   const request = await fittedToAll(given, subjects, options);
-  const { specs, first, names } = planRounds(request);
-  const jobs = specs.flatMap((round, i) => round.map((spec) => jobOf(spec, i + 1, rounds)));
-  const runs: Run[] = [];
+  const { first, names } = planRounds(request);
+  const isSequential = mayContinue && !worldKindOf(first).hasHosts;
+  const rounds = new Rounds(request, isSequential, options);
   const name = `compare-${names.map(folderPart).join('-').slice(0, 100)}-${first.workload}`;
   const stored = { name, request, schema: finishedSchema };
-  const { failure, ...batch } = await runInFolder(stored, options, (folder) => {
+  const batchIn = (folder: string): Batch<Job, Finished> => {
     prepareFolder(folder, first.schedule);
-    const note =
-      rounds < fewestRounds ? `; a significance test needs --rounds ${fewestRounds} or more` : '';
-    const size = `${plural(rounds, 'round')} of ${first.time} s, seed ${seed}`;
-    options.words?.write(`${plain(`Comparing ${listed(names)}: ${size}${note}`)}\n`);
-    return batchOf([...jobs], runs, folder, options);
-  });
+    const size = sizeInWords(request, first.time, isSequential);
+    options.words?.write(`${plain(`Comparing ${listed(names)}: ${size}`)}\n`);
+    return rounds.batchIn(folder);
+  };
+  const { failure, ...batch } = await runInFolder(stored, options, batchIn, rounds.watch);
+  const { runs, planned } = rounds;
   if (runs.length === 0) {
     if (failure !== undefined) throw failure;
     options.signal?.throwIfAborted();
   }
+  const place = placeOf(
+    Math.floor(runs.length / names.length) + 1,
+    planned,
+    names[runs.length % names.length],
+  );
+  const unfinished: Stopping = { reason: 'interrupted', levelShare: levelShareAt(planned, true) };
   return conclude({
     ...batch,
-    request: { ...request, systems: names },
+    request: { ...request, systems: names, rounds: planned },
     runs,
-    interrupted: runs.length < jobs.length || options.signal?.aborted === true,
-    ...(failure && { harnessFailure: `${jobs[runs.length]?.place} failed: ${failure.message}` }),
+    stopping: isSequential ? (rounds.stopping ?? unfinished) : undefined,
+    interrupted: runs.length < planned * names.length || options.signal?.aborted === true,
+    ...(failure && { harnessFailure: `${place} failed: ${failure.message}` }),
   });
+}
+
+function sizeInWords(
+  { rounds, seed }: CompareRequest,
+  time: number,
+  isSequential: boolean,
+): string {
+  const size = `${plural(rounds, 'round')} of ${time} s, seed ${seed}`;
+  if (isSequential)
+    return `${size}; up to ${looks.at(-1)} within ${budgetSeconds} s while a difference is undecided`;
+  return rounds < fewestRounds
+    ? `${size}; a significance test needs --rounds ${fewestRounds} or more`
+    : size;
 }
 
 /** A finished run. Its results are in its folder. */
@@ -112,27 +139,70 @@ const finishedSchema = z.strictObject({
 });
 type Finished = z.infer<typeof finishedSchema>;
 
-function jobOf(spec: TestSpec, round: number, rounds: number) {
-  const system = subjectName(spec);
-  return { spec, system, round, place: `round ${round} of ${rounds}: ${system}` };
+const placeOf = (round: number, rounds: number, system = ''): string =>
+  `round ${round} of ${rounds}: ${system}`;
+
+/** One run, or without a spec a look at the rounds so far. */
+interface Job {
+  readonly round: number;
+  readonly spec?: TestSpec;
 }
 
-type Job = ReturnType<typeof jobOf>;
-
 /**
- * Runs the jobs in order, and adds to `runs`. A harness failure ends the comparison, and the runs
- * before it count.
+ * Runs the rounds in order. A harness failure ends the comparison, and the runs before it count.
  */
-const batchOf = (
-  jobs: Job[],
-  runs: Run[],
-  folder: string,
-  { words, ...options }: RunOptions & ResumeOptions,
-): Batch<Job, Finished> => ({
-  next: () => jobs.shift(),
-  nameOf: ({ round, system }) => `round ${round} ${system}`,
+class Rounds {
+  readonly watch = new Stopwatch();
+  readonly runs: Run[] = [];
+  planned = 0;
+  stopping: Stopping | undefined;
+  readonly #request: CompareRequest;
+  readonly #isSequential: boolean;
+  readonly #options: RunOptions & ResumeOptions;
+  readonly #jobs: Job[] = [];
 
-  async run({ spec, system, round, place }) {
+  constructor(request: CompareRequest, isSequential: boolean, options: RunOptions & ResumeOptions) {
+    this.#request = request;
+    this.#isSequential = isSequential;
+    this.#options = options;
+    this.#plan(request.rounds);
+  }
+
+  batchIn(folder: string): Batch<Job, Finished> {
+    return {
+      next: () => this.#jobs.shift(),
+      nameOf: ({ round, spec }) => `round ${round} ${spec ? subjectName(spec) : ''}`,
+      run: ({ round, spec }) => (spec ? this.#run(folder, round, spec) : this.#look(folder)),
+      restore: async (finished) => {
+        const own = join(folder, finished.folder);
+        const results = readResults(own);
+        if (results === undefined) throw new BadInput(`${own} has no results any more`);
+        this.runs.push(await runOf(folder, finished, { folder: own, results }));
+      },
+    };
+  }
+
+  #plan(rounds: number): void {
+    for (const [i, specs] of specsOf({ ...this.#request, rounds }).entries())
+      if (i >= this.planned) this.#jobs.push(...specs.map((spec) => ({ round: i + 1, spec })));
+    if (this.#isSequential) this.#jobs.push({ round: rounds });
+    this.planned = rounds;
+  }
+
+  async #look(folder: string): Promise<undefined> {
+    const { runs, planned } = this;
+    // A resumed comparison with later rounds has been past this look.
+    if (!runs.some(({ round }) => round > planned)) {
+      const finished = { request: this.#request, folder, runs };
+      this.stopping = await look(finished, planned, this.watch.seconds);
+    }
+    if (this.stopping === undefined) this.#plan(nextLook(planned));
+    return undefined;
+  }
+
+  async #run(folder: string, round: number, spec: TestSpec): Promise<Finished | undefined> {
+    const { words, ...options } = this.#options;
+    const system = subjectName(spec);
     // A terminal redraws and erases the live status; anywhere else it would add several lines per
     // run.
     const status = words?.isTTY === true ? { words } : {};
@@ -141,21 +211,17 @@ const batchOf = (
     if (options.folder) rmSync(join(store, spec.name), { recursive: true, force: true });
     const analyzed = await runTest(spec, { ...options, ...status, store, summary: false });
     const run = await runOf(folder, { system, round }, analyzed);
-    runs.push(run);
-    const downtime = duration(run.results.availability.lostMs ?? null);
-    words?.write(`${plain(`${place}: ${run.verdict}, downtime ${downtime}`)}\n`);
+    this.runs.push(run);
+    // No downtime here: it depends on the common outage threshold, which is known only at the end.
+    const served = plural(run.results.counts.ok, 'successful operation');
+    words?.write(
+      `${plain(`${placeOf(round, this.planned, system)}: ${run.verdict}, ${served}`)}\n`,
+    );
     // An interrupted run is repeated, which must not erase a violation.
     if (options.signal?.aborted === true && run.results.valid !== false) return undefined;
     return { system, round, folder: relative(folder, analyzed.folder) };
-  },
-
-  async restore(finished) {
-    const own = join(folder, finished.folder);
-    const results = readResults(own);
-    if (results === undefined) throw new BadInput(`${own} has no results any more`);
-    runs.push(await runOf(folder, finished, { folder: own, results }));
-  },
-});
+  }
+}
 
 function refuseSame(names: readonly string[]): void {
   if (new Set(names).size < names.length) throw needsDifferent(names);

@@ -10,10 +10,11 @@ import { exitCodes } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
 import { byTarget, firingsOf, matched, type Round } from '#packages/core/metrics/alike';
 import { cpuBottleneck } from '#packages/core/metrics/capacity';
-import { compareEpisodes } from '#packages/core/metrics/compare';
-import { type Episode, episodesOf } from '#packages/core/metrics/episodes';
+import { type ComparedMetric, compareEpisodes } from '#packages/core/metrics/compare';
+import { type Episode, episodesOf, faultFreeEpisode } from '#packages/core/metrics/episodes';
 import { firstAtLeast } from '#packages/core/metrics/gaps';
 import { commonThresholdMs, measuredAttempts } from '#packages/core/metrics/outage-threshold';
+import type { Stopping } from '#packages/core/metrics/sequential';
 import { niceBinMs, throughput } from '#packages/core/metrics/throughput';
 import { type Bin, binsOf, pooled } from '#packages/core/metrics/timeline';
 import type { FaultFigures, Leadership } from '#packages/core/metrics/types';
@@ -35,7 +36,7 @@ import type { Results } from '#reports/run/results';
 import type { Analyzed } from '../../run/analyze/analyze.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
 import {
-  evidenceOf,
+  evidenceWithCauses,
   isPaced,
   measureRun,
   type Recorded,
@@ -125,7 +126,7 @@ export async function runOf(
 ): Promise<Run> {
   const recorded = withThreshold(await readRecorded(own), thresholdMs);
   const { spec } = recorded;
-  const evidence = await evidenceOf(recorded);
+  const evidence = await evidenceWithCauses(recorded);
   const attempts = measuredAttempts(evidence);
   const { outageThresholdMs, isRead, invokeNs } = attempts;
   const { faults } =
@@ -138,7 +139,7 @@ export async function runOf(
     spec,
     folder: own,
     results,
-    episodes: episodesOf(evidence),
+    episodes: episodesOf(evidence).concat(faultFreeEpisode(evidence) ?? []),
     outageThresholdMs,
     readShare: isRead.subarray(0, invoked).reduce((sum, one) => sum + one, 0) / invoked,
     verdict: verdictName(
@@ -170,7 +171,9 @@ function networkOf({ spec, circumstances: { proxy } }: Recorded): string {
 }
 
 /** Measures those runs again whose own outage threshold is not the comparison's. */
-async function atCommonThreshold(finished: Finished): Promise<Finished> {
+export async function atCommonThreshold<Some extends Pick<Finished, 'request' | 'folder' | 'runs'>>(
+  finished: Some,
+): Promise<Some> {
   const ms = finished.request.outageThresholdMs ?? commonThresholdMs(finished.runs);
   const runs: Run[] = [];
   for (const run of finished.runs) {
@@ -179,14 +182,26 @@ async function atCommonThreshold(finished: Finished): Promise<Finished> {
   return { ...finished, runs };
 }
 
-function overviewOf({ request: { systems, outageThresholdMs }, runs }: Finished): Overview {
-  const withAnyRun = (matches: (results: Results) => unknown): string[] =>
-    systems.filter((name) =>
-      runs.some(({ system, results }) => system === name && matches(results)),
-    );
-  const invalid = withAnyRun(({ valid }) => valid === false);
-  const harnessLimited = withAnyRun(({ harness }) => harness && cpuBottleneck(harness));
-  const unequalMix = mixWarning(runs);
+function unrankedIn(runs: readonly Run[]) {
+  const withAnyRun = (matches: (results: Results) => unknown): string[] => [
+    ...new Set(runs.filter(({ results }) => matches(results)).map(({ system }) => system)),
+  ];
+  return {
+    invalid: withAnyRun(({ valid }) => valid === false),
+    harnessLimited: withAnyRun(({ harness }) => harness && cpuBottleneck(harness)),
+    unequalMix: mixWarning(runs),
+  };
+}
+
+export function tableOf(runs: readonly Run[], levelShare?: number): ComparedMetric[] {
+  const { unequalMix, ...unranked } = unrankedIn(runs);
+  const isMixUnequal = unequalMix !== undefined;
+  return compareEpisodes(episodesByRound(runs), { ...unranked, isMixUnequal }, levelShare);
+}
+
+function overviewOf({ request, runs, stopping }: Finished): Overview {
+  const { systems, outageThresholdMs } = request;
+  const { invalid, harnessLimited, unequalMix } = unrankedIn(runs);
   const unequalDurability = durabilityWarning(runs);
   const blind = runs.filter(
     (run) => run.spec.nodes > 1 && run.spec.schedule.length > 0 && isLeaderUnknown(run),
@@ -218,9 +233,9 @@ function overviewOf({ request: { systems, outageThresholdMs }, runs }: Finished)
     ...(unequalDurability !== undefined && { unequalDurability }),
     ...(unknownLeader.length > 0 && { unknownLeader }),
     ...(harnessLimited.length > 0 && { harnessLimited }),
-    table: titled(
-      compareEpisodes(rounds, { invalid, harnessLimited, isMixUnequal: unequalMix !== undefined }),
-    ),
+    ...(stopping && { stopping }),
+    differences: controlsOf(runs).differences,
+    table: titled(tableOf(runs, stopping?.levelShare)),
     firings: byRound(runs).every(isSameSchedule) ? titled(firingsOf(rounds)) : [],
     timeline: {
       binMs: widthMs,
@@ -240,6 +255,7 @@ export interface Finished {
   readonly startedAt: string;
   readonly runs: readonly Run[];
   readonly interrupted: boolean;
+  readonly stopping?: Stopping | undefined;
   readonly harnessFailure?: string;
 }
 

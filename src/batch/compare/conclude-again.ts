@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { BadInput } from '#packages/core/errors';
 import { pickFields, withoutUndefined } from '#packages/core/fields';
+import { stoppingReasons } from '#packages/core/metrics/sequential';
 import { type Analyzed, analyze } from '../../run/analyze/analyze.ts';
 import { readDocument } from '../../run/folder/document.ts';
 import { readResults, readTest } from '../../run/folder/folder.ts';
@@ -37,6 +38,7 @@ const earlierSchema = z.looseObject({
   rounds: z.number(),
   outageThreshold: z.object({ ms: z.number(), isSet: z.boolean().optional() }).optional(),
   harnessFailure: z.string().optional(),
+  stopping: z.object({ reason: z.enum(stoppingReasons), levelShare: z.number() }).optional(),
 });
 
 /** Throws BadInput if no run of the comparison has recorded anything. */
@@ -65,6 +67,7 @@ export async function concludeAgain(folder: string, options: AgainOptions): Prom
     folder,
     startedAt: readTest(runs[0]?.folder ?? folder).circumstances.startedAt,
     runs,
+    stopping: earlier?.stopping,
     // Without earlier results, the harness was killed.
     interrupted:
       (earlier === undefined && options.stored === undefined) ||

@@ -9,7 +9,7 @@ import { sheetText } from '#reports/curves/render';
 import type { CapacityComparison, VariedComparison } from '#reports/curves/types';
 import { variedSheet } from '#reports/curves/varied-sheet';
 import type { RunOptions } from '../../run/run-test.ts';
-import type { BatchResult, ResumeOptions } from '../batch-folder.ts';
+import type { BatchResult, ResumeOptions, WithDefaults } from '../batch-folder.ts';
 import { readHead } from '../results-file.ts';
 import { compareCapacity } from './capacity/capacity.ts';
 import { concludeCapacity } from './capacity/conclude.ts';
@@ -24,7 +24,7 @@ export type AnyRequest = CapacityRequest & Partial<Pick<VariedInput, 'vary' | 'c
 type AnyComparison = Comparison | CapacityComparison | VariedComparison;
 
 export function compareAny(
-  { vary, capacity = false, ...request }: AnyRequest,
+  { vary, capacity = false, ...request }: WithDefaults<AnyRequest, 'systems'>,
   options: RunOptions & ResumeOptions,
 ): Promise<BatchResult<AnyComparison>> {
   if (vary !== undefined) return compareAcross({ ...request, vary, capacity }, options);

@@ -22,6 +22,8 @@ import { groupNames, isOverlapping } from '../chaos/fault-groups.ts';
 import { shrinkingSaid } from '../chaos/repro.ts';
 import { pageOf } from '../hunt/repro/repro-page.ts';
 import type { Campaign, CampaignFault, CampaignHunt, CampaignRun } from './campaign.ts';
+import { trendOf } from './campaign-changes.ts';
+import { downtimeRows } from './campaign-downtime.ts';
 import { exitCodeOf, gravity, madeUpFor, outcomeOf } from './campaign-outcome.ts';
 import { leftOut, presentAndMissing } from './campaign-shards.ts';
 import { atCommonThreshold } from './campaign-threshold.ts';
@@ -266,7 +268,11 @@ function totalsOf({ runs, hunts }: Campaign): CampaignReportData['totals'] {
 }
 
 /** `folder`: the campaign's, as a user would type it, for the lines that replay failures. */
-export function summaryOf(stored: Campaign, folder: string): CampaignReportData {
+export function summaryOf(
+  stored: Campaign,
+  folder: string,
+  earlier: readonly Campaign[] = [],
+): CampaignReportData {
   const { outageThreshold, ...campaign } = atCommonThreshold(stored);
   const { runs, hunts, systems, notRun } = campaign;
   const calm = runs.filter(({ group }) => !isOverlapping(group));
@@ -298,6 +304,8 @@ export function summaryOf(stored: Campaign, folder: string): CampaignReportData 
     signatures: signatureRows(campaign),
     failuresLeft: Math.max(0, failures.length - failuresMax),
     ...(outageThreshold && { outageThreshold }),
+    trend: trendOf(stored, earlier),
+    downtime: downtimeRows(campaign),
     contest: contestOf(campaign),
     differences: titled(table).filter(({ verdict }) => verdict.kind === 'larger-than-noise'),
     impacts: kindsIn(calm).flatMap((kind) =>

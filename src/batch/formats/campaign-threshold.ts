@@ -6,7 +6,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { History } from '#packages/core/history/operation';
-import { attemptsOf } from '#packages/core/metrics/attempts';
+import { type Attempts, accesses, attemptsOf } from '#packages/core/metrics/attempts';
 import { availability, downtimeSpans } from '#packages/core/metrics/availability';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import {
@@ -14,11 +14,30 @@ import {
   derivedThresholdsMs,
   type OutageThreshold,
 } from '#packages/core/metrics/outage-threshold';
+import { downtimeByPhase, type Milestones } from '#packages/core/metrics/phases';
+import type { Span } from '#packages/core/metrics/waits';
 import { workloadEndNs } from '../../run/folder/recorded.ts';
-import type { Campaign, CampaignRun } from './campaign.ts';
+import type { Campaign, CampaignFault, CampaignRun } from './campaign.ts';
+
+/** Of all operations, of reads or of writes, whichever had the most downtime in the span. */
+export function phasesIn(
+  attempts: Attempts,
+  span: Span | undefined,
+  milestones: Milestones | undefined,
+): Pick<CampaignFault, 'phases'> {
+  if (span === undefined || milestones === undefined) return {};
+  const longest = (['all', ...accesses] as const)
+    .map((access) => attempts.outages(access))
+    .reduce((a, b) => ((b.downtimeMs(span) ?? 0) > (a.downtimeMs(span) ?? 0) ? b : a));
+  const phases = downtimeByPhase(longest, span, milestones);
+  return phases === undefined ? {} : { phases };
+}
 
 /** Of a real run, in ascending order. A threshold that changes nothing is omitted. */
-export function downtimeByThreshold(history: History): NonNullable<CampaignRun['byThreshold']> {
+export function downtimeByThreshold(
+  history: History,
+  milestones?: Milestones,
+): NonNullable<CampaignRun['byThreshold']> {
   const attempts = attemptsOf(history);
   const workload = { faults: faultWindowsOf(history), workloadEndNs: workloadEndNs(history) };
   const all = derivedThresholdsMs.map((fromMs) => {
@@ -34,6 +53,7 @@ export function downtimeByThreshold(history: History): NonNullable<CampaignRun['
             lostMs: outages.downtimeMs(span),
             readDowntimeMs: attempts.outages('reads').downtimeMs(span),
             writeDowntimeMs: attempts.outages('writes').downtimeMs(span),
+            ...phasesIn(attempts, span, milestones),
             unavailableMs: outages.longestMs(span),
           };
     });
@@ -42,7 +62,7 @@ export function downtimeByThreshold(history: History): NonNullable<CampaignRun['
   return all.filter((one, i) => !isDeepStrictEqual(one, { ...all[i - 1], fromMs: one.fromMs }));
 }
 
-function measuredAt(run: CampaignRun, ms: number): CampaignRun {
+export function measuredAt(run: CampaignRun, ms: number): CampaignRun {
   const found = run.byThreshold?.findLast(({ fromMs }) => fromMs <= ms);
   if (found === undefined) return run;
   const { fromMs: _, faults, ...whole } = found;

@@ -21,6 +21,8 @@ const faultSchema = z.strictObject({
   /** Omitted by older versions. */
   readDowntimeMs: ms.optional(),
   writeDowntimeMs: ms.optional(),
+  /** The longest of these three by phase. Omitted if the system's events do not show them. */
+  phases: z.record(z.string(), z.number()).optional(),
   detectionMs: ms,
   timeToFirstOkMs: ms,
   recoveryMs: ms,
@@ -67,6 +69,7 @@ export const campaignRunSchema = z.strictObject({
             lostMs: true,
             readDowntimeMs: true,
             writeDowntimeMs: true,
+            phases: true,
             unavailableMs: true,
           }),
         ),
@@ -74,6 +77,8 @@ export const campaignRunSchema = z.strictObject({
     )
     .optional(),
   leaderChanges: z.number(),
+  /** In the time without faults. Omitted by older versions. */
+  faultFree: z.strictObject({ latencyP50Ms: ms, messagesPerOp: ms, fsyncsPerOp: ms }).optional(),
   faults: z.array(faultSchema),
   /** Omitted by older versions. */
   claims: coverageFields.claims,

@@ -11,6 +11,7 @@ import { comparePairs, minPairs, significanceLevel } from '#packages/core/metric
 import type { ContestRow } from '#reports/campaign/types';
 import { stormName } from '../chaos/fault-groups.ts';
 import type { Campaign, CampaignFault, CampaignRun } from './campaign.ts';
+import { downtimeOf } from './campaign-downtime.ts';
 
 /** One fault injection, and the downtime of each system under it. */
 interface Firing {
@@ -28,21 +29,13 @@ const scheduleKey = ({ group, seed, seconds, workload }: CampaignRun): string =>
 function commonFirings({ runs, systems }: Pick<Campaign, 'runs' | 'systems'>): Firing[] {
   const firings = new Map<string, Firing & { hits: Set<string>; lostMs: Map<string, number> }>();
   for (const run of runs) {
-    for (const {
-      kind,
-      firing,
-      outcome,
-      hit,
-      lostMs,
-      readDowntimeMs,
-      writeDowntimeMs,
-    } of run.faults) {
+    for (const fault of run.faults) {
+      const { kind, firing, outcome, hit, lostMs } = fault;
       if (outcome !== 'installed' || lostMs === null) continue;
       const key = JSON.stringify([scheduleKey(run), firing]);
       const one = firings.get(key) ?? { kind, hits: new Set(), lostMs: new Map() };
       one.hits.add(hit.join());
-      // Local reads must not hide a write outage.
-      one.lostMs.set(run.system, Math.max(lostMs, readDowntimeMs ?? 0, writeDowntimeMs ?? 0));
+      one.lostMs.set(run.system, downtimeOf(fault));
       firings.set(key, one);
     }
   }

@@ -1,6 +1,6 @@
 /**
  * The reports of a campaign: one page, one summary for job summaries, both from campaign.json
- * alone.
+ * and those of earlier campaigns.
  */
 
 import { join } from 'node:path';
@@ -10,16 +10,21 @@ import { shortPath } from '#packages/core/short-path';
 import { renderCampaignHtml } from '#reports/campaign/html';
 import { campaignMarkdown } from '#reports/campaign/markdown';
 import { campaignConsole } from '#reports/campaign/text';
+import type { CampaignReportData } from '#reports/campaign/types';
 import { writeWhole } from '../../run/folder/folder.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
 import type { Campaign } from './campaign.ts';
 import { summaryOf } from './campaign-summary.ts';
+import { earlierCampaigns } from './earlier-campaigns.ts';
+
+export const summaryIn = (folder: string, campaign: Campaign): CampaignReportData =>
+  summaryOf(campaign, shortPath(folder), earlierCampaigns(folder, campaign));
 
 /** Writes campaign.json, report.html and summary.md. Throws HarnessFailure when it cannot. */
 export function renderCampaign(
   folder: string,
   campaign: Campaign,
-  data = summaryOf(campaign, shortPath(folder)),
+  data = summaryIn(folder, campaign),
 ) {
   writeWhole(folder, 'campaign.json', documentText(campaign));
   writeWhole(folder, runFiles.report, renderCampaignHtml(data));
@@ -36,7 +41,7 @@ export function concludeCampaign(
   campaign: Campaign,
   print: (line: string) => void,
 ): { readonly result: object; readonly exitCode: number } {
-  const data = summaryOf(campaign, shortPath(folder));
+  const data = summaryIn(folder, campaign);
   const { exitCode } = data;
   for (const line of campaignConsole(data)) print(line);
   try {

@@ -10,6 +10,7 @@ import { systems } from '../../systems/index.ts';
 import { writeTest } from '../folder/folder.ts';
 import { writeRemoved } from '../folder/removed-directories.ts';
 import { runFiles } from '../folder/run-files.ts';
+import { trafficOfLog, writeTraffic } from '../folder/traffic-file.ts';
 import { append, BufferedFiles, writeHistory } from '../folder/write-files.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { warnOnce } from '../warn-once.ts';
@@ -42,6 +43,9 @@ export async function recordSimulated(run: RunInFolder, isVerified = true): Prom
   append(join(folder, runFiles.probes), probes.join(''));
   const { events, notes } = await decodedLog(run, simulated);
   if (events !== undefined) writeEventLog(folder, withHistory(events, history));
+  // A long run loses the start of its log, and the bytes of its last messages.
+  const isComplete = (events?.[0]?.timeNs ?? 1) <= 0 && simulated.captured?.isFull === false;
+  if (events !== undefined && isComplete) writeTraffic(folder, trafficOfLog(events));
   const byMs = (timeNs: number): number => Date.parse(startedAt) + Math.ceil(timeNs / 1e6);
   await writeRemoved(
     folder,

@@ -4,10 +4,12 @@ import { channel } from 'node:diagnostics_channel';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
+import { TrafficTally } from '#packages/core/metrics/traffic';
 import { lineOf } from '../../sim/protocol-event.ts';
 import { simulatorEventsFile } from '../../system-kind/protocol.ts';
 import type { InProcessCluster, InProcessSimulator } from '../../system-kind/simulator.ts';
 import { runFiles } from '../folder/run-files.ts';
+import { trafficWitness, writeTraffic } from '../folder/traffic-file.ts';
 import { BufferedFiles } from '../folder/write-files.ts';
 import { coreOf, settle, type Unsettled } from '../recovery/progress.ts';
 import { nodesOf } from '../spec/build-spec.ts';
@@ -37,7 +39,11 @@ export async function simulateInProcess(
 ): Promise<SimulatedRun> {
   channel('dissent:simulation').publish(spec);
   const files = new BufferedFiles();
-  const options = { ...given, ...(given.files && writingTo(given.files.folder, files, spec)) };
+  const traffic = new TrafficTally();
+  const options = {
+    ...given,
+    ...(given.files && writingTo(given.files.folder, files, traffic, spec)),
+  };
   const { log, onSamples, onProgress } = options;
   const usageFile = given.files && join(given.files.folder, runFiles.usage);
   const onUsage = usageFile ? (lines: string) => files.append(usageFile, lines) : undefined;
@@ -76,11 +82,17 @@ export async function simulateInProcess(
   };
   const idle = idleMs === undefined ? {} : { idle: await leaveIdle(cluster, idleMs) };
   files.close();
+  if (given.files) writeTraffic(given.files.folder, traffic);
   return { ...run, behind, owing, ...idle, down: cluster.down() };
 }
 
 /** The observers that fill a run folder. */
-function writingTo(folder: string, files: BufferedFiles, spec: TestSpec): SimulateOptions {
+function writingTo(
+  folder: string,
+  files: BufferedFiles,
+  traffic: TrafficTally,
+  spec: TestSpec,
+): SimulateOptions {
   const folderOf = (node: string): string => join(folder, 'nodes', node);
   for (const node of nodesOf(spec)) mkdirSync(folderOf(node), { recursive: true });
   const observe: SimulateOptions['observe'] = (event) => {
@@ -94,7 +106,9 @@ function writingTo(folder: string, files: BufferedFiles, spec: TestSpec): Simula
     'started',
     ...(spec.operations ? ['sent', 'delivered', 'lost'] : []),
   ]);
+  const count = trafficWitness(traffic);
   const witness: SimulateOptions['witness'] = (event) => {
+    count(event);
     if (!kept.has(event.kind)) return;
     const { timeNs, ...rest } = event;
     files.append(join(folder, simulatorEventsFile), `${JSON.stringify({ timeNs, ...rest })}\n`);

@@ -13,6 +13,7 @@ import type { EpisodeEvidence, TimedCounters } from '#packages/core/metrics/epis
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { campaignsOf } from '#packages/core/metrics/leaderships';
 import { type Measured, measure } from '#packages/core/metrics/measure';
+import { readMilestones } from '#packages/core/metrics/milestone-file';
 import { nodeCpuIn } from '#packages/core/metrics/node-cpu';
 import { readRoleEvents } from '#packages/core/metrics/trace-file';
 import { shippedWorkloads, type Workload } from '#workloads/index';
@@ -33,6 +34,7 @@ import { type RecordedTest, readTest } from './folder.ts';
 import { upgradeExits } from './former-exits.ts';
 import { unstampedLogs } from './node-logs.ts';
 import { runFiles } from './run-files.ts';
+import { trafficSchema } from './traffic-file.ts';
 import { usageSchema } from './usage-file.ts';
 
 /** What a run folder holds. */
@@ -169,6 +171,18 @@ export async function evidenceOf(recorded: Recorded): Promise<EpisodeEvidence> {
       .map(({ timeNs }) => timeNs)
       .sort((a, b) => a - b),
     campaignsNs: campaignsOf(roleEvents),
+  };
+}
+
+/** The same, with what divides downtime into phases and cost into causes. */
+export async function evidenceWithCauses(recorded: Recorded): Promise<EpisodeEvidence> {
+  const { folder, circumstances } = recorded;
+  const evidence = await evidenceOf(recorded);
+  const traced = await readMilestones(folder, nodesIn(recorded), circumstances.originNs);
+  return {
+    ...evidence,
+    milestones: { ...traced, leaderships: evidence.leaderships },
+    traffic: await readLines(join(folder, runFiles.traffic), trafficSchema, (bin) => bin),
   };
 }
 

@@ -7,6 +7,8 @@ export const runFiles = {
   probes: 'probes.jsonl',
   samples: 'samples.jsonl',
   usage: 'usage.jsonl',
+  /** Of a simulated run. */
+  traffic: 'traffic.jsonl',
   log: 'run.log',
   results: 'results.json',
   report: 'report.html',

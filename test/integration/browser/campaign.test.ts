@@ -35,12 +35,20 @@ describe('reports: campaign report in a browser', () => {
       viewport: { width, height: 900 },
     });
 
+  const openAll = (page: Page): Promise<unknown> =>
+    page.evaluate("for (const one of document.querySelectorAll('details')) one.open = true");
+
   it('leads with the failures and their replay commands, and shows downtime', async () => {
     const page = await open(sample(), 1200);
     assert.match(await page.locator('h1').innerText(), /^Violation 2 failures in 16 real runs and/);
     const failures = page.locator('#failures .card');
     assert.equal(await failures.count(), 2);
     assert.match(await failures.first().innerText(), /npx dissent replay store\/chaos\/1\/sim/);
+    const chart = await page.locator('#downtime').boundingBox();
+    assert.ok(chart.y + chart.height <= 900, JSON.stringify(chart));
+    assert.match(await page.locator('#downtime').innerText(), /kill\s+300 ms.*700 ms/s);
+    assert.equal(await page.locator('#contest table').isVisible(), false);
+    await openAll(page);
     assert.match(
       await page.locator('#contest').innerText(),
       /raft 2\.4 s and paxos 5\.6 s; not ranked/,
@@ -65,6 +73,7 @@ describe('reports: campaign report in a browser', () => {
     ];
     const guidance = [{ features: 1500, loaded: 0, kept: 9, curve }];
     const page = await open(campaign({ hunts: [huntOf({ guidance })] }), 1200);
+    await openAll(page);
     const label = await page.locator('#features').getByRole('img').getAttribute('aria-label');
     assert.match(label, /^Up to 1\s500 states in /);
     const heights = await page.evaluate(

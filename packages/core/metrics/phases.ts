@@ -1,0 +1,101 @@
+/**
+ * Divides downtime into the phases of a failover.
+ *
+ *     outage   |-- detection --|--- election ---|-- first commit --|-- clients' return --|
+ *                      first campaign       new leader       commit index advances     response
+ */
+
+import { partitionPoint } from '../search.ts';
+import type { Leadership } from './types.ts';
+import type { Outages, Span } from './waits.ts';
+
+/** `other` is the outages in which no leader was elected. */
+export const phases = ['detection', 'election', 'commit', 'return', 'other'] as const;
+export type Phase = (typeof phases)[number];
+
+/** The shares of a figure by name, in its unit. They add up to it. */
+export type Parts = Readonly<Record<string, number>>;
+
+export interface Campaigned {
+  readonly timeNs: number;
+  readonly node: string;
+}
+
+/** Each list is in chronological order. */
+export interface Milestones {
+  readonly leaderships: readonly Leadership[];
+  /** The starts of elections and pre-votes. */
+  readonly campaigns: readonly Campaigned[];
+  /** When a node first committed or applied an index that no node had before. */
+  readonly commitsNs: readonly number[];
+}
+
+/**
+ * Without campaigns, detection and election are one; with shards, an outage has several leaders.
+ */
+const showsPhases = ({ leaderships, campaigns }: Milestones): boolean =>
+  campaigns.length > 0 &&
+  leaderships.length > 0 &&
+  leaderships.every(({ shard }) => shard === undefined);
+
+const startNsOf = (leadership: Leadership | undefined): number =>
+  leadership === undefined ? -Infinity : Math.round(leadership.startMs * 1e6);
+
+/** The end of each phase of an outage. The last leader that it elects is the one that counts. */
+function endsOf(outage: Span, milestones: Milestones): readonly (readonly [Phase, number])[] {
+  const { leaderships, campaigns, commitsNs } = milestones;
+  const { fromNs, toNs } = outage;
+  const last = leaderships.findLastIndex((one) => startNsOf(one) <= toNs);
+  const electedNs = startNsOf(leaderships[last]);
+  if (electedNs < fromNs) return [['other', toNs]];
+  // Sparse requests may notice an outage only after the winner has begun its campaign.
+  const isInElection = ({ timeNs, node }: Campaigned): boolean =>
+    timeNs >= fromNs ||
+    (node === leaderships[last]?.node && timeNs > startNsOf(leaderships[last - 1]));
+  const before = campaigns.filter((one) => one.timeNs <= electedNs && isInElection(one));
+  const campaignNs = before.find(({ timeNs }) => timeNs >= fromNs)?.timeNs ?? before[0]?.timeNs;
+  const next = partitionPoint(commitsNs.length, (i) => (commitsNs[i] as number) < electedNs);
+  const committedNs = commitsNs[next] ?? Infinity;
+  return [
+    ['detection', campaignNs ?? electedNs],
+    ['election', electedNs],
+    // A leader may serve a read without committing anything.
+    ['commit', committedNs <= toNs ? committedNs : electedNs],
+    ['return', toNs],
+  ];
+}
+
+const always: Span = { fromNs: -Infinity, toNs: Infinity };
+
+/**
+ * The downtime within a span by phase, in ms. Undefined if the system's events do not show its
+ * elections. Without commit events there is no `commit`, and `return` includes it.
+ */
+export function downtimeByPhase(
+  outages: Outages,
+  span: Span,
+  milestones: Milestones,
+): Parts | undefined {
+  if (!showsPhases(milestones)) return undefined;
+  const ms = { detection: 0, election: 0, commit: 0, return: 0, other: 0 };
+  // Whole outages, because the next fault may begin in the middle of a failover.
+  for (const outage of outages.within(always)) {
+    let fromNs = Math.max(outage.fromNs, span.fromNs);
+    if (fromNs >= Math.min(outage.toNs, span.toNs)) continue;
+    for (const [phase, endNs] of endsOf(outage, milestones)) {
+      const toNs = Math.max(fromNs, Math.min(endNs, span.toNs));
+      ms[phase] += (toNs - fromNs) / 1e6;
+      fromNs = toNs;
+    }
+  }
+  const { commit: _, ...withoutCommit } = ms;
+  return milestones.commitsNs.length > 0 ? ms : withoutCommit;
+}
+
+/** The mean of each part. One that is missing somewhere counts as 0 there. */
+export function meanParts(all: readonly Parts[]): Parts {
+  const sums = new Map<string, number>();
+  for (const [name, value] of all.flatMap((parts) => Object.entries(parts)))
+    sums.set(name, (sums.get(name) ?? 0) + value / all.length);
+  return Object.fromEntries(sums);
+}

@@ -1,0 +1,149 @@
+/**
+ * What changed since earlier campaigns. Their seeds differ, so runs cannot be paired: each figure
+ * is tested by a permutation test, with the run as its unit.
+ */
+
+import { exitCodes } from '#packages/core/errors';
+import { commonThresholdMs } from '#packages/core/metrics/outage-threshold';
+import { meanParts, type Parts } from '#packages/core/metrics/phases';
+import { fewestRounds, significanceOf } from '#packages/core/metrics/significance';
+import { meanOf } from '#packages/core/metrics/student';
+import { shortestOutageMs } from '#packages/core/metrics/waits';
+import type { Change, Trend } from '#reports/campaign/types';
+import type { Campaign, CampaignRun } from './campaign.ts';
+import { meanDowntime, measuredFaults } from './campaign-downtime.ts';
+import { measuredAt } from './campaign-threshold.ts';
+
+/** The probability of any false change in a campaign, shared by its figures. */
+const level = 0.05;
+
+/**
+ * Real runs of one night share the state of their machine, so a smaller change may be significant
+ * without being the system's.
+ */
+const smallestRatio = 1.5;
+
+interface Value {
+  readonly mean: number;
+  readonly parts?: Parts;
+}
+
+interface Figure extends Pick<Change, 'metric' | 'fault' | 'isFailover'> {
+  readonly of: (run: CampaignRun) => Value | undefined;
+}
+
+/**
+ * The mean of the outages in which a majority replaced its leader. Unlike other downtime, it does
+ * not depend on how long the schedule holds the fault, so few runs suffice to test it.
+ */
+function failoverTime(run: CampaignRun): Value | undefined {
+  const failovers = measuredFaults(run).flatMap(({ hit, phases = {} }) => {
+    const { other: _, ...parts } = phases;
+    const isOver = Object.entries(parts).some(([phase, ms]) => phase !== 'detection' && ms > 0);
+    return isOver && hit.includes('leader') && hit.includes('minority') ? [parts] : [];
+  });
+  if (failovers.length === 0) return undefined;
+  const parts = meanParts(failovers);
+  return { mean: Object.values(parts).reduce((a, b) => a + b), parts };
+}
+
+function figuresOf(runs: readonly CampaignRun[]): Figure[] {
+  const downtime = (fault: string): Figure => ({
+    metric: 'lostMs',
+    fault,
+    of: (run) => meanDowntime(measuredFaults(run).filter(({ kind }) => kind === fault)),
+  });
+  const kinds = new Set(runs.flatMap(measuredFaults).map(({ kind }) => kind));
+  return [
+    { metric: 'lostMs', isFailover: true, of: failoverTime },
+    ...(['latencyP50Ms', 'messagesPerOp', 'fsyncsPerOp'] as const).map(
+      (metric): Figure => ({
+        metric,
+        of({ faultFree }) {
+          const mean = faultFree?.[metric] ?? undefined;
+          return mean === undefined ? undefined : { mean };
+        },
+      }),
+    ),
+    ...[...kinds].map(downtime),
+  ];
+}
+
+function summary(values: readonly Value[]): Change['now'] {
+  const parts = values.map((value) => value.parts).filter((one) => one !== undefined);
+  return {
+    runs: values.length,
+    mean: meanOf(values.map(({ mean }) => mean)),
+    ...(parts.length === values.length && { parts: meanParts(parts) }),
+  };
+}
+
+interface Candidate extends Pick<Change, 'system' | 'metric' | 'fault' | 'isFailover'> {
+  readonly now: readonly Value[];
+  /** By campaign. */
+  readonly earlier: readonly (readonly Value[])[];
+}
+
+const ratioOf = ({ now, before }: Change): number => now.mean / before.mean;
+
+function changeOf({ now, earlier, ...about }: Candidate, share: number): Change[] {
+  const change = { ...about, now: summary(now), before: summary(earlier.flat()) };
+  const [a, b] = [change.now.mean, change.before.mean];
+  const isDowntime = about.metric === 'lostMs';
+  if (Math.max(a, b) < smallestRatio * Math.min(a, b)) return [];
+  if (isDowntime && Math.abs(a - b) < shortestOutageMs) return [];
+  // What an earlier campaign has already reached is no news.
+  const isBeyond = (night: readonly Value[]): boolean =>
+    night.length === 0 || Math.sign(a - summary(night).mean) === Math.sign(a - b);
+  if (!earlier.every(isBeyond)) return [];
+  const means = (values: readonly Value[]): number[] => values.map(({ mean }) => mean);
+  const hypothesis = {
+    runs: [means(now), means(earlier.flat())],
+    rank: 'primary',
+    ...(isDowntime && { leastDeviation: shortestOutageMs / 2 }),
+  } as const;
+  const [tested] = significanceOf([hypothesis], level * share);
+  return tested && Math.abs(tested.difference) > tested.critical * tested.standardError
+    ? [change]
+    : [];
+}
+
+const signaturesIn = ({ runs, hunts }: Campaign): string[] =>
+  [...runs, ...hunts.map(({ result }) => result)].flatMap(({ system, signatures = [] }) =>
+    signatures.flatMap(({ signature, known }) =>
+      known === undefined ? `${system}: ${signature}` : [],
+    ),
+  );
+
+/** Regressions come first, the largest ratio first. */
+export function trendOf(campaign: Campaign, earlier: readonly Campaign[]): Trend {
+  const thresholdMs = commonThresholdMs(campaign.runs);
+  const candidates = campaign.systems.flatMap((system) => {
+    const workload = campaign.runs.find((run) => run.system === system)?.workload;
+    const runsIn = ({ runs }: Campaign): CampaignRun[] =>
+      runs
+        .filter((run) => run.system === system && run.workload === workload)
+        .filter(({ exitCode }) => exitCode === exitCodes.valid || exitCode === exitCodes.unknown)
+        .map((run) => measuredAt(run, thresholdMs));
+    const [now, before] = [runsIn(campaign), earlier.map(runsIn)];
+    return figuresOf(now).map(({ of, ...about }): Candidate => {
+      const valuesIn = (runs: readonly CampaignRun[]) => runs.flatMap((run) => of(run) ?? []);
+      return { system, ...about, now: valuesIn(now), earlier: before.map(valuesIn) };
+    });
+  });
+  const testable = candidates.filter(
+    ({ now, earlier }) => Math.min(now.length, earlier.flat().length) >= fewestRounds,
+  );
+  const seen = new Set(earlier.flatMap(signaturesIn));
+  return {
+    campaigns: earlier.length,
+    tested: testable.length,
+    changes: testable
+      .flatMap((one) => changeOf(one, 1 / testable.length))
+      .sort((a, b) => ratioOf(b) - ratioOf(a)),
+    newFailures:
+      earlier.length === 0
+        ? []
+        : [...new Set(signaturesIn(campaign))].filter((one) => !seen.has(one)),
+  };
+}

@@ -1,0 +1,48 @@
+/** A campaign's downtime by fault and system. */
+
+import { meanParts } from '#packages/core/metrics/phases';
+import { meanOf } from '#packages/core/metrics/student';
+import type { DowntimeRow, MeanDowntime } from '#reports/campaign/types';
+import { isOverlapping } from '../chaos/fault-groups.ts';
+import type { Campaign, CampaignFault, CampaignRun } from './campaign.ts';
+
+/**
+ * What a campaign's report calls the downtime of a fault: that of all operations, of reads or of
+ * writes, whichever is longest. Local reads must not hide a write outage.
+ */
+export const downtimeOf = ({ lostMs, readDowntimeMs, writeDowntimeMs }: CampaignFault): number =>
+  Math.max(lostMs ?? 0, readDowntimeMs ?? 0, writeDowntimeMs ?? 0);
+
+/** Those whose downtime was measured, and is theirs alone. */
+export const measuredFaults = ({ group, faults }: CampaignRun): CampaignFault[] =>
+  isOverlapping(group)
+    ? []
+    : faults.filter(({ outcome, lostMs }) => outcome === 'installed' && lostMs !== null);
+
+/** Undefined for no faults. */
+export function meanDowntime(faults: readonly CampaignFault[]): MeanDowntime | undefined {
+  if (faults.length === 0) return undefined;
+  const isKnown = faults.every((fault) => fault.phases !== undefined || downtimeOf(fault) === 0);
+  return {
+    injections: faults.length,
+    mean: meanOf(faults.map(downtimeOf)),
+    ...(isKnown && { parts: meanParts(faults.map(({ phases = {} }) => phases)) }),
+  };
+}
+
+/** The fault with the most downtime in any system comes first. */
+export function downtimeRows({ runs, systems }: Pick<Campaign, 'runs' | 'systems'>): DowntimeRow[] {
+  const all = runs.flatMap((run) => measuredFaults(run).map((fault) => ({ run, fault })));
+  const rows = [...Map.groupBy(all, ({ fault }) => fault.kind)].map(([kind, own]) => {
+    const means = systems.flatMap((system) => {
+      const mean = meanDowntime(
+        own.flatMap(({ run, fault }) => (run.system === system ? fault : [])),
+      );
+      return mean === undefined ? [] : [[system, mean] as const];
+    });
+    return { kind, systems: Object.fromEntries(means) };
+  });
+  const most = (row: DowntimeRow): number =>
+    Math.max(...Object.values(row.systems).map(({ mean }) => mean));
+  return rows.sort((a, b) => most(b) - most(a));
+}

@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { campaignSheet } from '#reports/campaign/sheet';
+import { summaryOf } from '#src/batch/formats/campaign-summary';
+import { summaryIn } from '#src/batch/formats/write-campaign';
+import { campaign, fault, huntOf, run } from '#test/batch/chaos/support';
+
+/** Five runs in which the leader is killed. */
+const night = (day, detection, of = {}) =>
+  campaign({
+    systems: ['raft'],
+    seed: day,
+    startedAt: `2026-01-0${day}T00:00:00.000Z`,
+    runs: [0, 40, 10, 30, 20].map((more, seed) => {
+      const phases = {
+        detection: detection + more,
+        election: 10,
+        commit: 0,
+        return: 0,
+        other: 120,
+      };
+      return run({ seed, faults: [fault({ lostMs: detection + more + 130, phases })] });
+    }),
+    ...of,
+  });
+
+const sheetOf = (tonight, ...earlier) => campaignSheet(summaryOf(tonight, '', earlier));
+
+describe('a campaign after earlier ones', () => {
+  it('reports no change for an unchanged system', () => {
+    const { headline, findings } = sheetOf(night(2, 330), night(1, 300));
+    assert.match(headline, /^No failure in 5 real runs/);
+    assert.deepEqual(findings, [
+      'None of 2 figures changed significantly since the previous campaign.',
+    ]);
+  });
+
+  it('makes a slowdown its headline, with the phase', () => {
+    assert.equal(
+      sheetOf(night(3, 900), night(2, 300), night(1, 300)).headline,
+      'The failover time of raft rose from 330 ms to 930 ms, mostly in detection (920 ms against 320 ms).',
+    );
+  });
+
+  it('reports no change that an earlier campaign has already reached', () => {
+    const earlier = [night(1, 1000), ...Array(6).fill(night(2, 100))];
+    assert.deepEqual(summaryOf(night(3, 900), '', earlier).trend.changes, []);
+  });
+
+  it('leaves the headline to a failure, and says whether it is new', () => {
+    const signatures = [{ signature: 'two leaders', tests: 1, seeds: [4] }];
+    const failing = (day) => night(day, 900, { hunts: [huntOf({ valid: false, signatures })] });
+    const { headline, findings } = sheetOf(failing(3), night(1, 300));
+    assert.match(headline, /^1 failure/);
+    assert.equal(findings[0], 'Not seen in the previous campaign: raft: two leaders.');
+    assert.deepEqual(summaryOf(failing(3), '', [failing(2)]).trend.newFailures, []);
+  });
+
+  it('draws the longest of read and write downtime for each fault, and collapses the rest', () => {
+    const faults = [fault({ writeDowntimeMs: 700 }), fault({ kind: 'pause', lostMs: 0 })];
+    const open = sheetOf(campaign({ runs: [run({ faults })] })).sections.filter(
+      (one) => !one.isDetail,
+    );
+    assert.deepEqual(
+      open.map(({ id }) => id),
+      ['downtime'],
+    );
+    const [[kind, raft, paxos]] = open[0].table.rows;
+    assert.deepEqual([kind, raft.text, paxos], ['kill', '700 ms', '–']);
+    assert.deepEqual(open[0].findings, ['No downtime under pause.']);
+  });
+
+  it('finds them in its store, without later ones, its own shards and unreadable files', () => {
+    const store = mkdtempSync(join(tmpdir(), 'dissent-nights-'));
+    const shard = { seed: 5, shards: [{ seed: 5, index: 2, of: 2 }] };
+    const files = {
+      'night-8': night(1, 300),
+      'night-9': {},
+      'night-10': night(4, 300, shard),
+      'night-12': night(6, 300),
+    };
+    for (const [name, content] of Object.entries(files)) {
+      mkdirSync(join(store, name));
+      writeFileSync(join(store, name, 'campaign.json'), JSON.stringify(content));
+    }
+    const { trend } = summaryIn(join(store, 'night-11'), night(5, 300));
+    rmSync(store, { recursive: true });
+    assert.equal(trend.campaigns, 1);
+  });
+});

@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { costIn } from '#packages/core/metrics/episode-cost';
+import { TrafficTally } from '#packages/core/metrics/traffic';
+import { trafficOfLog, trafficWitness } from '#src/run/folder/traffic-file';
+
+const ms = 1e6;
+
+const message = (atMs, label, size) => ({
+  timeNs: atMs * ms,
+  node: 'n1',
+  to: 'n2',
+  kind: 'message',
+  text: '',
+  latencyNs: ms,
+  bytes: Buffer.alloc(size).toString('base64'),
+  ...(label && { decoded: [{ label }] }),
+});
+const disk = (atMs, text) => ({ timeNs: atMs * ms, node: 'n2', kind: 'disk', text });
+
+describe('cost by cause', () => {
+  const log = [
+    message(10, 'Append', 100),
+    disk(11.001, 'write wal'),
+    // It arrives during the fsync, and did not cause it.
+    message(11.5, 'Heartbeat', 20),
+    disk(13, 'fsync wal'),
+    disk(13, 'write wal'),
+    disk(14, 'fsync wal'),
+    disk(50, 'write wal'),
+    disk(51, 'fsync wal'),
+  ];
+  const costOf = (events, samples = []) =>
+    costIn({ samples, traffic: trafficOfLog(events).bins() }, [{ fromNs: 0, toNs: 100 * ms }], 2);
+
+  it('attributes an fsync to the input that preceded its write', () => {
+    assert.deepEqual(trafficOfLog(log).bins(), [
+      {
+        timeNs: 0,
+        messages: { Append: 1, Heartbeat: 1 },
+        bytes: { Append: 100, Heartbeat: 20 },
+        fsyncs: { Append: 1, 'another fsync': 1, 'no message': 1 },
+      },
+    ]);
+  });
+
+  it("does not take the seal of a built-in node's log for the cause of its next fsync", () => {
+    const tally = new TrafficTally();
+    const link = { id: 1, from: 'n1', to: 'n2' };
+    [
+      { timeNs: 0, kind: 'write', node: 'n2', records: 0 },
+      { timeNs: ms, kind: 'sent', ...link, message: 'append' },
+      { timeNs: 2 * ms, kind: 'delivered', ...link },
+      { timeNs: 2 * ms, kind: 'write', node: 'n2', records: 1 },
+      { timeNs: 3 * ms, kind: 'fsync', node: 'n2' },
+    ].forEach(trafficWitness(tally));
+    assert.deepEqual(tally.bins()[0].fsyncs, { append: 1 });
+  });
+
+  it('shows the bytes beyond the payloads as framing', () => {
+    const samples = [0, 1].map((i) => ({
+      timeNs: i * 100 * ms,
+      node: 'n1',
+      pid: 1,
+      counters: { messagesSent: 2 * i, bytesSent: 200 * i, fsyncs: 3 * i },
+    }));
+    const { figures, parts } = costOf(log, samples);
+    assert.deepEqual(figures, { messagesPerOp: 1, bytesPerOp: 100, fsyncsPerOp: 1.5 });
+    assert.deepEqual(parts.bytesPerOp, { Append: 50, Heartbeat: 10, framing: 40 });
+  });
+
+  it('counts the messages of a program without counters only if all are decoded', () => {
+    assert.equal(costOf(log).figures.messagesPerOp, 1);
+    assert.equal(costOf([...log, message(60, undefined, 9)]).figures.messagesPerOp, null);
+  });
+});
