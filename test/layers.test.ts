@@ -71,8 +71,9 @@ function moduleOf(file: string) {
 
 const isEntryPoint = (file: string) => /^src\/[^/]+\.ts$/.test(file);
 
-function importsOf(file: string) {
-  const text = readFileSync(join(root, file), 'utf8');
+function importsOf(file: string, isAtRunTime = false) {
+  const whole = readFileSync(join(root, file), 'utf8');
+  const text = isAtRunTime ? whole.replace(/^(import|export) type [^;]*;/gm, '') : whole;
   const specifiers = text.matchAll(
     /(?:^(?:import|export)[^'"]*?from |^import |\bimport\(\s*)'([.#][^']+)'/gm,
   );
@@ -125,6 +126,16 @@ describe('layers', () => {
           .map((target) => `${file} imports ${target}`),
       );
     assert.deepEqual(forbidden, []);
+  });
+
+  it('the driver of stepped nodes loads no built-in algorithm', () => {
+    const loaded = new Set(sources.filter((file) => file.startsWith('src/adapter/stepped/')));
+    for (const file of loaded) {
+      for (const target of importsOf(file, true)) if (sources.includes(target)) loaded.add(target);
+    }
+    assert.ok(loaded.has('src/builtin/node/driver.ts'));
+    const isAlgorithm = (file) => /^src\/builtin\/consensus\/(algorithms\.ts|.+\/)/.test(file);
+    assert.deepEqual([...loaded].filter(isAlgorithm), []);
   });
 
   it('dependencies between modules point one way', () => {

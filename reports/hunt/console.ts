@@ -64,6 +64,31 @@ const guidanceLines = ({ guidance = [], runs, failures }: HuntSummary): string[]
     return `${states}; corpus: ${plural(loaded, 'test')} loaded, ${grouped(kept)} kept`;
   });
 
+const fallbackTexts = {
+  isolated: {
+    how: 'with a process for each start of a node',
+    why: 'the program keeps state in globals',
+    remedy: 'keep all state, random generators included, in the node',
+  },
+  shim: {
+    how: 'in the simulated runtime',
+    why: 'the program does not repeat by itself',
+    remedy:
+      'take random numbers from `seed` and the time from `now`, and iterate over maps in sorted order',
+  },
+};
+
+const fallbackLines = ({ fallbacks = {} }: HuntSummary): string[] =>
+  (['isolated', 'shim'] as const).flatMap((mode) => {
+    const { tests = 0, ms = 0, plainMs = 0 } = fallbacks[mode] ?? {};
+    const { how, why, remedy } = fallbackTexts[mode];
+    const head = `${plural(tests, 'test')} ran ${how}`;
+    if (tests === 0) return [];
+    if (plainMs === 0)
+      return `${head}, which is several times slower, because the program does not start as an ordinary process; for a module, use only TypeScript that Node runs`;
+    return `${head}, which took ${(ms / plainMs).toFixed(1)} times as long, because ${why}; ${remedy}`;
+  });
+
 const hasKnown = ({ signatures = [] }: Pick<HuntSummary, 'signatures'>): boolean =>
   signatures.some(({ known }) => known !== undefined);
 
@@ -76,6 +101,7 @@ export function huntNotes(result: HuntSummary): string[] {
   return [
     ...(result.valid === 'unknown' ? missingEvidence(result).map(plain) : []),
     ...guidanceLines(result),
+    ...fallbackLines(result),
     ...(result.harnessFailure === undefined
       ? []
       : [`the hunt stopped early because the harness failed: ${plain(result.harnessFailure)}`]),

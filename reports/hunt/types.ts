@@ -77,6 +77,12 @@ export interface HuntSummary {
     | undefined;
   readonly crashPoints?: readonly CrashPointRow[] | undefined;
   readonly protocol?: ProtocolRow | undefined;
+  /** Of the step loop. `ms` and `plainMs`: a sample of the tests, with the fallback and without. */
+  readonly fallbacks?:
+    | Readonly<
+        Partial<Record<'isolated' | 'shim', Readonly<Record<'tests' | 'ms' | 'plainMs', number>>>>
+      >
+    | undefined;
   readonly source?: SourceCoverage | undefined;
   readonly signatures?: readonly SignatureRow[] | undefined;
   readonly seeds?: readonly SeedRow[] | undefined;

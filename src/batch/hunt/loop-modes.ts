@@ -1,7 +1,7 @@
 /**
- * Chooses how the step loop runs a program. One ordinary process for all nodes and tests is fastest,
- * but is right only if the program repeats by itself and keeps nothing in globals. So a sample of
- * the tests, and every new failure, also runs with a process for each start of a node.
+ * Chooses how the step loop runs a program. One ordinary process for all nodes and tests is
+ * fastest, but is right only if the program repeats by itself and keeps nothing in globals. So a
+ * sample of the tests, and every new failure, also runs with a process for each start of a node.
  */
 
 import { perCommand } from '#packages/core/command-scope';
@@ -97,7 +97,8 @@ class LoopModes {
     const { traceHash } = shared.outcome;
     const isolated = await run({ isolated: true });
     if (isolated.outcome.traceHash === traceHash) return shared;
-    // When a shared process exits, it takes the other nodes' effects with it, and any may be the cause.
+    // When a shared process exits, it takes the other nodes' effects with it, and any may be the
+    // cause.
     if (hasCrash(shared) && hasCrash(isolated) && (await this.#repeats(isolated, run)))
       return isolated;
     this.#fallback = (await this.#repeats(isolated, run)) ? 'isolated' : 'shim';

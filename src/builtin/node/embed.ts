@@ -2,6 +2,7 @@
 
 import type { Address } from '#packages/core/address';
 import { defaultLimits, defaultTiming, type NodeId, type Timing } from '../consensus/algorithm.ts';
+import { createReplica } from '../consensus/create-replica.ts';
 import type { ReplicaSetup } from '../consensus/replica.ts';
 import { connect } from './client.ts';
 import { RunningNode } from './node.ts';
@@ -55,6 +56,7 @@ export async function startNode(options: NodeOptions): Promise<EmbeddedNode> {
   if (own === undefined) throw new RangeError(`self is ${self}, which is not among the members`);
   const others = Object.entries(members).filter(([name]) => name !== self);
   const node = new RunningNode({
+    createReplica,
     config: {
       algorithm,
       self,

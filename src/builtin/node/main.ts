@@ -11,6 +11,7 @@
 import { writeSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { BadInput } from '#packages/core/errors';
+import { createAdversary, createReplica } from '../consensus/create-replica.ts';
 import type { NodeConfig } from './config.ts';
 import { errorMessage } from './error-message.ts';
 import { Fatal, type NodeParts, RunningNode } from './node.ts';
@@ -58,7 +59,8 @@ async function create(configPath: string): Promise<RunningNode> {
     const config = readConfig(configPath);
     const machine = await machineOf(config);
     log(`started ${config.self} with ${config.algorithm}, pid ${process.pid}`);
-    return new RunningNode({ config, ...machine, log, onFatal: fatal });
+    const create = config.faults === undefined ? createReplica : createAdversary;
+    return new RunningNode({ config, createReplica: create, ...machine, log, onFatal: fatal });
   } catch (error) {
     if (error instanceof BadInput || error instanceof RangeError) {
       log(`ERROR ${error.message}`);

@@ -9,7 +9,6 @@ import { stream } from '#packages/core/random/random';
 import { noTrace, openTrace, type TraceWriter } from '#packages/core/trace-writer';
 import type { Adversary } from '../consensus/adversary.ts';
 import type { Status } from '../consensus/algorithm.ts';
-import { createAdversary, createReplica } from '../consensus/create-replica.ts';
 import { maxRequestBytes } from '../consensus/limits.ts';
 import type { CreateReplica, Replica, ReplicaSetup } from '../consensus/replica.ts';
 import type { Signatures } from '../consensus/signatures.ts';
@@ -44,8 +43,8 @@ export interface NodeParts {
   readonly config: NodeConfig;
   /** Creates an empty state machine. Defaults to the key-value store. */
   readonly createMachine?: ReplicaSetup['createMachine'];
-  /** Replaces the built-in algorithms. */
-  readonly createReplica?: CreateReplica;
+  /** The algorithm. Byzantine faults need an `Adversary`. */
+  readonly createReplica: CreateReplica;
   readonly log: (line: string) => void;
   /**
    * Called at most once, and the process must then exit. Nothing is acknowledged after the error.
@@ -230,10 +229,8 @@ export class RunningNode {
   #createDriver(durable: readonly unknown[]): Driver {
     const { self, members, timing, limits, algorithm, options, seed, traceFile, faults } =
       this.#parts.config;
-    const { createMachine } = this.#parts;
+    const { createMachine, createReplica: create } = this.#parts;
     const nowMs = (): number => this.#clock.nowMs();
-    const create: CreateReplica =
-      this.#parts.createReplica ?? (faults === undefined ? createReplica : createAdversary);
     let replica: Replica & Partial<Adversary>;
     try {
       const setup = {

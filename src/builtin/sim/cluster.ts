@@ -22,8 +22,6 @@ import { TraceHash } from '../../sim/trace-hash.ts';
 import { faultSurface } from '../../sim/world.ts';
 import type { SimProgram } from '../../system-kind/sim-program.ts';
 import { createOperator } from '../cluster/operator.ts';
-import { algorithmNamed, byzantineBehavioursOf, rolesIn } from '../consensus/algorithms.ts';
-import { memberSetsText } from '../consensus/invariants/differences.ts';
 import type { PeerMessage } from '../consensus/replica.ts';
 import { clientsKey, plainSignatures } from '../consensus/signatures.ts';
 import { setText } from '../consensus/waiting.ts';
@@ -32,6 +30,7 @@ import type { Answer, Time, Transport } from '../node/line.ts';
 import type { NodeStatus } from '../node/protocol.ts';
 import { QuorumTransport } from '../node/quorum-line.ts';
 import { connectOver, defaultRetryPolicy, type RetryPolicy } from '../node/session-client.ts';
+import type { Algorithms } from './algorithms.ts';
 import { ClientPort, portOf } from './clients.ts';
 import { DiskSpeed } from './disk-speed.ts';
 import { labelOf, type Traced } from './events.ts';
@@ -86,13 +85,18 @@ export class PortableCluster {
   readonly #queries: readonly string[] | undefined;
   /** The number of matching responses that a client needs; undefined if it trusts a single node. */
   readonly #agreeing: number | undefined;
+  readonly #algorithms: Algorithms | undefined;
   readonly #limits: NodeLimits;
   readonly #diskSpeed: DiskSpeed;
   readonly #healsBandwidth: boolean;
   #clients = 0;
 
-  /** Starts all members within a few milliseconds of time 0. */
-  constructor(setup: SimClusterOptions, parts: SimParts) {
+  /**
+   * Starts all members within a few milliseconds of time 0. `algorithms` is omitted for one that is
+   * `external`.
+   */
+  constructor(setup: SimClusterOptions, parts: SimParts, algorithms?: Algorithms) {
+    this.#algorithms = algorithms;
     this.timeline = parts.external?.timeline ?? new SimTimeline(parts.turns);
     const { spares = [], seed, options, witness, measure = false, serialise = false } = setup;
     const { timeline } = this;
@@ -100,11 +104,11 @@ export class PortableCluster {
     this.#diskSpeed = new DiskSpeed(options.disk);
     this.#healsBandwidth = options.healsBandwidth === true;
     this.#queries = setup.program.machine?.queries;
-    const algorithm = parts.external ? undefined : algorithmNamed(setup.program.algorithm);
+    const algorithm = algorithms?.algorithmNamed(setup.program.algorithm);
     this.#agreeing = algorithm?.agreeing?.(setup.nodes.length);
     const nodes = [...setup.nodes, ...spares];
     this.#members = new MembersInForce(setup.nodes);
-    this.#damaged = new DamagedNodes(this.#members, algorithm && rolesIn.bind(null, setup.program));
+    this.#damaged = new DamagedNodes(this.#members, algorithms?.rolesIn.bind(null, setup.program));
     this.#unused = [...spares];
     this.#clientTimeouts = {
       ...options.clients,
@@ -143,7 +147,7 @@ export class PortableCluster {
       nowMs: () => timeline.nowNs() / 1e6,
       sleep: (ms, signal) => timeline.sleepUntil(timeline.nowNs() + ms * 1e6, signal),
     };
-    this.world = this.#createWorld(setup, parts);
+    this.world = this.#createWorld(setup);
     for (const node of setup.nodes) {
       void this.node(node).start(startWithinMs * unit(mixName(seed, `start/${node}`)));
     }
@@ -265,7 +269,10 @@ export class PortableCluster {
         [id, [members, ...(next ? [next] : [])].map(setText).join(' jointly with ')] as const,
       ];
     });
-    return [...nodes.map((node) => node.describeWaiting()), ...memberSetsText(sets)];
+    return [
+      ...nodes.map((node) => node.describeWaiting()),
+      ...(this.#algorithms?.memberSetsText(sets) ?? []),
+    ];
   }
 
   async usage() {
@@ -291,10 +298,10 @@ export class PortableCluster {
     return this.#hash?.digest();
   }
 
-  #createWorld(setup: SimClusterOptions, parts: SimParts): World {
+  #createWorld(setup: SimClusterOptions): World {
     const members = this.#members;
     const nodeOf = (name: Node): SimNode => this.node(name);
-    const lying = parts.external ? undefined : byzantineBehavioursOf(setup.program, setup.nodes);
+    const lying = this.#algorithms?.byzantineBehavioursOf(setup.program, setup.nodes);
     return {
       ...faultSurface({
         nodeOf,
@@ -374,6 +381,7 @@ export class PortableCluster {
         setup.onEnd?.(end);
       },
       observe: setup.observe,
+      algorithms: this.#algorithms,
       createReplica: parts.external?.createReplica,
       witness: parts.external?.witness ?? setup.witness,
       hash: this.#hash,

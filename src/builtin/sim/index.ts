@@ -14,6 +14,7 @@
  * adds the interpreter, the workload and the schedule.
  */
 
+import { builtinAlgorithms } from './algorithms.ts';
 import { PortableCluster, type SimClusterOptions } from './cluster.ts';
 import { nodeParts } from './node-parts.ts';
 
@@ -29,6 +30,6 @@ export type { Traced } from './events.ts';
 /** A simulated cluster in Node. */
 export class SimCluster extends PortableCluster {
   constructor(setup: SimClusterOptions) {
-    super(setup, nodeParts);
+    super(setup, nodeParts, builtinAlgorithms);
   }
 }

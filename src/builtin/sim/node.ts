@@ -20,7 +20,6 @@ import { utf8Bytes } from '../../sim/utf8.ts';
 import type { SimProgram } from '../../system-kind/sim-program.ts';
 import type { Adversary } from '../consensus/adversary.ts';
 import type { NodeId, TraceEvent } from '../consensus/algorithm.ts';
-import { createAdversary } from '../consensus/create-replica.ts';
 import { maxRequestBytes } from '../consensus/limits.ts';
 import type { CreateReplica, PeerMessage, Replica, ReplicaSetup } from '../consensus/replica.ts';
 import { plainSignatures } from '../consensus/signatures.ts';
@@ -37,13 +36,13 @@ import {
 import type { NodeStatus } from '../node/protocol.ts';
 import { start } from '../node/start.ts';
 import { Wal, type WalPosition } from '../node/wal.ts';
+import type { Algorithms } from './algorithms.ts';
 import type { DiskSpeed } from './disk-speed.ts';
 import { labelOf, type Traced } from './events.ts';
 import { Interrupted, interruptedAfter, SimFolder } from './folder.ts';
 import type { NodeLimits } from './limits.ts';
 import { LogFiles, SimLogFolder, simTimer } from './log-folder.ts';
 import type { Disk } from './memory-disk.ts';
-import { RecoveryAudit } from './recovery-audit.ts';
 import { Ticker } from './ticker.ts';
 
 export interface SimNodeParts {
@@ -51,7 +50,9 @@ export interface SimNodeParts {
   readonly index: number;
   readonly members: readonly NodeId[];
   readonly program: SimProgram;
-  readonly createReplica?: CreateReplica | undefined;
+  /** One of the two is given. */
+  readonly algorithms: Algorithms | undefined;
+  readonly createReplica: CreateReplica | undefined;
   readonly options: SimOptions;
   readonly limits: NodeLimits;
   readonly diskSpeed: DiskSpeed;
@@ -515,10 +516,10 @@ export class SimNode implements SimProcess {
       signatures: plainSignatures(id),
       ...(program.machine && { createMachine: program.machine.create }),
     };
-    const { createReplica = createAdversary } = this.#parts;
+    const { algorithms, options, createReplica = algorithms?.createReplica } = this.#parts;
+    if (createReplica === undefined) throw new Error('the cluster was given no algorithm');
     const replica: Replica & Partial<Adversary> = createReplica(setup, () => this.#tick());
-    const audit =
-      this.#parts.options.auditsRecovery === true ? new RecoveryAudit(setup) : undefined;
+    const audit = options.auditsRecovery === true ? algorithms?.createAudit(setup) : undefined;
     this.#earlierLieCounts = this.#countLies();
     this.#adversary = replica;
     replica.lie?.(this.#lies);

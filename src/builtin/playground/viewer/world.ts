@@ -11,6 +11,7 @@ import { PortableCluster } from '#src/builtin/sim/cluster';
 import { MemoryDisk } from '#src/builtin/sim/memory-disk';
 import type { SimParts } from '#src/builtin/sim/parts';
 import type { SimOptions } from '#src/sim/test-options';
+import { builtinAlgorithms } from '../../sim/algorithms.ts';
 import { Recorder } from '../recording.ts';
 import { type Action, linkName } from './acts.ts';
 import { type RequestKind, refusals, requestOf } from './requests.ts';
@@ -93,6 +94,7 @@ export class World {
         witness: (event) => this.recorder.witness(event),
       },
       parts,
+      builtinAlgorithms,
     );
     for (const act of acts) {
       this.#cluster.timeline.at(act.ms * 1e6, () => {

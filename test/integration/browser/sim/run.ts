@@ -3,6 +3,7 @@
  * partitions.
  */
 
+import { builtinAlgorithms } from '#src/builtin/sim/algorithms';
 import { PortableCluster } from '#src/builtin/sim/cluster';
 import type { SimParts } from '#src/builtin/sim/parts';
 import { simOptionsSchema } from '#src/sim/test-options';
@@ -39,6 +40,7 @@ export async function run(algorithm: string, parts: SimParts): Promise<Ran> {
       hash: true,
     },
     parts,
+    builtinAlgorithms,
   );
   const { timeline, world } = cluster;
   const { signal } = new AbortController();
