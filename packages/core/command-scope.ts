@@ -29,6 +29,9 @@ export function perCommand<T>(create: () => T): () => T {
   };
 }
 
+/** Whether `afterCommand` has any effect. */
+export const isInCommand = (): boolean => current.cleanup !== undefined;
+
 export function afterCommand(cleanUp: () => void): void {
   current.cleanup?.defer(cleanUp);
 }

@@ -2,6 +2,7 @@
 
 import { show } from '#reports/kit/text';
 import { parseJson } from '#reports/trace/message-text';
+import { ContractError, problemField } from './contract-error.ts';
 import { Payload, payloadTexts, textOf } from './payload.ts';
 
 export const contractVersion = 1;
@@ -51,19 +52,6 @@ export type Effect = { readonly node: string } & (
   | { readonly type: 'log'; readonly text: string }
   | { readonly type: 'panic'; readonly text: string }
 );
-
-/** A mistake in the glue, which says nothing about the algorithm. */
-export class ContractError extends Error {
-  readonly parts: readonly [problem: string, next: string];
-
-  constructor(problem: string, next = 'see docs/stepped-nodes.md') {
-    super(`the stepped program ${problem}\nnext: ${next}`);
-    this.parts = [problem, next];
-  }
-}
-
-/** With this field, the process of a module reports a ContractError instead of effects. */
-export const problemField = 'dissent:problem';
 
 type Check = readonly [what: string, holds: (value: unknown, nodes: readonly unknown[]) => boolean];
 

@@ -5,7 +5,6 @@
 
 import { show } from '#reports/kit/text';
 import {
-  ContractError,
   type Effect,
   effectsIn,
   type Input,
@@ -13,6 +12,7 @@ import {
   maxLineLength,
   strayOutput,
 } from './contract.ts';
+import { ContractError } from './contract-error.ts';
 
 /** One incarnation of a node. */
 export interface Receiver {

@@ -5,7 +5,7 @@ import { readFileSync, writeSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import type { NodeConfig } from '../../builtin/node/config.ts';
 import { RunningNode } from '../../builtin/node/node.ts';
-import { ContractError } from './contract.ts';
+import { ContractError } from './contract-error.ts';
 import { eventLine } from './events.ts';
 import { Exchange } from './exchange.ts';
 import { lineHandlerOf } from './module.ts';

@@ -1,13 +1,11 @@
 /** A stepped module as an ordinary program: `module-main.ts FILE`. It exits when stdin closes. */
 
 import { writeSync } from 'node:fs';
-import { enableCompileCache } from 'node:module';
+import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
-import { ContractError, problemField } from './contract.ts';
+import { ContractError, problemField } from './contract-error.ts';
 import { lineHandlerOf } from './module.ts';
-
-enableCompileCache();
 
 const respond = process.stdout.write.bind(process.stdout);
 process.stdout.write = process.stderr.write.bind(process.stderr);
@@ -20,5 +18,7 @@ process.on('uncaughtException', (error) => {
 });
 
 const handle = lineHandlerOf(await import(pathToFileURL(process.argv[2] ?? '').href), true);
+// The cache is otherwise written at exit, and this process is killed.
+flushCompileCache();
 for await (const line of createInterface({ input: process.stdin })) respond(await handle(line));
 process.exit(0);

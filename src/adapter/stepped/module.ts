@@ -1,7 +1,8 @@
 /** A stepped program that is a module: its default export maps inputs to effects. */
 
 import { mix, unit } from '../../sim/mix.ts';
-import { ContractError, type Input } from './contract.ts';
+import type { Input } from './contract.ts';
+import { ContractError } from './contract-error.ts';
 
 type Step = (inputs: readonly Input[]) => unknown;
 

@@ -1,7 +1,7 @@
 /** The harness's end of the pipes to a stepped program, whatever runs its process. */
 
 import { causeIn } from '../../sim/runtime/exit-reason.ts';
-import { ContractError } from './contract.ts';
+import { ContractError } from './contract-error.ts';
 import { Exchange, type ExchangeParts } from './exchange.ts';
 
 const keptCharacters = 1_000_000;

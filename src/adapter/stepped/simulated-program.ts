@@ -15,7 +15,7 @@ import { resolveModule } from '../../sim/runtime/loader/resolve.ts';
 import { nativeProblem } from '../../sim/runtime/native/launcher.ts';
 import { Deadline } from '../../sim/timeline.ts';
 import { steppedMachine } from '../../system-kind/simulated-system.ts';
-import { ContractError } from './contract.ts';
+import { ContractError } from './contract-error.ts';
 import type { Exchange } from './exchange.ts';
 import { lineHandlerOf } from './module.ts';
 import { ProgramEnd, type ProgramHooks, type RunningProgram } from './program.ts';

@@ -17,7 +17,7 @@ import { hasCrashPoints } from './crash-points/search.ts';
 import { upTo } from './generate/deal.ts';
 import { declaredSpace } from './generate/declared.ts';
 import { electionSpace } from './generate/election-test.ts';
-import { agendaOf, seedsPerTurn } from './generate/plan.ts';
+import { agendaOf, seedOfTurn } from './generate/plan.ts';
 import { programStrategy } from './generate/program.ts';
 import { familyOf, fits, sequences } from './generate/sequences.ts';
 import type { Strategy } from './generate/strategy.ts';
@@ -82,7 +82,7 @@ function possibleSequences(
 export function searchSpace(subject: HuntSubject, strategy: Strategy): SearchSpace {
   const { loop, round } = agendaOf(subject, 'sim');
   const ofRound = loop && strategy === programStrategy ? upTo(round.length) : [];
-  const seeds = [...upTo(sampledSeeds), ...ofRound.map((turn) => (turn + 1) * seedsPerTurn)];
+  const seeds = [...upTo(sampledSeeds), ...ofRound.map(seedOfTurn)];
   const tests = seeds.map((seed) => strategy.generate(subject, seed));
   const chosen = tests.map((spec) => optionsIn(spec, subject));
   const varied = distinct(chosen.flat()).filter((one) => chosen.some((all) => !all.includes(one)));

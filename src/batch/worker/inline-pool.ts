@@ -12,7 +12,7 @@ export class InlinePool implements AsyncDisposable {
   readonly #enqueue = serialQueue();
   // Some jobs import this module.
   readonly #runner = import('./jobs.ts').then(({ jobRunner }) => jobRunner());
-  #isClosed = false;
+  readonly #closed = new AbortController();
 
   run(given: Job): Promise<unknown> {
     const job = structuredClone(given);
@@ -20,18 +20,18 @@ export class InlinePool implements AsyncDisposable {
       const runJob = await this.#runner;
       // Simulation only yields to promises, and timers and signals need a turn of the event loop.
       await setImmediate();
-      if (this.#isClosed) throw new HarnessFailure('called off');
+      if (this.#closed.signal.aborted) throw new HarnessFailure('called off');
       try {
-        return structuredClone(await runJob(job));
+        return structuredClone(await runJob(job, this.#closed.signal));
       } catch (error) {
         throw fromSentError(toSentError(error, 'in a job'));
       }
     });
   }
 
-  /** Rejects the queued jobs, and waits for the running one. */
+  /** Rejects the queued jobs, and waits for the running one, or for its current test. */
   [Symbol.asyncDispose](): Promise<void> {
-    this.#isClosed = true;
+    this.#closed.abort(new HarnessFailure('called off'));
     return this.#enqueue(() => undefined);
   }
 }

@@ -33,9 +33,9 @@ export interface Job {
 }
 
 /** For one job at a time. It builds nothing, because the command has. */
-export function jobRunner(): (job: Job) => Promise<unknown> {
+export function jobRunner(): (job: Job, closed?: AbortSignal) => Promise<unknown> {
   let loaded = '';
-  return async ({ name, args }) => {
+  return async ({ name, args }, closed) => {
     const [first] = args;
     const { systemFile, workloadFile, faultFiles } = 'spec' in first ? first.spec : first;
     const files = { systemFile, workloadFile, faultFiles };
@@ -45,6 +45,6 @@ export function jobRunner(): (job: Job) => Promise<unknown> {
       await loadParts(files, registerSystemFile);
       loaded = JSON.stringify(files);
     }
-    return Reflect.apply(jobs[name], undefined, args);
+    return Reflect.apply(jobs[name], undefined, name === 'runAttempts' ? [...args, closed] : args);
   };
 }

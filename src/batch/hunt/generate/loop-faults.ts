@@ -4,6 +4,7 @@
  */
 
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import { needsLeader } from '#nemesis/schedule/targets';
 import { fraction, pick, type Random } from '#packages/core/random/random';
 import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -57,7 +58,10 @@ const poisson =
       at,
       for: draft.stepMs * pick(draft.random, durations),
       fault: faultOf(draft),
-      target: draft.hasLeader ? pick(draft.random, targets) : 'one',
+      target: pick(
+        draft.random,
+        targets.filter((one) => draft.hasLeader || !needsLeader(one)),
+      ),
     }));
 
 function cutsOf({ random, nodes }: Draft): string[][] {
@@ -130,7 +134,8 @@ const partitions: Draw = (draft) => {
 const crashes: Draw = (draft) => {
   const faults = crashKinds.filter(({ kind }) => draft.kinds.includes(kind));
   if (faults.length === 0) return [];
-  return poisson([0, 0.01, 0.05], [0.5, 1, 1, 5], () => pick(draft.random, faults))(draft);
+  const targets = ['one', 'one', 'one', 'one', 'majority', 'all'];
+  return poisson([0, 0.01, 0.05], [0.5, 1, 1, 5], () => pick(draft.random, faults), targets)(draft);
 };
 
 /** A jump makes a node time out at once. The target `follower` would wait for a leader. */
@@ -181,9 +186,15 @@ const transfers = poisson([0, 0, 0.02, 0.1], [1], () => ({
 
 const rare = [0.02, ...Array<number>(11).fill(0)];
 
+const clocksSetBack = poisson(rare, [1], ({ t }) => ({
+  kind: 'clock',
+  mode: 'jump',
+  offsetMs: -3 * t,
+}));
+
 const draws: Readonly<Record<string, Draw>> = {
   partition: partitions,
-  clock: prematureTimeouts,
+  clock: (draft) => [...prematureTimeouts(draft), ...clocksSetBack(draft)],
   pause: poisson([0, 0, 0, 0.03], [3, 10, 30], () => ({ kind: 'pause' }), ['leader', 'one']),
   membership: membershipChanges,
   transfer: (draft) => (draft.hasLeader && draft.nodes.length > 1 ? transfers(draft) : []),

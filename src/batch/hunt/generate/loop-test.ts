@@ -37,6 +37,7 @@ const fewestRequests = 10;
 const clientsPerNode = 3;
 /** A later write would hide a lost one. */
 const keyLifetimes = [3, 12];
+const emptyValuesOneIn = 6;
 /** The others apply an entry twice visibly, but their checks cost more. */
 const otherWorkloadOneIn = 5;
 /**
@@ -72,6 +73,7 @@ function workloadOf(subject: HuntSubject, random: Random) {
     operationsPerKey: pick(random, keyLifetimes),
     readShare: 0.5,
     dedicatedReaders: false,
+    ...(random.below(emptyValuesOneIn) === 0 && { emptyValues: true }),
   };
   return { ...drawn, workloadOptions: { ...(keys || drawn.workloadOptions), ...declared } };
 }

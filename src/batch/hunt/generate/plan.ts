@@ -27,10 +27,20 @@ interface Agenda extends Setting {
 }
 
 /**
- * Beside the step loop, the round gets one seed in so many, and about a fifth of the CPU time. A
- * prime spreads those over all shards.
+ * Beside the step loop, the round gets the last seeds of each period, and about a tenth of the CPU
+ * time. They come last because the first must start a simulation worker, which takes seconds.
  */
-export const seedsPerTurn = 79;
+const shared = { period: 200, turns: 2 };
+
+/** The seed of a turn of the round, from 0, beside the step loop. */
+export const seedOfTurn = (turn: number): number =>
+  (Math.floor(turn / shared.turns) + 1) * shared.period - shared.turns + (turn % shared.turns);
+
+/** Undefined for a test of the step loop. */
+function turnOfSeed(seed: number): number | undefined {
+  const place = (seed % shared.period) - (shared.period - shared.turns);
+  return place < 0 ? undefined : Math.floor(seed / shared.period) * shared.turns + place;
+}
 
 /** Custom parts may use timers and random numbers, which only the simulated runtime replaces. */
 function loopFor({ subject, world, space }: Setting): StepLoop | undefined {
@@ -90,19 +100,19 @@ export interface Plan {
   /** The number of seeds before it. */
   readonly turn: number;
   /** Set if the test runs in it. */
-  readonly loop?: StepLoop;
+  readonly loop?: StepLoop | undefined;
   /** Whether that situation joins this test. */
   has(other: SituationName): boolean;
 }
 
 export function planOf(subject: HuntSubject, world: World, seed: number): Plan {
   const { round, owed, loop, kinds } = agendaOf(subject, world);
-  if (loop && seed % seedsPerTurn !== 0) {
+  const turn = loop ? turnOfSeed(seed) : (seed || round.length) - 1;
+  if (turn === undefined) {
     const changesMembers = kinds.includes('membership') && (kinds.length === 1 || seed % 2 === 0);
     const name = changesMembers ? 'operations' : 'elections';
     return { name, focus: {}, turn: seed, loop, has: () => false };
   }
-  const turn = ((loop ? seed / seedsPerTurn : seed) || round.length) - 1;
   const name = round[turn % round.length] as SituationName;
   const has = (other: SituationName): boolean => {
     const [oneIn, group] = situations[other].joins ?? [];

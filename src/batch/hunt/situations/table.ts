@@ -231,6 +231,7 @@ const table = {
     }),
     sign: is.some(is.crash, is.afterWrite(writesEmptyValue)),
     remedy: "write with `body: '{value}'`, or ignore this if the server refuses empty values",
+    ownRemedy: 'emptyValues',
   },
   increments: replayed('add', 'counter'),
   appends: replayed('append', 'set-full'),
