@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
-import { maxLineLength } from '#src/adapter/stepped/contract';
-import { eventLine } from '#src/adapter/stepped/event-lines';
+import fc from 'fast-check';
+import { effectsIn, inputText, maxLineLength } from '#src/adapter/stepped/contract';
+import { eventLine } from '#src/adapter/stepped/events';
 import { Exchange } from '#src/adapter/stepped/exchange';
+import { LoopDisk } from '#src/adapter/stepped/loop/disk';
+import { lineHandlerOf } from '#src/adapter/stepped/module';
+import { payloadTexts, textOf } from '#src/adapter/stepped/payload';
 import { SteppedReplica } from '#src/adapter/stepped/replica';
 import { steppedSystem } from '#src/adapter/stepped/system';
 import { UnshimmedProcess } from '#src/adapter/stepped/unshimmed';
@@ -17,11 +21,17 @@ function scripted() {
   });
   function start() {
     const timing = { heartbeatMs: 10, electionTimeoutMs: 100 };
-    const setup = { config: { self: 'n1', timing }, nowMs: 0, random: { below: () => 9 } };
+    const setup = {
+      config: { self: 'n1', members: [], timing },
+      options: {},
+      durable: [],
+      nowMs: 0,
+      random: { below: () => 9 },
+    };
     const parts = { exchange, wake: () => driver.tickIfDue(), log: (line) => done.push(line) };
     const driver = new Driver(new SteppedReplica(setup, parts), {
-      persist: (_, [record], supersedes) => done.push(`${supersedes ?? 'write'} ${String(record)}`),
-      send: (_, { message }) => done.push(`send ${message}`),
+      persist: (_, [record], supersedes) => done.push(`${supersedes ?? 'write'} ${record.value}`),
+      send: (_, { message }) => done.push(`send ${message.value}`),
       reply: (_, { kind }) => done.push(kind),
       broken: ({ message }) => done.push(`broken: ${message}`),
       nowMs: () => clock.ms,
@@ -100,7 +110,8 @@ describe('a stepped node', () => {
     ['[{"type":"send","node":"n1","to":2,"body":1}]\n', /the recipient is unknown/],
     ['[{"type":"log","node":"n2","text":""}]\n', /`node` never started/],
     ['[{"type":"role","node":"n1","role":"Leader","term":1}]\n', /`role` must be leader, /],
-    ['[{"type":"write","node":"n1","record":[9007199254740993]}]\n', /a double cannot hold/],
+    ['[{"type":"write","node":"n1","record":[-Infinity]}]\n', /-Infinity, which JSON cannot/],
+    ['[{"type":"send","node":"n1","to":"n2","body":{"t": NaN}}]\n', /NaN, which JSON cannot/],
     ['x'.repeat(maxLineLength + 1), /more than 64 MiB/],
   ]) {
     it(`names the cause ${cause} for ${output.length} characters`, () => {
@@ -148,5 +159,98 @@ describe('a stepped node', () => {
     const { failure, stderr } = exchange(['./absent'], long);
     assert.match(`${failure}: ${stderr}`, /exited: .*absent/);
     assert.match(exchange(['sleep', '60'], '\n', 10).failure, /did not respond/);
+  });
+});
+
+describe('the bodies and records of a stepped node', () => {
+  const effectWith = (text) =>
+    `[ {"record" : ${text} , "type":"write","node":"n1","x":{"body":1}}]`;
+
+  for (const text of [
+    '{"ballot":18446744073709551615,"low":-9007199254740993}',
+    '[1.0,1e400,-0.0,0.1000000000000000055]',
+    '{"2":0,"1":0,"__proto__":{}}',
+    '"\\u003c\\ud800\\\\"',
+    '{"dissent:json":"1"}',
+  ]) {
+    it(`return unchanged, also through a transport or a log: ${text}`, () => {
+      const [{ record }] = effectsIn(effectWith(text), ['n1']);
+      for (const carried of [record, JSON.parse(JSON.stringify(record))]) {
+        const head = { node: 'n1', now: 0 };
+        const message = inputText({ ...head, type: 'message', from: 'n2', body: carried });
+        assert.ok(message.endsWith(`"body":${text}}`), message);
+        const start = { ...head, type: 'start', nodes: [], records: [carried], options: {} };
+        assert.ok(inputText(start).includes(`"records":[${text}]`));
+      }
+    });
+  }
+
+  it('are found in any JSON', () => {
+    const effect = fc.record({ x: fc.jsonValue(), body: fc.jsonValue(), record: fc.jsonValue() });
+    fc.assert(
+      fc.property(fc.array(effect), fc.constantFrom(0, 1), (effects, indent) => {
+        const json = JSON.stringify(effects, undefined, indent);
+        const found = payloadTexts(json).map(({ body, record }) =>
+          JSON.parse(`[${body},${record}]`),
+        );
+        assert.deepEqual(
+          found,
+          JSON.parse(json).map(({ body, record }) => [body, record]),
+        );
+      }),
+    );
+  });
+
+  for (const [value, cause] of [
+    [new Set([1]), /body\.votes is a Set/],
+    [[new Map()], /body\.votes\.0 is a Map/],
+    [-Infinity, /body\.votes is -Infinity/],
+    [1n, /body\.votes is a BigInt/],
+  ]) {
+    it(`name what JSON would change in a module: ${cause}`, async () => {
+      const handle = lineHandlerOf({ default: () => [{ type: 'send', body: { votes: value } }] });
+      await assert.rejects(handle('[]'), cause);
+    });
+  }
+
+  it("depend only on a node's own seed if its module uses Math.random", async () => {
+    const module = { default: (inputs) => inputs.map(({ node }) => [node, Math.random()]) };
+    const start = (node, seed) => ({ type: 'start', node, seed });
+    const drawn = async (...inputs) =>
+      JSON.parse(await lineHandlerOf(module, true)(JSON.stringify(inputs)));
+    const { random } = Math;
+    const [first, second] = await drawn(start('n1', 1), start('n2', 2));
+    assert.deepEqual(await drawn(start('n2', 2)), [second]);
+    assert.notEqual(first[1], second[1]);
+    assert.equal(Math.random, random);
+  });
+});
+
+describe('a disk in the step loop', () => {
+  function diskWith(key, durable, unsynced) {
+    const due = [];
+    const timeline = { nowNs: () => 0, push: (_, sync) => due.push(sync) };
+    const fsyncMs = () => ({ min: 1, mean: 1 });
+    const disk = new LoopDisk({ key, timeline, fsyncMs, onSynced: () => undefined });
+    const add = (record) => disk.write({ sequence: record, record, replaces: record < 0 });
+    durable.forEach(add);
+    while (due.length > 0) due.shift().fire();
+    unsynced.forEach(add);
+    return { disk, due };
+  }
+
+  it('keeps all, none or a prefix of the unsynced writes, and replaces atomically', () => {
+    const after = (unsynced) =>
+      new Set(
+        Array.from({ length: 40 }, (_, key) => {
+          const { disk, due } = diskWith(key, [1, 2], [3, -4, 5]);
+          disk.crash(unsynced);
+          for (const abandoned of due) abandoned.fire();
+          return disk.records.map(textOf).join();
+        }),
+      );
+    assert.deepEqual(after('kept'), new Set(['-4,5']));
+    assert.deepEqual(after('lost'), new Set(['1,2']));
+    assert.deepEqual(after('torn'), new Set(['1,2', '1,2,3', '-4', '-4,5']));
   });
 });

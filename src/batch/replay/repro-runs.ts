@@ -9,7 +9,13 @@ import type { Outcome } from '../../run/outcome.ts';
 import { worldKindOf } from '../../run/spec/worlds.ts';
 import { newSymptoms } from '../hunt/known/match.ts';
 import { defaultVariations, strengthText, variationsNeeded } from '../hunt/repro/calibration.ts';
-import { couldFail, evidenceOf, isFullPass, type ReplayEvidence } from '../hunt/repro/evidence.ts';
+import {
+  couldFail,
+  evidenceOf,
+  isFullPass,
+  type ReplayEvidence,
+  verdictFor,
+} from '../hunt/repro/evidence.ts';
 import { conditionalRate, unreachedText } from '../hunt/repro/preconditions.ts';
 import type { Repro } from '../hunt/repro/repro.ts';
 import {
@@ -41,7 +47,7 @@ const needsVariations = (repro: Repro, { verdict, history, traceHash }: Outcome)
   !overBudgetIn(history);
 
 export const storedRun = (repro: Repro, outcome: Outcome): ReplayRun => ({
-  verdict: outcome.verdict,
+  verdict: verdictFor(repro, outcome),
   ...evidenceOf(repro, outcome),
   isLast: !needsVariations(repro, outcome),
 });

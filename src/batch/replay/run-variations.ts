@@ -2,7 +2,7 @@
 
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import { evidenceOf } from '../hunt/repro/evidence.ts';
+import { evidenceOf, verdictFor } from '../hunt/repro/evidence.ts';
 import { preconditionsOf } from '../hunt/repro/preconditions.ts';
 import { reachedEvents } from '../hunt/repro/shared-events.ts';
 import { variationOf } from '../hunt/shrink/variations.ts';
@@ -24,7 +24,7 @@ export async function runVariation(
   onVariation?.(number, runs.expected);
   const outcome = await run(variationOf(runs.repro, number));
   onRun?.(number, outcome);
-  const result = { verdict: outcome.verdict, ...evidenceOf(runs.repro, outcome) };
+  const result = { verdict: verdictFor(runs.repro, outcome), ...evidenceOf(runs.repro, outcome) };
   const needed = preconditionsOf(runs.repro.calibration);
   if (needed.length === 0 || !['passed', 'idle'].includes(outcome.verdict.kind)) return result;
   const events = runs.repro.calibration?.events;

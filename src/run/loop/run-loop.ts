@@ -1,5 +1,6 @@
 /** Runs a test of the step loop, with its program as an ordinary process or in a runtime. */
 
+import { channel } from 'node:diagnostics_channel';
 import { BadInput } from '#packages/core/errors';
 import { prepareProcess } from '../../sim/runtime/launch.ts';
 import { LineCoverage } from '../../sim/runtime/native/coverage/line-coverage.ts';
@@ -23,6 +24,7 @@ function loadCluster({ spec: { system } }: ProgramJob) {
 
 /** In this thread. */
 export async function runLoop(job: ProgramJob, host: LoopHost): Promise<ProgramRun> {
+  channel('dissent:simulation').publish(job.spec);
   const test = new LoopTest(job, host, await loadCluster(job));
   const run = await test.run();
   if (job.files) test.writeFiles(job.files.folder);

@@ -1,61 +1,143 @@
 import assert from 'node:assert/strict';
 import { enterCommandScope } from '#packages/core/command-scope';
-import { stream } from '#packages/core/random/random';
-import { rounds } from '#src/batch/hunt/stepped-rounds';
+import { SeedFailure } from '#packages/core/errors';
+import { huntNotes } from '#reports/hunt/console';
+import { sumOfCoverage } from '#src/batch/formats/hunt-coverage';
+import { agendaOf, seedOfTurn } from '#src/batch/hunt/generate/plan';
+import { runInLoop } from '#src/batch/hunt/loop-modes';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { addStepped } from '#src/systems/index';
 
-function testsOf(stepped, subject = {}) {
+const upTo = (length) => Array.from({ length }, (_, i) => i);
+
+function testsOf(stepped, subject = {}, { seedsOf = () => upTo(40), ...adapter } = {}) {
   using _ = enterCommandScope();
-  addStepped({ name: 'steps', stepped: { command: 'x', ...stepped } }, 'x.yaml', 'x.yaml');
+  const declared = { name: 'steps', stepped: { command: 'x', ...stepped }, ...adapter };
+  addStepped(declared, 'x.yaml', 'x.yaml');
   const hunted = { system: 'steps', stringWorkloads: ['register'], ...subject };
-  return Array.from({ length: 24 }, (_, i) => drawTest(hunted, i + 1));
+  return seedsOf(hunted).map((seed) => drawTest(hunted, seed));
 }
 
+const ofRound = { seedsOf: (hunted) => upTo(agendaOf(hunted, 'sim').round.length).map(seedOfTurn) };
+const inLoop = ({ sim }) => sim.stepLoop !== undefined;
+const faultsOf = (tests) => tests.flatMap(({ schedule }) => schedule.map(({ fault }) => fault));
+
 describe('the tests of stepped nodes', () => {
+  it('run in the step loop, except for a fixed share that has every other situation', () => {
+    const tests = testsOf({}, {}, { seedsOf: () => upTo(200) });
+    assert.deepEqual(
+      tests.filter((one) => !inLoop(one)).map(({ seed }) => seed),
+      [198, 199],
+    );
+    const others = testsOf({}, {}, ofRound);
+    assert.ok(!others.some(inLoop));
+    assert.equal(new Set(others.map(({ focus }) => focus)).size, others.length);
+    assert.ok(others.some(({ focus }) => focus === 'double-restart'));
+  });
+
+  it('leave the loop for faults that it lacks, and have only the named ones in it', () => {
+    assert.ok(!testsOf({}, { nemesis: ['disk', 'kill'] }).some(inLoop));
+    for (const kind of ['kill', 'pause', 'clock', 'loss']) {
+      const tests = testsOf({}, { nemesis: [kind] });
+      assert.ok(tests.every(inLoop));
+      assert.deepEqual([...new Set(faultsOf(tests).map((fault) => fault.kind))], [kind]);
+      assert.ok(tests.every(({ sim }) => sim.network.loss === 0));
+    }
+  });
+
   it('reorder messages, unless the node needs FIFO links', () => {
     const reorders = ({ sim }) => sim.network.transport === 'datagram';
     assert.ok(testsOf({}).some(reorders));
     assert.ok(!testsOf({ fifo: true }).some(reorders));
   });
 
+  it('ask only for the membership changes that the node declares', () => {
+    const changesOf = (...more) => {
+      const faults = faultsOf(testsOf({ operations: ['read', 'write', ...more] }));
+      return [...new Set(faults.flatMap(({ change }) => change ?? []))].sort();
+    };
+    assert.deepEqual(changesOf(), []);
+    assert.deepEqual(changesOf('membership'), ['add', 'remove']);
+    assert.deepEqual(changesOf('membership', 'learners', 'rejoin'), [
+      'add',
+      'demote',
+      'remove',
+      'restore',
+    ]);
+  });
+
+  it('neither wait for a leader nor aim at one if the nodes are leaderless', () => {
+    const entries = testsOf({}, {}, { leaderless: true }).flatMap(({ schedule }) => schedule);
+    assert.ok(entries.length > 20);
+    assert.ok(entries.every(({ on, until, target }) => !on && !until && target !== 'leader'));
+  });
+
   it('have small values, unless the user asks for large ones', () => {
     const largest = (tests) => Math.max(...tests.map((one) => one.workloadOptions.valueSize ?? 0));
-    assert.equal(largest(testsOf({})), 4096);
+    const drawn = largest(testsOf({}, { workloads: ['register'] }, ofRound));
+    assert.ok(drawn > 0 && drawn <= 4096, `${drawn}`);
     const fixed = { workloads: ['register'], workloadOptions: { valueSize: 9000 } };
     assert.equal(largest(testsOf({}, fixed)), 9000);
   });
+});
 
-  it('name their rounds, for summaries and shrinking', () => {
-    const tests = testsOf({ operations: ['read', 'write', 'membership'] });
-    const names = new Set(tests.flatMap(({ schedule }) => schedule.map((one) => one.sequence)));
-    assert.ok(names.has('rounds') && names.has('operations-in-rounds'));
+describe('the mode of the step loop', () => {
+  const restart = { entry: { fault: { kind: 'kill' } }, outcome: { kind: 'installed' } };
+
+  /** `program` gets the mode and the seed, and returns what is special about the outcome. */
+  async function hunt(program, tests = 30) {
+    using _ = enterCommandScope();
+    const [results, runs] = [[], []];
+    for (const seed of upTo(tests)) {
+      const run = async ({ sim: { stepLoop } }) => {
+        runs.push(stepLoop);
+        const usual = { verdict: { kind: 'passed' }, faults: [restart], ends: [], traceHash: 'a' };
+        return { ...usual, ...program(stepLoop, seed) };
+      };
+      results.push(await runInLoop({ system: 'x', seed, sim: { stepLoop: {} } }, run));
+    }
+    const { fallbacks } = results.reduce(sumOfCoverage, {});
+    const notes = huntNotes({ fallbacks, failures: [], undecided: 0, idle: 0 }).join('\n');
+    return { modes: results.map(({ spec }) => spec.sim.stepLoop), runs, notes };
+  }
+
+  it('is one process for a program that repeats, which few tests check', async () => {
+    const { modes, runs, notes } = await hunt(() => ({}));
+    assert.deepEqual(modes, Array(30).fill({}));
+    assert.equal(runs.length, 34);
+    assert.equal(notes, '');
   });
 
-  it('have rounds that connect a majority, and time out one of it only if clocks may jump', () => {
-    const slotsOf = (nodes, faults) =>
-      [1, 2, 3, 4].map((seed) =>
-        rounds(stream(seed, 'x'), { t: 100, nodes, faults, anchor: { at: 0 }, endMs: 3000 }),
-      );
-    for (const size of [3, 4, 5]) {
-      const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, size);
-      assert.ok(
-        slotsOf(nodes, [])
-          .flat()
-          .every(({ fault }) => fault.kind !== 'clock'),
-      );
-      let timeouts = 0;
-      for (const slots of slotsOf(nodes, [{ kind: 'clock' }])) {
-        for (const { at, target } of slots.filter(({ fault }) => fault.offsetMs === 200)) {
-          const active = slots.filter((one) => one.at <= at && at < one.at + one.for);
-          const cuts = active.flatMap(({ fault }) => fault.cuts ?? []);
-          const lost = new Set(cuts.filter((link) => link.includes(target)).flat());
-          lost.delete(target);
-          assert.ok(2 * lost.size < size);
-          if (lost.size > 0) timeouts += 1;
-        }
-      }
-      assert.ok(timeouts > 10);
-    }
+  it('is a process for each start once globals have shown, also in a later test', async () => {
+    const { modes, notes } = await hunt(
+      ({ isolated }, seed) => seed > 0 && !isolated && { traceHash: 'b' },
+    );
+    assert.deepEqual(modes.slice(2), Array(28).fill({ isolated: true }));
+    assert.match(notes, /^28 tests ran with a process for each.*times as long.*globals; keep/);
+  });
+
+  it('is the shim for a program that does not repeat, and then isolates some tests', async () => {
+    let runs = 0;
+    const { modes, notes } = await hunt(() => ({ traceHash: `${runs++}` }));
+    assert.ok(modes.every(({ shim }) => shim));
+    assert.equal(modes.filter(({ isolated }) => isolated).length, 4);
+    assert.match(notes, /^30 tests ran in the simulated runtime.*times as long.*from `seed`/);
+  });
+
+  it('does not blame a node for what an earlier test left in its process', async () => {
+    const failed = { kind: 'failed', by: 'crash', name: 'x', signature: 'crash: x' };
+    const { modes } = await hunt(
+      ({ isolated }, seed) => seed === 5 && !isolated && { verdict: failed, traceHash: 'b' },
+      6,
+    );
+    assert.deepEqual(modes.slice(4), [{}, { isolated: true }]);
+  });
+
+  it('is the simulated runtime for a module that only it can load', async () => {
+    const { modes, notes } = await hunt(({ shim }) => {
+      if (!shim) throw new SeedFailure('the stepped program exited at its start: enum');
+    }, 2);
+    assert.ok(modes.every(({ shim }) => shim));
+    assert.match(notes, /does not start as an ordinary process/);
   });
 });

@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { type Guardian, startGuardian } from '../../../cluster/guardian.ts';
 import { unreaped } from '../../../cluster/unreaped.ts';
-import { busySeconds } from '../../../sim/runtime/kernel/turns.ts';
+import { readBusySeconds } from '../../../sim/runtime/kernel/turns.ts';
 import type { Program } from '../system.ts';
 
 export interface Listener {
@@ -22,7 +22,7 @@ const environment = { GOMAXPROCS: '1', PYTHONHASHSEED: '0' };
 /** Polls are counted instead of time, which passes also while the harness is suspended. */
 const pollMs = 250;
 /** In seconds. The first response includes the start of a runtime. */
-const limits = { first: Math.max(60, busySeconds), later: busySeconds, unguarded: 1 };
+const limits = { first: 60, unguarded: 1 };
 
 const running = new Set<OrdinaryProcess>();
 
@@ -127,7 +127,7 @@ export class OrdinaryProcess {
     this.#polls += 1;
     const [seconds, listener] = [(this.#polls * pollMs) / 1000, this.#listener];
     if (seconds >= limits.unguarded) this.#guardian ??= this.#guard();
-    if (seconds < limits[this.#hasResponded ? 'later' : 'first']) return;
+    if (seconds < Math.max(readBusySeconds(), this.#hasResponded ? 0 : limits.first)) return;
     this.close();
     listener?.timedOut(seconds);
   }

@@ -3,7 +3,9 @@
 import { gapsOfRun } from '#packages/core/claim';
 import { gapTexts } from '#reports/kit/claim-text';
 import { whyUnchecked } from '../../../run/analyze/claims.ts';
+import type { Verdict } from '../../../run/analyze/verdict.ts';
 import type { Outcome } from '../../../run/outcome.ts';
+import { requestsOf } from '../../../run/rules/probes.ts';
 import { claimsOfTest } from '../test-claims.ts';
 import type { Repro } from './repro.ts';
 
@@ -12,6 +14,18 @@ export interface ReplayEvidence {
   readonly isEvidence: boolean;
   /** A defect of the set-up that has the same consequence, with its remedy. */
   readonly gap?: string | undefined;
+}
+
+/**
+ * Faults may leave the clients without a write, which only a checker needs. The probe's write then
+ * shows that the system is not just inert.
+ */
+export function verdictFor({ failure }: Repro, { verdict, probes }: Outcome): Verdict {
+  if (verdict.kind !== 'idle' || failure.by === 'checker') return verdict;
+  const isWritable = requestsOf(probes, 'healed').some(
+    ({ isRead, outcome }) => !isRead && outcome === 'served',
+  );
+  return isWritable ? { kind: 'passed' } : verdict;
 }
 
 export function evidenceOf({ spec, failure }: Repro, outcome: Outcome): ReplayEvidence {

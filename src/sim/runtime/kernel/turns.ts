@@ -20,7 +20,9 @@ const slotsAfterError = 2;
 export const heartbeat = new Int32Array(new SharedArrayBuffer(4));
 
 /** The CPU time after which a loop counts as endless. */
-export const busySeconds = Number(process.env['DISSENT_SIM_BUSY_SECONDS']) || 10;
+export const readBusySeconds = (): number => Number(process.env['DISSENT_SIM_BUSY_SECONDS']) || 10;
+
+export const busySeconds = readBusySeconds();
 
 /** Without its place, which depends on when the loop was interrupted. */
 export const endlessLoop = 'endless loop: the program did not finish a step';

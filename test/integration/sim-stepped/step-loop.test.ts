@@ -1,0 +1,195 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { executableIn } from '#packages/core/executable';
+import { skip } from '#test/support/skip';
+import { needGo } from '../sim-go/support.ts';
+import { useProjects } from './support.ts';
+
+const bin = join(import.meta.dirname, '../../../bin/dissent.js');
+const inLoop = '--sim-options {"stepLoop":{}}';
+const test = 'test --seed 1 --nodes 3 --time 4 --rate 10 --schedule s.json';
+const hunt = 'hunt --workers 1 --shrink-budget 0';
+
+const jsonIn = (output) => JSON.parse(/^\{[\s\S]*\}/m.exec(output)[0]);
+const reproIn = (cwd) => globSync('store/hunt/*.repro.json', { cwd })[0];
+
+/** The processes whose working directory is the project. */
+const leftIn = (cwd) =>
+  spawnSync('find', ['/proc', '-maxdepth', '2', '-name', 'cwd', '-lname', cwd]).stdout.toString();
+
+describe('the step loop', () => {
+  const project = useProjects();
+
+  /** A store on one node. `onWrite` is a statement. */
+  function store(onWrite = '', fields = 'module: ./node.mjs') {
+    const created = project();
+    const yaml = `{ name: one, stepped: { ${fields} }, leaderless: true, workloads: [register], hunt: { nodes: [1] } }`;
+    writeFileSync(join(created.cwd, 'dissent.yaml'), yaml);
+    writeFileSync(
+      join(created.cwd, 'node.mjs'),
+      `import { writeSync } from 'node:fs';
+      const every = 5;
+      let data, writes;
+      export default (inputs) => inputs.flatMap(({ type, node, records, body }) => {
+        if (type === 'start') [data, writes] = [Object.assign({}, ...records), 0];
+        if (type !== 'request') return [];
+        const response = { node, type: 'respond', id: body.id, value: data[body.key] };
+        if (body.f === 'read') return response;
+        let replace = false;
+        writes += 1;
+        ${onWrite};
+        data[body.key] = body.value;
+        return [{ node, type: 'write', record: { [body.key]: body.value }, replace }, response];
+      });`,
+    );
+    return created;
+  }
+
+  it('proves the effect of each of its faults, and that every voter catches up', async () => {
+    const { dissent, schedule } = project('typescript');
+    const faults = [
+      'partition',
+      'pause',
+      'kill',
+      'power-loss',
+      'clock',
+      'client-cut',
+      'slow-link',
+      'loss',
+      'flapping',
+    ];
+    schedule(
+      ...faults.map((fault, i) => ({
+        at: 300 + 1500 * i,
+        for: 900,
+        target: fault === 'client-cut' ? 'all' : 'leader',
+        fault,
+      })),
+    );
+    const { claims } = jsonIn(await dissent(`${test} --time 15 --json ${inLoop}`));
+    const tested = claims.filter((one) => one.observation.kind === 'observed');
+    for (const name of [...faults, 'catch-up', 'commit-quorum'])
+      assert.ok(
+        tested.some((one) => one.name === name),
+        name,
+      );
+  });
+
+  for (const [bug, code, verdict, edited, fault] of [
+    ['no bug', 0, /✓/, undefined, { kind: 'power-loss' }],
+    ['a log that is never written', 1, /✗/, ['this.io.write(record);', ''], { kind: 'power-loss' }],
+    [
+      'a follower that applies nothing after its restart',
+      3,
+      /stayed at index \d+, although the other voters applied/,
+      [
+        'for (const record of records)',
+        `if (records[0] && io.name === 'n3') this.commitTo = () => {}; $&`,
+      ],
+      { kind: 'kill' },
+    ],
+  ]) {
+    it(`gives the verdict of the other driver for ${bug}`, async () => {
+      const { dissent, schedule, edit } = project('typescript');
+      schedule({ at: 1500, for: 10, target: fault.kind === 'kill' ? 'n3' : 'all', fault });
+      if (edited) edit('raft.ts', ...edited);
+      if (code === 3)
+        edit('raft.ts', '10 + 10 * Math.random()', "this.io.name === 'n3' ? 1e6 : $&");
+      for (const driver of ['', ` ${inLoop}`])
+        assert.match(await dissent(test + driver, code), verdict);
+    });
+  }
+
+  it('finds a state machine that the nodes share', async () => {
+    const { dissent, edit } = project('typescript');
+    edit(
+      'raft.ts',
+      "if (this.role === 'leader') this.broadcast({ term",
+      "if (request.f === 'read') this.store.apply(this.io, request); else $&",
+    );
+    edit('raft.ts', 'class Raft {', 'const store = new Store(); $&');
+    edit('raft.ts', 'readonly store = new Store()', 'readonly store = store');
+    const output = await dissent(`${hunt} --workload register --nodes 3 --runs 4`, 1);
+    assert.match(output, /a process for each start of a node.*globals[\s\S]*linearizable/);
+  });
+
+  it('finds data that survives a crash only in a global', async () => {
+    const { dissent, edit } = store();
+    edit('node.mjs', 'Object.assign({}, ...records)', 'data ?? {}');
+    assert.match(await dissent(`${hunt} --nemesis kill --runs 8`, 1), /globals/);
+  });
+
+  it('falls back to the simulated runtime for a program that does not repeat', async () => {
+    const { dissent, edit } = store();
+    edit('node.mjs', 'record: {', '$& salt: crypto.randomUUID(),');
+    const output = await dissent(`${hunt} --nemesis kill --runs 3`);
+    assert.match(output, /3 tests ran in the simulated runtime, which took [\d.]+ times.*`seed`/);
+  });
+
+  it('has a repro that is inconclusive once the effect that it needs is gone', async () => {
+    const { cwd, dissent, edit } = store('replace = writes % every === 0');
+    await dissent(`${hunt} --nemesis kill --rate 20 --runs 30`, 1);
+    const repro = reproIn(cwd);
+    await dissent(`shrink ${repro}`, 0, { msPerRun: 1000 });
+    edit('node.mjs', 'every = 5', 'every = 5000');
+    assert.match(await dissent(`replay ${repro}`, 2, { msPerRun: 1000 }), /"write" with `replace`/);
+  });
+
+  for (const [what, statement, cause] of [
+    ['an exception', "throw new Error('boom')", /boom.*node\.mjs:\d+/],
+    ['an exit', 'process.exit(7)', /exit code 7/],
+    ['an endless loop', 'for (;;);', /did not respond to its inputs within/],
+  ]) {
+    it(`saves a repro of ${what}, and leaves no process`, async () => {
+      const { cwd, dissent } = store(`if (writes === 2) ${statement}`);
+      const options = { env: { DISSENT_SIM_BUSY_SECONDS: '0.7' } };
+      assert.match(await dissent(`${hunt} --nemesis none --runs 2`, 1, options), cause);
+      assert.match(await dissent(`replay ${reproIn(cwd)}`, 1, options), /same events/);
+      assert.equal(leftIn(cwd), '');
+    });
+  }
+
+  it('keeps the results before a malformed line, and names its cause', async () => {
+    const { dissent } = store(`if (body.value === '') writeSync(1, '[{"type":\\n')`);
+    const { runs, undecidedSeeds } = jsonIn(
+      await dissent(`${hunt} --nemesis none --runs 12 --json`, 2),
+    );
+    assert.ok(runs === 12 && undecidedSeeds.length < 12);
+    assert.match(undecidedSeeds[0].reason, /malformed line/);
+  });
+
+  it('ends a message storm', async () => {
+    const { dissent, schedule, edit } = project('typescript');
+    schedule();
+    edit(
+      'raft.ts',
+      "this.io.send(from, { type: 'Appended', term, success, index });",
+      'this.io.send(from, m); this.io.send(from, m);',
+    );
+    edit('dissent.yaml', /^events:[\s\S]*/m, '');
+    const options = '--sim-options {"stepLoop":{},"workBudget":0.05}';
+    assert.match(await dissent(`${test} ${options}`, 3), /the nodes sent \d+ messages within/);
+  });
+
+  it("shrinks a panic of etcd's Raft, and stops at it in gdb", async function () {
+    needGo(this);
+    if (!executableIn(process.env.PATH, 'gdb')) skip(this, 'gdb is not installed');
+    const { cwd, dissent, edit } = project('go');
+    edit('main.go', 'n.Applied(entry.Index,', 'if entry.Term > 2 { panic("third term") }; $&');
+    const found = await dissent('hunt --workers 1 --runs 20 --shrink-budget 4', 1, {
+      msPerRun: 100,
+    });
+    assert.match(found, /third term[\s\S]*shrunk to/);
+    assert.match(
+      readFileSync(join(cwd, reproIn(cwd).replace('.repro.json', '.html')), 'utf8'),
+      /third term/,
+    );
+    const args = [bin, 'replay', reproIn(cwd), '--skip-build', '--gdb', 'n1', '--at', '0'];
+    const input = 'break runtime.gopanic\ncontinue\nbt\n';
+    const { all } = await execa(process.execPath, args, { cwd, input, all: true, reject: false });
+    assert.match(all, /runtime\.gopanic[\s\S]*main\.go:\d+[\s\S]*as recorded/);
+  });
+});
