@@ -30,7 +30,7 @@ function mappingCauses({ events }: Conflict, rule: Rule, later: LogEvent): strin
       index !== undefined &&
       'If an acceptor responds to any ballot once a slot is decided, map `decide`, or exclude those responses with `when`.',
     (ev === 'proposed' || (rule.form === 'monotonic' && ranksOf(ballot).length > 1)) &&
-      'If a ballot has several fields, list them all in the order in which they are compared.',
+      'If a ballot has several fields, list them all in the order in which they are compared, with `desc` after one in which the lower value wins.',
     group === undefined && 'If a process runs several consensus groups, map `group`.',
   ].filter((text) => text !== false);
 }

@@ -1,5 +1,6 @@
 /** The protocol events of an external program, as its traces hold them. */
 
+import type { Excuse } from '#packages/core/excuse';
 import type { Miss } from '#packages/core/observation';
 import type { TraceEvent } from '#packages/core/trace';
 import type { Doubt } from '../protocol/rule.ts';
@@ -34,12 +35,16 @@ export interface MessageOrigin {
 export interface RuleTally {
   checked: number;
   unchecked: number;
-  doubt?: Doubt;
+  /** Traces of release 0.8.0 also have the causes of excuses here. */
+  doubt?: Doubt | 'flexible' | 'undecoded' | 'mapping';
+  excuses?: readonly Excuse[];
 }
 
 export interface RuleViolation {
   readonly rule: string;
   readonly text: string;
+  /** How much earlier the violating message was sent, if a mapping had not yet matched then. */
+  readonly ageNs?: number;
   /** The messages that prove it, each with how much earlier it was sent. */
   readonly evidence: readonly (Matched & { readonly node: string; readonly ageNs: number })[];
 }
@@ -62,6 +67,8 @@ export interface MessageSummary {
   /** By name. Earlier releases had no rules. */
   readonly rules?: Readonly<Record<string, RuleTally>>;
   readonly uncheckedRules?: Readonly<Record<string, Miss>>;
+  /** The nodes that were sent entries without their commands. */
+  readonly witnesses?: readonly string[];
   /** The world does not show messages. */
   readonly isUnread?: true;
 }

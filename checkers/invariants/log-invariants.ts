@@ -5,6 +5,7 @@
  * by enough undisturbed time.
  */
 
+import { type Excuse, excuse } from '#packages/core/excuse';
 import { catalogue } from '#packages/core/invariant-catalogue';
 import { pushTo } from '#packages/core/maps';
 import { DecidedSlots } from './decided-slots.ts';
@@ -99,6 +100,8 @@ export class LogInvariants {
   readonly tallies = new Map<string, Tally>();
   /** By node: the kind of fault after which some of its events were not checked. */
   readonly exempt = new Map<string, string>();
+  /** By rule. */
+  readonly excuses = new Map<string, Excuse[]>();
   readonly #disturbances: readonly Disturbance[];
   readonly #cluster: Records = new Map();
   readonly #decided = new DecidedSlots();
@@ -138,16 +141,18 @@ export class LogInvariants {
 
   /** The messages of a node whose disk was damaged prove nothing. */
   #violate({ violation, ...event }: LogEvent): void {
-    const { rule: name, text, evidence } = violation as RuleViolation;
+    const { rule: name, text, evidence, ageNs: lateNs = 0 } = violation as RuleViolation;
     const earlier = evidence.map(({ ageNs, ...one }) => ({
       ...event,
       ...one,
       timeNs: event.timeNs - ageNs,
     }));
-    const events = [...earlier, event];
+    const events = [...earlier, { ...event, timeNs: event.timeNs - lateNs }];
     for (const one of events) {
       const erasure = this.#erasureBefore(one);
-      if (erasure) return void this.exempt.set(one.node, erasure.kind);
+      if (erasure === undefined) continue;
+      this.exempt.set(one.node, erasure.kind);
+      return pushTo(this.excuses, name, excuse('damaged-disk', erasure.kind));
     }
     if (!this.conflicts.some((known) => known.name === name))
       this.conflicts.push({ name, explanation: `${text}${inGroup(event)}`, events });

@@ -1,6 +1,7 @@
 /** Checks the logged events of a finished run, and explains each conflict. */
 
 import { plain } from 'porcupine-ts/plain';
+import { excuse } from '#packages/core/excuse';
 import type { History } from '#packages/core/history/operation';
 import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import type { Observation } from '#packages/core/observation';
@@ -57,12 +58,15 @@ export function logMonitor(
     },
     result() {
       const { tallies, exempt } = invariants;
+      const excuses = new Map(invariants.excuses);
+      if (messages?.witnesses)
+        excuses.set(invariantName('I3'), [excuse('witness', ...messages.witnesses)]);
       const hasDiverged = invariants.conflicts.some(({ name }) => name === invariantName('I5'));
       const conflicts = invariants.conflicts.filter(
         ({ name }) => !hasDiverged || name !== applyOrder,
       );
       const sizes = { nodes: nodes.size, leaders: leaders.size };
-      const evidence = { tallies, counts, messages, exempt, ...sizes };
+      const evidence = { tallies, counts, messages, exempt, excuses, ...sizes };
       const observations = observationsOf(declared ?? [], evidence);
       return {
         anomalies: conflicts.map((one) => anomalyOf(one, context, disturbances, originNs)),

@@ -1,6 +1,7 @@
 /** What each declared invariant compared in a run, or why it compared nothing. */
 
 import { plain } from 'porcupine-ts/plain';
+import { type Excuse, excused, excusesOf } from '#packages/core/excuse';
 import { type Miss, missed, type Observation, observed } from '#packages/core/observation';
 import { applyOrder, type Fact, invariantName, rules } from './facts.ts';
 import type { DeclaredPattern, LogEvent, MessageSummary } from './log-event.ts';
@@ -59,6 +60,8 @@ export interface Evidence {
   readonly counts: ReadonlyMap<string, number>;
   /** By node: the kind of fault after which its own lines were not compared. */
   readonly exempt: ReadonlyMap<string, string>;
+  /** By invariant or rule, besides those of the rules' tallies. */
+  readonly excuses: ReadonlyMap<string, readonly Excuse[]>;
   readonly messages?: MessageSummary | undefined;
   readonly nodes: number;
   /** How many nodes have led. */
@@ -155,9 +158,16 @@ export function observationsOf(
       return [name, observationOf(name, patterns, evidence)];
     }),
   );
-  return {
+  const all = {
     ...ofInvariants,
     ...ruleObservations(evidence.messages),
     ...undecodedTraffic(evidence.messages),
   };
+  for (const [name, excuses] of evidence.excuses) {
+    const own = all[name];
+    // An excuse must not hide a miss that makes the run inconclusive.
+    if (own && (own.kind === 'observed' || own.isOptional))
+      all[name] = excused([...excusesOf(own), ...excuses]);
+  }
+  return all;
 }

@@ -2,6 +2,7 @@
 
 import { completePromise, decisionQuorum, highestValue, proposalQuorum } from './paxos/rules.ts';
 import type { PaxosState } from './paxos/state.ts';
+import { contiguousEntries } from './raft/append-rules.ts';
 import { commitOwnTerm, commitQuorum, commitWithinMatch } from './raft/commit-rules.ts';
 import { candidateLog, electionQuorum, upToDateVote } from './raft/election-rules.ts';
 import { acknowledgedDurable, acknowledgedMatch } from './raft/follower-rules.ts';
@@ -12,6 +13,7 @@ export const raftRules: readonly ProtocolRule<RaftState>[] = [
   electionQuorum,
   upToDateVote,
   candidateLog,
+  contiguousEntries,
   acknowledgedMatch,
   acknowledgedDurable,
   commitQuorum,

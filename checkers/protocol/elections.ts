@@ -32,6 +32,10 @@ export class Elections {
   readonly #all = new Map<string, Election>();
   /** By proposer and ballot: the acceptors that have promised it for any slot. */
   readonly #promisers = new Map<string, Set<string>>();
+  /** By voter and term: the first candidate that it voted for. */
+  readonly #votes = new Map<string, string>();
+  /** By candidate: the last vote that has reached it, for any term. */
+  readonly lastVotes = new Map<string, Step>();
   /** By candidate: the most nodes that it has asked at once. */
   readonly #widest = new Map<string, ReadonlySet<string>>();
   /** The same before anything was replicated, when all nodes have the same configuration. */
@@ -52,6 +56,8 @@ export class Elections {
   sent(step: Step): void {
     const { kind, from, to, ballot, slot = '' } = step;
     if (kind === 'appendEntries' || kind === 'accept') this.#isFounded = true;
+    if (kind === 'vote' || kind === 'requestVote')
+      getOrCreate(this.#votes, `${from} ${ballot}`, () => (kind === 'vote' ? to : from));
     if (kind !== 'requestVote' && kind !== 'prepare') return;
     const { asked } = getOrCreate(this.#all, `${from} ${ballot}\n${slot}`, () => ({
       first: step,
@@ -70,6 +76,7 @@ export class Elections {
     if (kind === 'vote' || kind === 'promise') {
       const grants = this.of(to, ballot, slot)?.grants;
       if (grants?.has(from) === false) grants.set(from, step);
+      if (kind === 'vote') this.lastVotes.set(to, step);
       if (slot !== undefined)
         getOrCreate(this.#promisers, `${to} ${ballot}`, () => new Set()).add(from);
     } else if (kind === 'requestVote' || kind === 'prepare') {
@@ -95,21 +102,21 @@ export class Elections {
 
   /** The node itself, and all whose grant may have reached it. */
   supporters(node: string, election: Election | undefined): string[] {
-    const kind = election?.first.kind === 'prepare' ? 'promise' : 'vote';
-    const unpaired = [...(election?.requests ?? [])]
-      .filter(([, [first]]) => first && this.#uncertainty.mayBeGranted(first, kind))
+    const unmapped = [...(election?.requests ?? [])]
+      .filter(([voter, [first]]) => !election?.grants.has(voter) && this.#mayBeGranted(first))
       .map(([voter]) => voter);
     // An acceptor may extend its promise to all later slots, and is then not asked again.
     const earlier =
       election &&
       this.#promisers.get(`${node} ${election.first.ballot}`)?.difference(election.asked);
     return [
-      ...new Set([node, ...(election?.grants.keys() ?? []), ...unpaired, ...(earlier ?? [])]),
+      ...new Set([node, ...(election?.grants.keys() ?? []), ...unmapped, ...(earlier ?? [])]),
     ];
   }
 
-  /** A phase has completed with at most this many nodes. One alone may be due to a mapping. */
-  completed(phase: Phase, size: number): void {
+  /** A phase has completed with at most `count` nodes. One alone may be due to a mapping. */
+  completed(phase: Phase, count: () => number): void {
+    const size = this.#uncertainty.assuming(count);
     if (size > 1) this.#smallest[phase] = Math.min(this.#smallest[phase], size);
   }
 
@@ -124,5 +131,13 @@ export class Elections {
       toleratesMinority ? Math.floor(voters / 2) + 1 : Infinity,
     );
     return size > 0 && size + other > voters ? 'flexible' : 'none';
+  }
+
+  /** Whether an unmapped message may have granted this request. */
+  #mayBeGranted(request: Step | undefined): boolean {
+    if (request === undefined) return false;
+    const { from, to, ballot, arrivedAfter } = request;
+    const isFree = (this.#votes.get(`${to} ${ballot}`) ?? from) === from;
+    return isFree && this.#uncertainty.mayHaveHeard(from, arrivedAfter, to);
   }
 }

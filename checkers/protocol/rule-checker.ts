@@ -1,25 +1,39 @@
-/** Applies the rules to the messages of all groups, and counts what each could decide. */
+/** Applies the rules to the messages of all groups, and records what each decided or excused. */
 
+import { type ExcuseName, excuse, sumOfExcuses } from '#packages/core/excuse';
 import type { Matched, RuleTally } from '../invariants/log-event.ts';
-import type { Doubt, ProtocolRule, RuleDescription, Violation } from './rule.ts';
+import type { Finding, ProtocolRule, RuleDescription, Violation } from './rule.ts';
 import { describeStep, type MessageKey, type Step } from './step.ts';
+import type { Uncertainty } from './uncertainty.ts';
 
-function eventOf({ name, source }: RuleDescription, step: Step, found: Violation): Matched {
+interface Violated {
+  readonly rule: RuleDescription;
+  readonly step: Step;
+  readonly found: Violation;
+}
+
+export interface RuleState {
+  readonly uncertainty: Uncertainty;
+  /** Updates the state with what unmapped messages may have told, before a second check. */
+  reconsider?(): void;
+}
+
+/** A retransmission adds nothing to the evidence. */
+const contentOf = (step: Step): string => `${step.from} ${step.to} ${describeStep(step)}`;
+
+function eventOf({ rule, step, found }: Violated, nowNs: number): Matched {
   const messageOf = (one: Step) => ({
     line: describeStep(one),
     message: { to: one.to, label: one.label, number: one.number, composedAfter: 0 },
   });
-  const evidence = [...new Set(found.evidence)]
+  const shown = new Set([contentOf(step)]);
+  const evidence = found.evidence
     .filter((one) => one !== undefined)
-    .filter((one) => one !== step)
     .sort((a, b) => a.number - b.number)
-    .map((one) => ({
-      ...messageOf(one),
-      ev: one.kind,
-      node: one.from,
-      ageNs: step.timeNs - one.timeNs,
-    }));
-  const violation = { rule: name, text: `${found.text} (${source})`, evidence };
+    .filter((one) => shown.size < shown.add(contentOf(one)).size)
+    .map((one) => ({ ...messageOf(one), ev: one.kind, node: one.from, ageNs: nowNs - one.timeNs }));
+  const text = `${found.text} (${rule.source})`;
+  const violation = { rule: rule.name, text, evidence, ageNs: nowNs - step.timeNs };
   return {
     ev: 'ruleViolated',
     isSecondary: true,
@@ -29,45 +43,84 @@ function eventOf({ name, source }: RuleDescription, step: Step, found: Violation
   };
 }
 
+const isViolation = (finding: Finding): finding is Violation => typeof finding === 'object';
+
 export class RuleChecker {
-  /** By rule. */
-  readonly tallies: ReadonlyMap<string, RuleTally>;
   /** The violations since the caller last emptied it. */
-  readonly found: Matched[] = [];
-  /** Once set, the absence of a message proves nothing. */
-  hasUndecoded = false;
+  readonly found: [node: string, event: Matched][] = [];
+  /** By rule. */
+  readonly #tallies: ReadonlyMap<string, RuleTally>;
+  readonly #uncertainty: Uncertainty;
   readonly #isMappingSound: () => boolean;
   readonly #kinds = new Set<MessageKey>();
   /** By rule and node, because a damaged disk excuses only its own node. */
-  readonly #reported = new Set<string>();
+  readonly #violated = new Set<string>();
+  /** The violations that a wrong mapping could explain, until that mapping has matched. */
+  #held: Violated[] = [];
 
-  constructor(names: readonly string[], isMappingSound: () => boolean) {
-    this.tallies = new Map(names.map((name) => [name, { checked: 0, unchecked: 0 }]));
+  constructor(names: readonly string[], uncertainty: Uncertainty, isMappingSound: () => boolean) {
+    this.#tallies = new Map(names.map((name) => [name, { checked: 0, unchecked: 0 }]));
+    this.#uncertainty = uncertainty;
     this.#isMappingSound = isMappingSound;
   }
 
-  check<State>(rules: readonly ProtocolRule<State>[], step: Step, state: State): void {
+  check<State extends RuleState>(
+    rules: readonly ProtocolRule<State>[],
+    step: Step,
+    state: State,
+  ): void {
     this.#kinds.add(step.kind);
     for (const rule of rules) {
-      const tally = rule.on.includes(step.kind) && this.tallies.get(rule.name);
+      const tally = rule.on.includes(step.kind) && this.#tallies.get(rule.name);
       const finding = tally && rule.check(step, state);
       if (!tally || !finding) continue;
-      const doubt = typeof finding === 'string' ? finding : this.#doubtAbout(rule);
-      if (doubt !== undefined && doubt !== 'holds') {
+      if (finding === 'holds') tally.checked += 1;
+      else if (finding === 'voters' || finding === 'terms') {
         tally.unchecked += 1;
-        if (tally.doubt === undefined || tally.doubt === 'voters') tally.doubt = doubt;
-        continue;
-      }
-      tally.checked += 1;
-      if (typeof finding === 'string' || this.#reported.has(`${rule.name} ${step.from}`)) continue;
-      this.#reported.add(`${rule.name} ${step.from}`);
-      this.found.push(eventOf(rule, step, finding));
+        if (tally.doubt !== 'terms') tally.doubt = finding;
+      } else this.#reconsider(rule, step, state, tally);
     }
+    if (this.#held.length > 0) this.#release(step.timeNs);
   }
 
-  #doubtAbout({ counts }: RuleDescription): Doubt | undefined {
-    if (this.hasUndecoded) return 'undecoded';
-    const hasMatched = counts === undefined || this.#kinds.has(counts);
-    return hasMatched && this.#isMappingSound() ? undefined : 'mapping';
+  /** By rule, at the end of a run. */
+  tallies(): Record<string, RuleTally> {
+    for (const { rule } of this.#held)
+      this.#excuse(this.#tallies.get(rule.name) as RuleTally, 'unmatched-mapping');
+    return Object.fromEntries(this.#tallies);
+  }
+
+  /** The mapped messages do not justify the step, but others may. */
+  #reconsider<State extends RuleState>(
+    rule: ProtocolRule<State>,
+    step: Step,
+    state: State,
+    tally: RuleTally,
+  ): void {
+    const types = new Set<string>();
+    const found = this.#uncertainty.assuming(() => {
+      state.reconsider?.();
+      return rule.check(step, state);
+    }, types);
+    const { undecoded } = this.#uncertainty;
+    if (found === 'flexible-quorum' || found === 'loading-snapshot') this.#excuse(tally, found);
+    else if (!isViolation(found)) this.#excuse(tally, 'unmapped-message', ...types);
+    else if (undecoded !== undefined) this.#excuse(tally, 'undecoded-message', undecoded);
+    else if (this.#violated.size < this.#violated.add(`${rule.name} ${step.from}`).size)
+      this.#held.push({ rule, step, found });
+  }
+
+  #excuse(tally: RuleTally, name: ExcuseName, ...subjects: string[]): void {
+    tally.excuses = sumOfExcuses([...(tally.excuses ?? []), excuse(name, ...subjects)]);
+  }
+
+  #release(nowNs: number): void {
+    const due = this.#held.filter(({ rule }) => !rule.counts || this.#kinds.has(rule.counts));
+    if (due.length === 0 || !this.#isMappingSound()) return;
+    this.#held = this.#held.filter((one) => !due.includes(one));
+    for (const one of due) {
+      (this.#tallies.get(one.rule.name) as RuleTally).checked += 1;
+      this.found.push([one.step.from, eventOf(one, nowNs)]);
+    }
   }
 }

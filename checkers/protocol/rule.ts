@@ -1,9 +1,10 @@
 /** A protocol rule asks whether one message is justified by what its sender may have known. */
 
+import type { ExcuseName } from '#packages/core/excuse';
 import type { MessageKey, Step } from './step.ts';
 
 /** Why a rule cannot decide. */
-export type Doubt = 'voters' | 'flexible' | 'undecoded' | 'mapping' | 'terms';
+export type Doubt = 'voters' | 'terms';
 
 export interface Violation {
   readonly text: string;
@@ -12,7 +13,7 @@ export interface Violation {
 }
 
 /** Undefined if the message says nothing that the rule could contradict. */
-export type Finding = 'holds' | Doubt | Violation | undefined;
+export type Finding = 'holds' | Doubt | ExcuseName | Violation | undefined;
 
 export interface RuleDescription {
   readonly name: string;
@@ -20,6 +21,8 @@ export interface RuleDescription {
   readonly source: string;
   /** The mappings and fields that it needs, with `|` between alternatives. */
   readonly needs: readonly string[];
+  /** A design without these fields has no use for the rule, and so does not lack it. */
+  readonly appliesWith?: readonly string[];
   /** It concludes from the absence of these messages, so their mapping must have matched. */
   readonly counts?: MessageKey;
   /** How a correct system could appear to violate it. */

@@ -26,6 +26,9 @@ const paxosKinds = new Set<MessageKey>(['prepare', 'promise', 'accept', 'accepte
 
 export const isPaxos = (kind: MessageKey): boolean => paxosKinds.has(kind);
 
+/** The checksum of a value that is null, zero or empty. */
+export const emptyValue = '#00000000';
+
 export interface Entry {
   readonly index: number;
   readonly term: number;
@@ -48,6 +51,8 @@ export interface Content {
   /** Of a log, a snapshot, an append or an acknowledgement. */
   readonly lastIndex?: number | undefined;
   readonly lastTerm?: number | undefined;
+  /** Of an append: the first two consecutive indexes that do not follow each other. */
+  readonly gap?: readonly [previous: number, next: number] | undefined;
   /** Of a promise: by slot, the ballot of its last acceptance. Either is empty if there is none. */
   readonly reports?: ReadonlyMap<string, string> | undefined;
   /** With the one before those that it carries, which has no value. */
@@ -79,12 +84,13 @@ function fieldsOf(step: Step): Record<string, string | number | undefined> {
   const term = ballot;
   switch (kind) {
     case 'appendEntries': {
-      const count = (lastIndex ?? 0) - (prevIndex ?? 0);
+      const count = step.gap ? 0 : (lastIndex ?? 0) - (prevIndex ?? 0);
       return {
         term,
         prevIndex,
         prevTerm: step.prevTerm,
         entries: count > 0 ? count : undefined,
+        lastIndex: step.gap && lastIndex,
         commit,
       };
     }

@@ -21,7 +21,11 @@
 // Then run:
 //
 //	go build -o lab ./node
-//	dissent hunt maelstrom --bin ./lab --durable --workload lin-kv --world sim
+//	dissent maelstrom test -w lin-kv --bin ./lab --durable --node-count 3 --world sim --nemesis partition
+//	dissent hunt maelstrom --bin ./lab --durable --workload lin-kv --world sim --events FILE
+//
+// The test prints the name of FILE, which maps your RPCs for Raft's rules. Dissent pairs each reply
+// with its call by the fields "call" and "re".
 package labrpc
 
 import (

@@ -4,6 +4,7 @@
  * them.
  */
 
+import { excused, excusesOf } from './excuse.ts';
 import type { Counts, Miss, Observation } from './observation.ts';
 
 /** A scenario, such as a snapshot, is what a hunt should reach. It is always optional. */
@@ -22,6 +23,15 @@ export interface Claim {
 export type MissedClaim = Claim & { readonly observation: Miss };
 
 export const isMissed = (claim: Claim): claim is MissedClaim => claim.observation.kind === 'missed';
+
+export const isExcused = ({ observation }: Claim): boolean => excusesOf(observation).length > 0;
+
+/** The same claim, whose excuses name the seed of its test. */
+export function withSeed(claim: Claim, seed: number): Claim {
+  if (!isExcused(claim)) return claim;
+  const all = excusesOf(claim.observation).map((one) => ({ ...one, seeds: [seed] }));
+  return { ...claim, observation: excused(all) };
+}
 
 /** The claims that make a single run inconclusive. */
 export const gapsOfRun = (claims: readonly Claim[]): MissedClaim[] =>
@@ -47,12 +57,13 @@ export function sumOfCounts(a: Counts = {}, b: Counts = {}): Record<string, numb
 }
 
 /**
- * A bypass discredits all evidence. Evidence outweighs every other miss, and a miss that tells of
- * the set-up outweighs one by chance.
+ * A bypass or an excuse discredits all evidence. Evidence outweighs every other miss, and a miss
+ * that tells of the set-up outweighs one by chance.
  */
 function weightOf({ observation, mayBeChance }: Claim): number {
   if (observation.kind === 'observed') return 4;
-  return observation.isBypassed ? 5 : (mayBeChance ? 0 : 2) + (observation.isOptional ? 0 : 1);
+  if (observation.excuses) return 5;
+  return observation.isBypassed ? 6 : (mayBeChance ? 0 : 2) + (observation.isOptional ? 0 : 1);
 }
 
 /** Of two records of the same claim. Associative and commutative, so shards merge in any order. */
@@ -62,6 +73,10 @@ export function combined(a: Claim, b: Claim): Claim {
   if (a.observation.kind === 'observed' && b.observation.kind === 'observed') {
     const counts = sumOfCounts(a.observation.counts, b.observation.counts);
     return { ...a, observation: { kind: 'observed', counts }, tests };
+  }
+  if (isExcused(a)) {
+    const observation = excused([a, b].flatMap((one) => excusesOf(one.observation)));
+    return { kind: a.kind, name: a.name, observation, tests };
   }
   return { ...(textOf(a) <= textOf(b) ? a : b), tests };
 }

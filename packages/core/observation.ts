@@ -1,5 +1,7 @@
 /** What a checker, an invariant or a fault observed in a run: the evidence that it was tested. */
 
+import type { Excuse } from './excuse.ts';
+
 /** Why nothing was observed. Both texts are clauses: lower case, without a full stop. */
 export interface Miss {
   /** Such as `no line matched events.vote`. */
@@ -17,6 +19,8 @@ export interface Miss {
   readonly isBypassed?: true;
   /** The lines were read, and only a second value to compare with was missing. */
   readonly lacksRepeat?: true;
+  /** What set aside a violation or a test. No other test makes up for that. */
+  readonly excuses?: readonly Excuse[];
 }
 
 /**

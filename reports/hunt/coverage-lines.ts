@@ -1,6 +1,7 @@
 /** What a hunt has not tested and how to reach it, and then briefly what it has. */
 
-import { type Claim, isMissed } from '#packages/core/claim';
+import { type Claim, isExcused, isMissed } from '#packages/core/claim';
+import { excusesOf, excuseTable, excuseText } from '#packages/core/excuse';
 import { claimTitle, evidenceText } from '../kit/claim-text.ts';
 import { plain, shorten } from '../kit/text.ts';
 import { coveredText, dimensionsOf, omittedTexts, situationsTitle } from './coverage.ts';
@@ -28,6 +29,7 @@ function listed(values: readonly string[]): string {
 function missedTexts(claims: readonly Claim[]): string[] {
   const rows = claims
     .filter(isMissed)
+    .filter((one) => !isExcused(one))
     .map((one) =>
       one.kind === 'scenario'
         ? { what: one.observation.cause, how: one.observation.remedy }
@@ -35,6 +37,19 @@ function missedTexts(claims: readonly Claim[]): string[] {
     );
   return [...Map.groupBy(rows, ({ how }) => how)].map(
     ([how, same]) => `${listed(same.map(({ what }) => what))}: ${how}`,
+  );
+}
+
+/** Each may hide a bug, so none is cut for room. */
+function excusedTexts(claims: readonly Claim[]): string[] {
+  const rows = claims.flatMap(({ name, observation }) =>
+    excusesOf(observation).map((one) => ({
+      name,
+      why: `${excuseText(one)}; ${excuseTable[one.name].remedy}`,
+    })),
+  );
+  return [...Map.groupBy(rows, ({ why }) => why)].map(
+    ([why, same]) => `${same.map(({ name }) => name).join(', ')}: ${why}`,
   );
 }
 
@@ -65,11 +80,12 @@ const section = (heading: string, texts: readonly string[]): string[] =>
 
 export function coverageLines(result: HuntSummary, linesMax: number): string[] {
   const tested = section('tested:', testedTexts(result));
+  const excused = section('excused, and so not tested:', excusedTexts(result.claims ?? []));
   // What more tests cannot reach comes first.
   const rank = (text: string): number => Number(text.includes(' more tests'));
   const untested = untestedTexts(result).sort((a, b) => rank(a) - rank(b));
-  const room = Math.max(untestedLinesMin, linesMax - tested.length - 1);
+  const room = Math.max(untestedLinesMin, linesMax - excused.length - tested.length - 1);
   if (untested.length > room)
     untested.splice(room - 1, Infinity, `and ${untested.length - room + 1} more in the report`);
-  return [...section('not tested:', untested), ...tested];
+  return [...excused, ...section('not tested:', untested), ...tested];
 }

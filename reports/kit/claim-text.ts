@@ -1,6 +1,6 @@
 /** Claims and their evidence as text, the same in every format. */
 
-import { type Claim, isMissed, type MissedClaim } from '#packages/core/claim';
+import { type Claim, isExcused, isMissed, type MissedClaim } from '#packages/core/claim';
 import { grouped, plain } from './text.ts';
 
 export const claimTitle = ({ kind, name }: Claim): string => `${kind} ${name}`;
@@ -13,8 +13,10 @@ export const evidenceText = ({ observation }: Claim): string =>
         .join(', ');
 
 /** `gaps`: the claims that make the verdict inconclusive. */
-export const statusText = (claim: Claim, gaps: readonly Claim[]): string =>
-  gaps.includes(claim) ? 'NOT tested' : isMissed(claim) ? 'not reached' : 'tested';
+export function statusText(claim: Claim, gaps: readonly Claim[]): string {
+  if (gaps.includes(claim)) return 'NOT tested';
+  return isExcused(claim) ? 'excused' : isMissed(claim) ? 'not reached' : 'tested';
+}
 
 export const claimHeads = ['claim', 'status', 'evidence'] as const;
 
@@ -50,4 +52,4 @@ export const gapTexts = (gaps: readonly MissedClaim[]): string[] =>
   );
 
 export const claimsCaption =
-  'What each checker, invariant and fault observed. A claim that is “NOT tested” prevents a pass; one that is “not reached” does not.';
+  'What each checker, invariant and fault observed. A claim that is “NOT tested” prevents a pass; one that is “not reached” or “excused” does not.';

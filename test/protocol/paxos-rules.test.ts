@@ -1,5 +1,6 @@
 /** The rules of Paxos: each excuse for a correct system, beside a bug that looks alike. */
 
+import assert from 'node:assert/strict';
 import { contrastFor, scriptedCluster } from './support/scripted-cluster.ts';
 
 const [ballot, slot] = ['ballot', 'slot'];
@@ -169,5 +170,26 @@ describe('the rule decision-quorum', () => {
     propose('a', ['n2', 'n3'], true);
     prepare('n5', 3, { n2: 2, ...(!isBug && { n3: 2 }) });
     decide('n5', 'n2', 'a');
+  });
+});
+
+describe('a ballot whose lower node wins', () => {
+  it('is ordered by `desc`', () => {
+    const promises = (order: string, nodes: readonly string[]) => {
+      const prepare = { type: 'prepare', ballot: ['round', `node${order}`] };
+      const { send, result } = scriptedCluster({
+        messages: { prepare, promise: { when: { ok: true } } },
+      });
+      for (const node of nodes) send(node, 'n3', 'prepare', { round: 4, node })({ ok: true });
+      return result().valid;
+    };
+    assert.deepEqual(
+      [
+        promises(' desc', ['n2', 'n1']),
+        promises(' desc', ['n1', 'n2']),
+        promises('', ['n2', 'n1']),
+      ],
+      [true, false, false],
+    );
   });
 });

@@ -3,62 +3,10 @@
 import assert from 'node:assert/strict';
 import { LogInvariants } from '#checkers/invariants/log-invariants';
 import { eventProblems } from '#src/system-kind/events/schema';
-import { contrastFor, scriptedCluster } from './support/scripted-cluster.ts';
+import { contrastFor } from './support/scripted-cluster.ts';
+import { commitOldEntry, paired, raft } from './support/scripted-raft.ts';
 
 const term = 'term';
-const paired = {
-  requestVote: { type: 'ask', term, lastIndex: 'length - 1', lastTerm: 'lastTerm' },
-  vote: { when: { granted: true } },
-  appendEntries: [
-    {
-      type: 'append',
-      term,
-      prevIndex: 'prev',
-      prevTerm: 'prevTerm',
-      commit: 'commit',
-      entries: 'entries',
-      entryTerm: term,
-    },
-    { type: 'beat', term, followerCommit: 'commit' },
-  ],
-  appended: [
-    { when: { ok: true }, term },
-    { type: 'ack', term, index: 'index' },
-  ],
-  rejected: [
-    { when: { ok: false }, term },
-    { type: 'nack', term, prevIndex: 'prev', lastIndex: 'last' },
-  ],
-  installSnapshot: { type: 'snapshot', term, lastIndex: 'index' },
-};
-
-/** A log is the string of its entries' terms. */
-function raft({ size = 3, messages = {}, isFounded = true, ...settings } = {}) {
-  const cluster = scriptedCluster({ messages: { ...paired, ...messages }, ...settings }, size);
-  const { nodes, send, post } = cluster;
-  const request = (term, log) => ({
-    term,
-    length: log.length + 1,
-    lastTerm: Number(log.at(-1) ?? 0),
-  });
-  const ask = (node, voter, term, log) => send(node, voter, 'ask', request(term, log));
-  /** Returns a function that sends the entries after `prev`, and that returns one to respond. */
-  function elect(node, term, log, voters, asked = nodes) {
-    for (const peer of asked.filter((one) => one !== node)) {
-      if (voters.includes(peer)) ask(node, peer, term, log)({ granted: true });
-      else post(node, peer, 'ask', request(term, log));
-    }
-    return (to, terms, prev, commit = 0) => {
-      const entries = Array.from(terms.slice(prev), (one) => ({ term: Number(one) }));
-      const prevTerm = Number(terms[prev - 1] ?? 0);
-      const respond = send(node, to, 'append', { term, prev, prevTerm, entries, commit });
-      return (ok = true, isLost = false) => respond({ term, ok }, isLost);
-    };
-  }
-  const n1 = isFounded ? elect('n1', 1, '', nodes.slice(1, 1 + size / 2)) : undefined;
-  for (const peer of nodes.slice(1)) n1?.(peer, '1', 0)();
-  return { ...cluster, ask, elect, n1 };
-}
 
 describe('the rule election-quorum', () => {
   const contrast = contrastFor('election-quorum', raft);
@@ -84,6 +32,18 @@ describe('the rule election-quorum', () => {
     },
     { size: 4 },
   );
+
+  it('cites a late vote for an earlier term', () => {
+    const { ask, elect, result } = raft();
+    const respond = ask('n2', 'n3', 2, '1');
+    const n2 = elect('n2', 3, '1', []);
+    respond({ granted: true });
+    n2('n3', '1', 1);
+    assert.match(
+      result().anomalies[0].explanation,
+      /last vote was for term 2.*n3 sent to n2: vote term=2/s,
+    );
+  });
 
   contrast('counts a vote only once it has arrived', ({ ask, elect }, isBug) => {
     ask('n2', 'n3', 2, '1')({ granted: true }, isBug);
@@ -198,11 +158,136 @@ describe('the rule candidate-log', () => {
     { isFounded: false },
   );
 
+  contrast('counts no refusal for the term of such entries', ({ ask, elect }, isBug) => {
+    ask('n2', 'n3', 2, '1')({ granted: !isBug });
+    elect('n2', 3, '122', []);
+  });
+
+  for (const [place, log] of [
+    ['end', '123'],
+    ['start', '13'],
+  ]) {
+    contrast(
+      `compares the term at the ${place} of a snapshot`,
+      ({ elect, send }, isBug) => {
+        const n1 = elect('n1', 2, '1', ['n3']);
+        n1('n3', '122', 1)();
+        n1('n3', '122', 3, 3);
+        send('n1', 'n2', 'snapshot', { term: 2, index: 3, lastTerm: 2 });
+        elect('n2', 4, isBug ? log : log.replace('3', '2'), []);
+      },
+      { messages: { installSnapshot: { ...paired.installSnapshot, lastTerm: 'lastTerm' } } },
+    );
+  }
+
   it('is checked although the first candidate has a bootstrapped entry of its own term', () => {
     const { elect, result } = raft({ isFounded: false });
     elect('n1', 1, '1', ['n2'])('n2', '11', 1)();
     elect('n2', 2, '11', []);
     assert.equal(Object(result()).observations['candidate-log'].kind, 'observed');
+  });
+});
+
+describe('the rule contiguous-entries', () => {
+  const appendEntries = { ...paired.appendEntries[0], entryIndex: 'index' };
+  const contrast = contrastFor('contiguous-entries', () =>
+    raft({ messages: { appendEntries }, isFounded: false }),
+  );
+  const append = ({ send }, prev, indexes) => {
+    const entries = indexes.map((index) => ({ index, term: 1 }));
+    send('n1', 'n2', 'append', { term: 1, prev, prevTerm: 1, commit: 0, entries });
+  };
+
+  contrast('needs the first entry to follow the previous index', (cluster, isBug) =>
+    append(cluster, isBug ? 1 : 2, [3, 4]),
+  );
+
+  contrast('needs each entry to follow the one before', (cluster, isBug) =>
+    append(cluster, 2, [3, isBug ? 5 : 4]),
+  );
+
+  contrast('allows a design that always repeats the previous entry', (cluster, isBug) => {
+    append(cluster, 1, isBug ? [2] : [1, 2]);
+    append(cluster, 2, [2, 3]);
+  });
+});
+
+describe('an acknowledgement that is a message of its own', () => {
+  const appended = { type: 'ack', when: { ok: true }, term };
+  /** n2 acknowledges entry 3, and has entry 2 only without the bug. */
+  const acknowledge =
+    (request, response) =>
+    ({ send }, isBug) => {
+      const append = (prev, more) =>
+        send('n1', 'n2', 'append', {
+          term: 1,
+          prev,
+          prevTerm: Math.min(prev, 1),
+          commit: 0,
+          entries: [{ term: 1 }],
+          ...more,
+        });
+      if (!isBug) append(1, {});
+      append(2, request);
+      // The other node may count its own requests alike.
+      send('n2', 'n1', 'read', request);
+      send('n2', 'n1', 'ack', { term: 1, ok: true, ...response });
+    };
+  const contrast = contrastFor('acknowledged-match', (settings, more) =>
+    raft({ ...settings, messages: { appended: [paired.appended[0], { ...appended, ...more }] } }),
+  );
+
+  contrast(
+    'is paired by the IDs of the labrpc wrapper',
+    acknowledge({ call: 'a' }, { re: 'a' }),
+    {},
+  );
+
+  for (const response of ['seq', 'to.seq']) {
+    contrast(
+      `is paired by a declared field ${response}`,
+      acknowledge({ seq: 7 }, { seq: 7, to: { seq: 7 } }),
+      { pairing: { request: 'seq', response } },
+    );
+  }
+
+  contrast(
+    'may inherit its term',
+    acknowledge({ msg_id: 1 }, { in_reply_to: 1, term: undefined }),
+    {},
+    { term: undefined },
+  );
+
+  for (const [index, fields] of Object.entries({
+    'prev + count': { prev: 2, count: 1 },
+    'prev ?? -1 + count?': { prev: 2, count: 1 },
+    'first + count - 1': { first: 3, count: 1 },
+  }))
+    contrast(`may state its index as ${index}`, acknowledge({}, fields), {}, { index });
+
+  it('leaves three rules unchecked without a request or an index, and says so', () => {
+    const cluster = raft({ messages: { appended } });
+    acknowledge({}, {})(cluster, true);
+    const blind = Object.entries(Object(cluster.result()).observations).filter(([, one]) =>
+      /no `appended` had an index/.test(Object(one).cause),
+    );
+    assert.deepEqual(
+      blind.map(([name]) => name),
+      ['up-to-date-vote', 'acknowledged-match', 'acknowledged-durable'],
+    );
+  });
+
+  it('needs its term unless a higher one cannot have caused it', () => {
+    const problems = (responses) => eventProblems({ messages: { ...paired, ...responses } }).join();
+    assert.equal(
+      problems({
+        appended: { when: { result: 'Success' } },
+        rejected: { when: { result: 'Conflict' } },
+      }),
+      '',
+    );
+    assert.match(problems({ rejected: { when: { ok: false } } }), /rejected lacks `term`/);
+    assert.match(problems({ appended: {} }), /appended lacks `term`/);
   });
 });
 
@@ -350,10 +435,16 @@ describe('the rule commit-quorum', () => {
     { size: 5 },
   );
 
+  contrast('lets a follower count its own log before it acknowledges', ({ n1, elect }, isBug) => {
+    n1('n2', '11', 1);
+    if (isBug) elect('n1', 2, '11', ['n3'])('n3', '11', 2, 2);
+    else elect('n2', 2, '11', ['n3'])('n3', '11', 2, 2);
+  });
+
   contrast('allows a commit that the previous leader never announced', ({ n1, elect }, isBug) => {
     const respond = n1('n2', '11', 1);
     if (!isBug) respond();
-    elect('n2', 2, '11', ['n3'])('n3', '11', 2, 2);
+    elect('n1', 2, '11', ['n3'])('n3', '11', 2, 2);
   });
 
   const commitOnTwo = ({ elect }, isBug) => {
@@ -387,14 +478,6 @@ describe('the rule commit-quorum', () => {
   });
 });
 
-/** n2 inherits an entry of term 1, and replicates its log to `peers`. */
-function commitOldEntry({ n1, elect }, log = '11', peers = ['n3']) {
-  n1('n2', '11', 1);
-  const n2 = elect('n2', 2, '11', ['n3']);
-  for (const peer of peers) n2(peer, log, 1)();
-  n2('n3', log, log.length, 2);
-}
-
 describe('the rule commit-own-term', () => {
   const contrast = contrastFor('commit-own-term', raft);
 
@@ -403,7 +486,7 @@ describe('the rule commit-own-term', () => {
   );
 
   contrast('allows an old entry that every voter has', (cluster, isBug) =>
-    commitOldEntry(cluster, '11', isBug ? ['n3'] : ['n1', 'n3']),
+    commitOldEntry(cluster, '11', isBug ? ['n3'] : ['n2', 'n3']),
   );
 });
 
@@ -428,10 +511,10 @@ describe('a violated rule', () => {
 
   it('cites the paper and its messages, and doubts the mapping if there was no fault', () => {
     assert.deepEqual(violated().anomalies[0].explanation.split('\n').slice(0, 5), [
-      'n2 committed index 2 in term 2, but that entry is from term 1, and no quorum had an entry of term 2 (Raft, 5.4.2).',
-      '   0.012 s  n2 sent to n3: appendEntries term=2 prevIndex=1 prevTerm=1 entries=1 commit=0',
-      '   0.013 s  n3 sent to n2: appended term=2 index=2',
-      '   0.014 s  n2 sent to n3: appendEntries term=2 prevIndex=2 prevTerm=1 commit=2',
+      'n1 committed index 2 in term 2, but that entry is from term 1, and no quorum had an entry of term 2 (Raft, 5.4.2).',
+      '   0.011 s  n1 sent to n3: appendEntries term=2 prevIndex=1 prevTerm=1 entries=1 commit=0',
+      '   0.012 s  n3 sent to n1: appended term=2 index=2',
+      '   0.013 s  n1 sent to n3: appendEntries term=2 prevIndex=2 prevTerm=1 commit=2',
       'No fault preceded this, so the mapping may be wrong. Possible causes:',
     ]);
   });
@@ -462,9 +545,9 @@ describe('a violated rule', () => {
   it('is excused only by earlier damage to a disk of the nodes that it cites', () => {
     const { events } = violated();
     const counts = [
-      ['n2', 0],
-      ['n2', 1e9],
       ['n1', 0],
+      ['n1', 1e9],
+      ['n2', 0],
     ].map(([node, fromNs]) => {
       const damage = { kind: 'damage', nodes: [node], fromNs, untilNs: Infinity, effect: 'erases' };
       const invariants = new LogInvariants([Object(damage)]);

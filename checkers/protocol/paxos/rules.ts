@@ -11,7 +11,7 @@ const reported = 'promise.acceptedBallot|promise.entries';
 const forSlot = (slot: string | undefined): string => (slot ? ` for slot ${slot}` : '');
 
 const findingOf = (sufficiency: Exclude<Sufficiency, 'none'>): Finding =>
-  sufficiency === 'majority' ? 'holds' : sufficiency;
+  sufficiency === 'majority' ? 'holds' : 'flexible-quorum';
 
 const isNewProposal = (step: Step, state: PaxosState): boolean =>
   state.slot(step.slot).proposals.get(step.ballot)?.first === step;
@@ -148,17 +148,17 @@ function checkDecision(node: string, slot: string, state: PaxosState): Finding {
   if (proposals.some(({ first }) => state.voters(first.from) < 2)) return 'voters';
   const support = proposals.map((one) => state.replication(one, node));
   if (support.includes('majority')) return 'holds';
-  if (support.includes('flexible')) return 'flexible';
+  if (support.includes('flexible')) return 'flexible-quorum';
   const best = proposals.reduce((a, b) =>
     state.acceptors(a, node).length > state.acceptors(b, node).length ? a : b,
   );
   // A new leader may propose all open slots in one message of another type.
   const { ballot, number } = best.first;
   if (
-    state.uncertainty.hasHeardSince(node, number) &&
+    state.uncertainty.mayHaveHeard(node, number) &&
     state.mayHaveProposedAfter({ from: node, slot }, ballot)
   )
-    return 'mapping';
+    return undefined;
   const acceptors = outOf(state.acceptors(best, node), state.voters(best.first.from));
   return {
     text: `${node} decided slot ${slot}, but no ballot had a quorum: only ${acceptors} had accepted in ballot ${best.first.ballot}`,
@@ -175,6 +175,10 @@ export const decisionQuorum: ProtocolRule<PaxosState> = {
   causes: ['Acceptances also travel in a message that is not mapped.', unknownVoters],
   check({ from }, state) {
     const findings = state.announced.map((slot) => checkDecision(from, slot, state));
-    return findings.find((one) => typeof one === 'object') ?? findings[0];
+    return (
+      findings.find((one) => typeof one === 'object') ??
+      findings.find((one) => one === 'flexible-quorum') ??
+      findings[0]
+    );
   },
 };

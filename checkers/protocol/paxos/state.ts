@@ -64,14 +64,14 @@ export class PaxosState {
   acceptors({ first, requests, acceptances }: Proposal, learner?: string): string[] {
     const nodes = new Set([first.from, ...acceptances.keys()]);
     for (const [node, request] of requests) {
+      if (nodes.has(node)) continue;
       const isReported = [this.slot(first.slot), this.slot()].some(
         ({ lastReport }) => (lastReport.get(node) ?? 0) > (request.arrivedAfter ?? 0),
       );
-      const sent = this.#accepted.get(node)?.get(first.slot ?? '');
-      const isUncertain =
-        this.uncertainty.mayBeGranted(request, 'accepted') ||
-        (sent?.ballot === first.ballot && this.uncertainty.mayBeRepeated(sent));
-      if (node === learner || isReported || isUncertain) nodes.add(node);
+      const mayHaveHeard = (one = request.from): boolean =>
+        this.uncertainty.mayHaveHeard(one, request.arrivedAfter, node);
+      if (node === learner || isReported || mayHaveHeard() || mayHaveHeard(learner))
+        nodes.add(node);
     }
     return [...nodes];
   }
@@ -141,7 +141,7 @@ export class PaxosState {
       pushTo(this.#prepared, `${from} ${slot ?? ''}`, election);
       this.#spansSlots ||= slot === undefined;
     } else if (kind === 'accept' && election)
-      this.elections.completed('election', this.elections.supporters(from, election).length);
+      this.elections.completed('election', () => this.elections.supporters(from, election).length);
     else if (kind === 'promise') this.#promise(step);
     else if (kind === 'accepted') {
       const all = getOrCreate(this.#accepted, from, () => new Map<string, Step>());
@@ -150,8 +150,10 @@ export class PaxosState {
     }
     for (const name of this.announced) {
       const decided = this.slot(name);
-      const sizes = decided.proposals.values().map((one) => this.acceptors(one, from).length);
-      this.elections.completed('replication', Math.max(0, ...sizes));
+      const sizeOf = (one: Proposal): number => this.acceptors(one, from).length;
+      this.elections.completed('replication', () =>
+        Math.max(0, ...decided.proposals.values().map(sizeOf)),
+      );
       decided.isDecided = true;
       decided.learners.add(from);
     }
@@ -185,7 +187,7 @@ export class PaxosState {
     const { learners, proposals } = this.slot(slot);
     const [earliest] = proposals.values();
     const since = earliest?.first.number ?? 0;
-    return this.#spansSlots || learners.has(node) || this.uncertainty.hasHeardSince(node, since);
+    return this.#spansSlots || learners.has(node) || this.uncertainty.mayHaveHeard(node, since);
   }
 
   #promise({ from, ballot, slot }: Step): void {

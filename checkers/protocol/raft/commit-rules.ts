@@ -23,7 +23,7 @@ function justification(
   return support.includes('majority')
     ? 'holds'
     : support.includes('flexible')
-      ? 'flexible'
+      ? 'flexible-quorum'
       : 'none';
 }
 
@@ -88,6 +88,7 @@ export const commitWithinMatch: ProtocolRule<RaftState> = {
   source: 'Raft, Figure 2',
   on: ['appendEntries'],
   needs: ['appendEntries.followerCommit', 'appendEntries.entries', 'appended.index'],
+  appliesWith: ['appendEntries.followerCommit'],
   counts: 'appended',
   causes: ['Followers check their log before they commit: map the field as `commit`.'],
   check({ from, to, ballot, followerCommit = 0 }, state) {

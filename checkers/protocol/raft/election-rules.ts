@@ -41,11 +41,16 @@ export const electionQuorum: ProtocolRule<RaftState> = {
     if (election === undefined && leadership.term === 1) return undefined;
     const supporters = elections.supporters(from, election);
     if (2 * supporters.length > voters) return 'holds';
+    const last = elections.lastVotes.get(from);
+    const isLate =
+      last?.ballot !== ballot && (last?.arrivedAfter ?? 0) >= (election?.first.number ?? 1);
+    const late = isLate ? last : undefined;
+    const text = election
+      ? `${from} led term ${ballot} with the votes of only ${outOf(supporters, voters)}`
+      : `${from} led term ${ballot} without requesting votes in it`;
     return {
-      text: election
-        ? `${from} led term ${ballot} with the votes of only ${outOf(supporters, voters)}`
-        : `${from} led term ${ballot} without requesting votes in it`,
-      evidence: [election?.first, ...(election?.grants.values() ?? [])],
+      text: late ? `${text}; its last vote was for term ${late.ballot}` : text,
+      evidence: [election?.first, ...(election?.grants.values() ?? []), late],
     };
   },
 };

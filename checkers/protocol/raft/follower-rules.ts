@@ -84,9 +84,8 @@ function checkRejection(step: Step, state: RaftState): Finding {
     return lastIndex < held.index ? lost(`, with a log that ends at index ${lastIndex}`) : 'holds';
   // It may also reject everything while it loads a snapshot.
   const { number } = held.step;
-  const mayBeBusy =
-    state.replica(from).snapshotAt >= number || state.uncertainty.hasHeardSince(from, number);
-  return mayBeBusy ? undefined : lost('');
+  if (state.replica(from).snapshotAt >= number) return 'loading-snapshot';
+  return state.uncertainty.mayHaveHeard(from, number) ? undefined : lost('');
 }
 
 export const acknowledgedDurable: ProtocolRule<RaftState> = {

@@ -56,9 +56,13 @@ export class Progress {
   /** Whether the leader may know that the follower has this index. */
   mayMatch(index: number, uncertainty: Uncertainty): boolean {
     if (this.delivered.index >= index) return true;
-    const response = this.reported.firstReaching(index);
-    if (response && uncertainty.mayBeRepeated(response)) return true;
     const request = this.received.firstReaching(index);
-    return request !== undefined && uncertainty.mayBeGranted(request, 'appended');
+    if (request && uncertainty.mayHaveHeard(request.from, request.arrivedAfter, request.to))
+      return true;
+    const response = this.reported.firstReaching(index);
+    return (
+      response !== undefined &&
+      uncertainty.mayHaveHeard(response.to, response.number, response.from)
+    );
   }
 }

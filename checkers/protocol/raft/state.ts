@@ -9,6 +9,7 @@ import { LeaderLog, type LogChange } from '../leader-log.ts';
 import type { Entry, Step } from '../step.ts';
 import type { Uncertainty } from '../uncertainty.ts';
 import { HighWater, type Mark, Progress } from './progress.ts';
+import { Witnesses } from './witnesses.ts';
 
 export interface Leadership {
   readonly first: Step;
@@ -51,12 +52,15 @@ const waitingMax = 32;
 export class RaftState {
   readonly elections: Elections;
   readonly uncertainty: Uncertainty;
+  readonly witnesses = new Witnesses();
   /** The highest commit index that was sent. */
   committed = 0;
   /** The entries up to this index precede the first leader, so any node may have them. */
   initial = 0;
   /** Until a leader has, `initial` is unknown. */
   hasShownLog = false;
+  /** Whether an append has had entries that follow its previous index. */
+  hasContiguousAppend = false;
   /** Those that may have committed more than `committed`. */
   recent: Leadership[] = [];
   #firstTerm = Infinity;
@@ -66,6 +70,8 @@ export class RaftState {
   readonly #replicas = new Map<string, Replica>();
   /** A snapshot cannot have an index before this message. */
   readonly #firstSent = new Map<number, number>();
+  /** By index. They are what a snapshot contains. */
+  readonly #committedTerms = new Map<number, number | undefined>();
   /** The most that an acknowledgement in flight can mean. */
   readonly #bounds = new WeakMap<Step, number>();
 
@@ -90,13 +96,19 @@ export class RaftState {
   /** Without `term`, any entry at the index will do. */
   mayHave(node: string, index: number, term: number | undefined): boolean {
     const { terms, snapshots, wasAlone } = this.replica(node);
-    if (index <= Math.max(this.initial, snapshots.index)) return true;
+    if (index <= this.initial) return true;
     if (terms.get(index)?.some((one) => one === 0 || one === (term ?? one))) return true;
     if (term === undefined ? wasAlone : term < this.#firstTerm || this.#mayHaveLed(node, term))
       return true;
+    if (term !== undefined && (this.#committedTerms.get(index) ?? term) !== term) return false;
+    const snapshot = snapshots.firstReaching(index);
+    if (snapshot) {
+      const { lastIndex, lastTerm } = snapshot;
+      return !term || !lastTerm || (index === lastIndex ? term === lastTerm : term <= lastTerm);
+    }
     // Any unmapped message may be a snapshot.
     const since = this.#firstSent.get(index) ?? 0;
-    return this.uncertainty.hasHeardSince(node, since) && this.mayBeCommitted(index);
+    return this.mayBeCommitted(index) && this.uncertainty.mayHaveHeard(node, since);
   }
 
   /**
@@ -132,7 +144,8 @@ export class RaftState {
   holders({ first, followers }: Leadership, index: number, follower?: string): string[] {
     const nodes = [first.from];
     for (const [node, progress] of followers) {
-      const isOwn = node === follower && progress.reported.index >= index;
+      const isOwn =
+        node === follower && Math.max(progress.received.index, progress.reported.index) >= index;
       if (node !== first.from && (isOwn || progress.mayMatch(index, this.uncertainty)))
         nodes.push(node);
     }
@@ -157,11 +170,17 @@ export class RaftState {
   show(step: Step, entries: readonly Entry[], commit: number): LogChange {
     const { from, prevIndex, number } = step;
     const leadership = this.leadership(from, step.ballot) ?? this.#elect(step);
-    const change = leadership.log.show(step, entries, commit);
+    const change = leadership.log.show(
+      step,
+      this.witnesses.comparable(step, entries, leadership.log),
+      commit,
+    );
     const replica = this.replica(from);
     const isAlone = this.elections.count(leadership.voters) < 2;
     replica.wasAlone ||= isAlone;
     if (!this.hasShownLog) this.initial = Math.max(this.initial, prevIndex ?? 0, commit);
+    this.hasContiguousAppend ||= !step.gap && (step.lastIndex ?? 0) > (prevIndex ?? Infinity);
+    for (const { index, term } of change.committed) this.#committedTerms.set(index, term);
     this.hasShownLog ||= step.lastIndex !== undefined;
     for (const { index, term = 0 } of change.added) {
       replica.add(index, term);
@@ -181,6 +200,10 @@ export class RaftState {
       if (at < 0) return;
       for (const step of waiting.splice(at, 1)) this.#accept(step);
     }
+  }
+
+  reconsider(): void {
+    for (const node of this.#replicas.keys()) this.catchUp(node);
   }
 
   refused(append: Step): void {
@@ -215,6 +238,7 @@ export class RaftState {
     if (lastIndex && lastIndex < progress.received.index) progress.stale = step;
     if (kind === 'installSnapshot') {
       replica.snapshotAt = now;
+      if (lastIndex && step.lastTerm) replica.add(lastIndex, step.lastTerm);
       replica.snapshots.raise(lastIndex ?? Infinity, step);
       progress.received.raise(lastIndex ?? 0, step);
     } else if (prevIndex !== undefined) {
@@ -250,7 +274,8 @@ export class RaftState {
       followers: new Map(),
     };
     getOrCreate(this.#leaderships, from, () => new Map()).set(ballot, created);
-    elections.completed('election', elections.supporters(from, elections.of(from, ballot)).length);
+    const election = elections.of(from, ballot);
+    elections.completed('election', () => elections.supporters(from, election).length);
     if (this.#firstTerm === Infinity) this.#firstTerm = term;
     this.recent.push(created);
     return created;
@@ -260,10 +285,15 @@ export class RaftState {
   #mayHaveLed(node: string, term: number): boolean {
     const { elections } = this;
     if (this.leadership(node, String(term))) return true;
-    const reached = elections.of(node, String(term))?.requests.size ?? 0;
+    const election = elections.of(node, String(term));
+    // Until a vote has matched, any node that was asked may have granted one.
+    const support =
+      elections.lastVotes.size > 0
+        ? elections.supporters(node, election).length
+        : (election?.requests.size ?? 0) + 1;
     const voters = elections.count(elections.votersOf(node));
     // In a cluster that formed by joining, a node that has never campaigned knows no voters.
-    return (voters > 0 || this.uncertainty.reconfigured.size > 0) && 2 * (reached + 1) > voters;
+    return (voters > 0 || this.uncertainty.reconfigured.size > 0) && 2 * support > voters;
   }
 
   #fits({ from, to, ballot, prevIndex = 0 }: Step): boolean {
@@ -288,6 +318,8 @@ export class RaftState {
     const { from, lastIndex, request } = step;
     const { received, acknowledged, reported } = this.#progress(leadership, from);
     const claimed = this.acknowledgedBy(step) ?? 0;
+    // Without `acknowledged-match`, no second check has accepted the appends after a snapshot.
+    if (!step.isSuccess) this.uncertainty.assuming(() => this.catchUp(from));
     // An unmapped field may report all that the follower has, even beyond its request.
     const bound =
       lastIndex !== undefined && !request ? lastIndex : Math.max(claimed, received.index);

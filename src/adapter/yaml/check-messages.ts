@@ -9,7 +9,7 @@ import {
   rolesOf,
 } from '../../system-kind/messages/mapping.ts';
 import { batchFields } from '../../system-kind/messages/message.ts';
-import { stepsOf } from '../../system-kind/messages/values.ts';
+import { addendsOf, stepsOf } from '../../system-kind/messages/values.ts';
 
 type Fields = Protobuf.Type['fields'];
 
@@ -48,6 +48,7 @@ function problemsIn({ kind, path, mapping }: Mapped, type: Protobuf.Type): Probl
     ...rolesOf(kind).flatMap((role) =>
       [mapping[role] ?? []]
         .flat()
+        .flatMap(addendsOf)
         .flatMap((field) => check([role], isOfEntry(role) ? `${entries}.${field}` : field)),
     ),
   ];

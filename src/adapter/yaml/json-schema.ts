@@ -83,6 +83,12 @@ function eventsSchema(): z.ZodType {
     unique: custom,
     monotonic: custom,
     optional: z.array(z.string()),
+    pairing: z
+      .strictObject({ request: z.string(), response: z.string() })
+      .describe('The fields in which a request and its response have the ID of the request.'),
+    stateless: z
+      .array(z.string())
+      .describe('The types of unmapped messages that carry no state of the protocol.'),
     skipRules: z
       .array(z.enum([...protocolRules.keys()]))
       .describe('The protocol rules that the design does not follow.'),

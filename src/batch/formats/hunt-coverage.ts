@@ -2,11 +2,18 @@
 
 import { z } from 'zod';
 import { type Claim, claimKinds, sumOfClaims, sumOfCounts } from '#packages/core/claim';
+import { type ExcuseName, excuseTable } from '#packages/core/excuse';
 import type { Miss } from '#packages/core/observation';
 import { mergeSources } from '#packages/core/source-coverage';
 
 const counts = z.record(z.string(), z.number());
 const flag = z.literal(true).exactOptional();
+
+const excuseSchema = z.object({
+  name: z.enum(Object.keys(excuseTable) as ExcuseName[]),
+  subjects: z.array(z.string()).readonly(),
+  seeds: z.array(z.int()).readonly(),
+});
 
 const claimSchema: z.ZodType<Claim> = z.strictObject({
   kind: z.enum(claimKinds),
@@ -21,6 +28,7 @@ const claimSchema: z.ZodType<Claim> = z.strictObject({
       isBypassed: flag,
       lacksRepeat: flag,
       mayBeChance: flag,
+      excuses: z.array(excuseSchema).readonly().exactOptional(),
     } satisfies Record<'kind' | keyof Miss, z.ZodType>),
   ]),
   tests: z.int(),

@@ -40,7 +40,7 @@ import {
 } from './run-real.ts';
 import type { Run, RunTest } from './runner.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
-import { refusalOf } from './situations/refusal.ts';
+import { refusalIn, refusalOf } from './situations/refusal.ts';
 import type { HuntSubject } from './subject.ts';
 import { factsOf, searchSpace } from './tested.ts';
 import { isUnexplained, unexplainedKeptMax, withReplay } from './unexplained.ts';
@@ -184,10 +184,10 @@ function seedTester(
     try {
       const tested = await test(spec);
       hasRun = true;
-      const history = tested?.outcome?.history;
-      return (history && refusalOf(seed, spec, subject, history)) ?? tested;
+      return (tested?.outcome && refusalIn(seed, spec, subject, tested.outcome)) ?? tested;
     } catch (error) {
-      const refusal = isStartFailure(error) && !signal?.aborted && refusalOf(seed, spec, subject);
+      const refusal =
+        isStartFailure(error) && !signal?.aborted && refusalOf(seed, spec, subject, error);
       if (refusal) return refusal;
       // An adapter that has started a cluster is not the likely cause.
       const isFlaky = hasRun && isStartFailure(error) && error instanceof BadInput;

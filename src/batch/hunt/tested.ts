@@ -3,7 +3,7 @@
  * reports as untested.
  */
 
-import { asOptional, type Claim, isMissed, sumOfClaims } from '#packages/core/claim';
+import { asOptional, type Claim, isMissed, sumOfClaims, withSeed } from '#packages/core/claim';
 import { hadEffect } from '#packages/core/metrics/coverage';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
@@ -188,7 +188,7 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
     ...(attempt.harnessError !== undefined && { harnessErrors: 1 }),
     virtualSeconds,
     coverage,
-    claims,
+    claims: claims.map((one) => withSeed(one, seed)),
     tested: {
       faults: testedIn(claims, 'fault'),
       ...eachCounted({ ...had, options, sequences: line.sequences ?? [] }, Number(isConclusive)),

@@ -139,12 +139,14 @@ export class LiveDecoder {
     // A node learns nothing from itself, as when its gateway calls its gRPC server.
     if (value !== undefined || problem === undefined || from === to) return receipts;
     this.#undecoded.add(problem);
-    return isClientValue(frame) ? [] : [{ arrive: () => this.#sendUndecoded(direction, problem) }];
+    if (isClientValue(frame)) return [];
+    const route = isResponse || frame.isGrpc ? undefined : frame.name;
+    return [{ arrive: () => this.#sendUndecoded(direction, problem, route) }];
   }
 
-  #sendUndecoded({ from, to }: Direction, label: string): void {
+  #sendUndecoded({ from, to }: Direction, label: string, route?: string): void {
     if (from !== to)
-      this.#sink({ from, to, label, fields: undefined, isUndecoded: true }).arrive('now');
+      this.#sink({ from, to, label, fields: undefined, isUndecoded: true, route }).arrive('now');
   }
 
   /**

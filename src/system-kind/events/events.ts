@@ -1,7 +1,7 @@
 /** The protocol events that a program's log can give, and how an adapter declares them. */
 
 import type { Captured } from '#checkers/invariants/log-event';
-import type { MessageMappings } from '../messages/mapping.ts';
+import type { MessageMappings, TrafficSettings } from '../messages/mapping.ts';
 import type { MessagePreset } from '../messages/presets.ts';
 
 type Patterns = string | RegExp | readonly (string | RegExp)[];
@@ -35,7 +35,7 @@ export type EventKey =
   | 'decide';
 
 /** Patterns of the log lines in which a node reports protocol events. */
-export interface Events extends Partial<Readonly<Record<EventKey, EventPattern>>> {
+export interface Events extends TrafficSettings, Partial<Readonly<Record<EventKey, EventPattern>>> {
   /** The patterns for a library's own log. The other fields add to them or replace them. */
   readonly preset?: PresetName;
   /** Reads events from the messages between simulated nodes, or between Maelstrom nodes. */

@@ -5,7 +5,7 @@ import { protocolRules } from '#checkers/protocol/all';
 import { messageOf } from '#packages/core/errors';
 import { aName, shown } from '#packages/core/shape';
 import { mappedIn } from '../messages/mapping.ts';
-import { messageProblems } from '../messages/schema.ts';
+import { messageProblems, pairingProblems, statelessProblems } from '../messages/schema.ts';
 import { backtrackingProblem } from './backtracking.ts';
 import { customKinds, eventKinds, fieldOfGroup, type Groups } from './events.ts';
 import { patternsOf } from './patterns.ts';
@@ -143,13 +143,24 @@ function problemsOf(events: unknown): Problem[] {
     if (key === 'preset') return oneOf([key], given, names);
     if (key === 'messages') return messageProblems(given);
     if (key === 'skipRules') return skipProblems(given);
+    if (key === 'pairing') return pairingProblems(given);
+    if (key === 'stateless') return statelessProblems(given);
     if (key === 'unique' || key === 'monotonic') return customProblems(key, given, taken);
     const kind = kinds.get(key);
     const settings = { durable, ...(key === 'apply' && { ordered: [true, false] }) };
     if (kind !== undefined) return entryProblems([key], given, kind, settings);
     return unknownField(
       [key],
-      ['preset', ...kinds.keys(), ...Object.keys(customKinds), 'optional', 'messages', 'skipRules'],
+      [
+        'preset',
+        ...kinds.keys(),
+        ...Object.keys(customKinds),
+        'optional',
+        'messages',
+        'pairing',
+        'stateless',
+        'skipRules',
+      ],
     );
   });
   if (problems.length > 0) return problems;

@@ -29,7 +29,8 @@ export type FieldRole =
 
 /**
  * A field is a path such as `body.term`. With a final `?`, a message may omit its zero value. An
- * index may end in `- 1` or `+ 1`, or in `?? -1` if that is the value that messages omit.
+ * index may end in `- 1` or `+ 1`, or in `?? -1` if that is the value that messages omit. It may
+ * also be the sum of two fields. A part of a ballot may end in `desc`.
  */
 export interface MessageMapping
   extends Partial<Readonly<Record<FieldRole, string | readonly string[] | undefined>>> {
@@ -68,10 +69,10 @@ export const messageKinds: Readonly<Record<MessageKey, MessageKind>> = {
       'entryValue',
     ],
   },
-  appended: { required: ['term'], optional: ['index'], respondsTo: requestKinds.appended },
+  appended: { required: [], optional: ['term', 'index'], respondsTo: requestKinds.appended },
   rejected: {
-    required: ['term'],
-    optional: ['prevIndex', 'lastIndex'],
+    required: [],
+    optional: ['term', 'prevIndex', 'lastIndex'],
     respondsTo: requestKinds.rejected,
     isRare: true,
   },
@@ -105,7 +106,7 @@ export const compoundRoles: readonly FieldRole[] = [
   'entryBallot',
 ];
 
-/** These may have an offset. */
+/** These may have an offset, or be a sum. */
 export const indexRoles: readonly FieldRole[] = [
   'prevIndex',
   'commit',
@@ -116,6 +117,16 @@ export const indexRoles: readonly FieldRole[] = [
 
 /** Their paths begin at an item of `entries`. */
 export const isOfEntry = (role: string): boolean => role.startsWith('entry');
+
+/** The fields of `events` that concern all messages. */
+export interface TrafficSettings {
+  /**
+   * The types of unmapped messages that carry no state of the protocol, such as client requests.
+   */
+  readonly stateless?: readonly string[] | undefined;
+  /** The fields in which a request and its response have the request's ID. */
+  readonly pairing?: { readonly request: string; readonly response: string } | undefined;
+}
 
 export interface Mapped {
   readonly kind: MessageKey;
@@ -128,18 +139,25 @@ export interface Mapped {
   readonly library?: RaftLibrary | undefined;
   /** Whether a sound test may have no such message. */
   readonly isOptional: boolean;
+  /** The same for all mappings. */
+  readonly traffic: TrafficSettings;
 }
 
 /** The later mappings of a list are for variants, which may be rare. */
 export function mappedIn(
   events:
     | string
-    | {
+    | (TrafficSettings & {
         readonly messages?: MessageMappings | MessagePreset;
         readonly optional?: readonly string[];
-      } = {},
+      }) = {},
 ): Mapped[] {
-  const { messages: given = {}, optional = [] } = typeof events === 'string' ? {} : events;
+  const {
+    messages: given = {},
+    optional = [],
+    stateless,
+    pairing,
+  } = typeof events === 'string' ? {} : events;
   const messages = typeof given === 'string' ? messagePresets[given] : given;
   return (Object.keys(messageKinds) as MessageKey[]).flatMap((kind) =>
     [messages[kind] ?? []].flat().map((mapping, i) => ({
@@ -148,6 +166,7 @@ export function mappedIn(
       key: `messages.${kind}${i > 0 ? `[${i}]` : ''}`,
       mapping,
       library: libraryOf(given),
+      traffic: { stateless, pairing },
       isOptional: i > 0 || messageKinds[kind].isRare || optional.includes(`messages.${kind}`),
     })),
   );

@@ -1,12 +1,14 @@
 /** Applies one mapping to messages, and notices the fields that none of them has. */
 
-import type { Content, Entry } from '#checkers/protocol/step';
+import { type Content, type Entry, emptyValue } from '#checkers/protocol/step';
 import { shorten } from '#reports/kit/text';
 import { abridged } from '../events/patterns.ts';
 import type { Problem } from '../events/problems.ts';
-import { type FieldRole, type Mapped, rolesOf } from './mapping.ts';
+import { type FieldRole, indexRoles, type Mapped, rolesOf } from './mapping.ts';
 import {
+  addendsOf,
   checksumOf,
+  descending,
   fieldsIn,
   integerOf,
   opened,
@@ -24,6 +26,7 @@ interface Field {
   readonly offset: number;
   readonly omittedValue: number;
   readonly mayBeOmitted: boolean;
+  readonly isDescending: boolean;
   /** Any other field that every message omits is probably misspelt. */
   readonly mayStayZero: boolean;
   wasRead: boolean;
@@ -33,13 +36,16 @@ interface Field {
   failure?: string;
 }
 
+type Condition = readonly [field: Field, holds: (value: unknown) => boolean, wanted: unknown];
+
 const fieldAt = (path: string, mayStayZero: boolean, ...place: string[]): Field => ({
   place,
   path,
   steps: stepsOf(path),
   offset: withoutOffset(path)[1],
   omittedValue: withoutOffset(path)[2],
-  mayBeOmitted: withoutOffset(path)[0].endsWith('?'),
+  mayBeOmitted: withoutOffset(path.replace(descending, ''))[0].endsWith('?'),
+  isDescending: descending.test(path),
   mayStayZero,
   wasRead: false,
   wasFound: false,
@@ -61,6 +67,10 @@ function identifierOf(value: unknown): string | undefined {
   return parts.includes(undefined) ? undefined : `(${parts.join(', ')})`;
 }
 
+/** Ballots are ordered by their integers, so negating those reverses the order. */
+const reversedOf = (value: unknown): string | undefined =>
+  identifierOf(value)?.replace(/\d+/g, ' -$&').trim();
+
 function listOf(value: unknown): readonly unknown[] | undefined {
   const list = opened(value) || [];
   if (Array.isArray(list)) return list;
@@ -68,16 +78,19 @@ function listOf(value: unknown): readonly unknown[] | undefined {
   return scalarText(list) === undefined ? [list] : undefined;
 }
 
-function failureOf(root: unknown, value: unknown): string {
+function failureOf({ mayBeOmitted }: Field, root: unknown, value: unknown): string {
   const names = shorten([...fieldsIn(root).keys()].join(', '), 300) || 'none';
-  const what = value === undefined ? 'no such message has' : 'has a value of the wrong type';
+  const absence = mayBeOmitted
+    ? 'every such message omitted, so it is misspelt or the test is too short'
+    : 'no such message has';
+  const what = value === undefined ? absence : 'has a value of the wrong type';
   return `which ${what}; there are: ${names}`;
 }
 
 export class Matcher {
   readonly mapped: Mapped;
   readonly #fields: Partial<Record<FieldRole, Field[]>> = {};
-  readonly #conditions: readonly (readonly [Field, (value: unknown) => boolean | undefined])[];
+  readonly #conditions: readonly Condition[];
   /** The last embedded message, which the paths of all fields may lead through. */
   #embedded: readonly [encoded: unknown, value: unknown] | undefined;
   /** A decoder may give one object for all copies of a broadcast. */
@@ -93,15 +106,19 @@ export class Matcher {
         Array.isArray(paths) ||
         (kind === 'promise' && role !== 'slot') ||
         (kind === 'rejected' && role !== 'term');
-      if (paths !== undefined)
-        this.#fields[role] = [paths].flat().map((one) => fieldAt(one, mayStayZero, role));
+      if (paths === undefined) continue;
+      const parts = [paths]
+        .flat()
+        .flatMap((one) => (indexRoles.includes(role) ? addendsOf(one) : one));
+      this.#fields[role] = parts.map((one) => fieldAt(one, mayStayZero, role));
     }
     this.#conditions = Object.entries(mapping.when ?? {}).map(([path, wanted]) => [
       fieldAt(path, true, 'when', path),
       (value) =>
         wanted === '*'
-          ? value !== null
+          ? value !== null && value !== undefined
           : (!wanted && !value) || scalarText(value) === String(wanted),
+      wanted,
     ]);
   }
 
@@ -124,7 +141,7 @@ export class Matcher {
       return { group, ballot, slot, reports: this.#reports(message) };
     const followerCommit = this.#integer(fields.followerCommit, message);
     const commit = this.#integer(fields.commit, message) ?? followerCommit;
-    const { entries, prevIndex, prevTerm, lastIndex, lastTerm }: Partial<Content> =
+    const { entries, prevIndex, prevTerm, lastIndex, lastTerm, gap }: Partial<Content> =
       this.mapped.kind === 'appendEntries' ? this.#appended(message) : this.#position(message);
     return {
       group,
@@ -138,7 +155,25 @@ export class Matcher {
       prevTerm,
       lastIndex,
       lastTerm,
+      gap,
     };
+  }
+
+  /** Whether the conditions hold that are not Boolean, and so tell the type of a message. */
+  hasTags(message: unknown): boolean {
+    return this.#conditions.every(
+      ([{ steps }, holds, wanted]) =>
+        typeof wanted === 'boolean' || holds(valueAt(message, steps, this.#open)),
+    );
+  }
+
+  /** Whether the message has those, and denies a Boolean condition. */
+  isRefusal(message: unknown): boolean {
+    const isDenied = this.#conditions.some(([{ steps }, holds]) => {
+      const value = valueAt(message, steps, this.#open);
+      return value !== undefined && !holds(value);
+    });
+    return isDenied && this.hasTags(message);
   }
 
   /** The fields that were looked for, and never found. */
@@ -151,7 +186,9 @@ export class Matcher {
       ]);
   }
 
-  #appended(message: unknown): Pick<Content, 'entries' | 'prevIndex' | 'prevTerm' | 'lastIndex'> {
+  #appended(
+    message: unknown,
+  ): Pick<Content, 'entries' | 'prevIndex' | 'prevTerm' | 'lastIndex' | 'gap'> {
     const { prevIndex, prevTerm, entries, entryIndex, entryTerm, entryValue } = this.#fields;
     const found: Entry[] = [];
     // Zero and below stand for no entry, or for a field that was not set.
@@ -160,15 +197,19 @@ export class Matcher {
     };
     let before = this.#integer(prevIndex, message);
     let last = before;
+    let gap: Content['gap'];
     const termBefore = this.#integer(prevTerm, message);
     add(before, termBefore);
     for (const entry of this.#read(entries?.[0], message, listOf) ?? []) {
+      const previous = last;
       if (entryIndex) last = this.#integer(entryIndex, entry);
       else if (last !== undefined) last += 1;
+      if (previous !== undefined && last !== undefined && last !== previous + 1)
+        gap ??= [previous, last];
       if (last !== undefined) before ??= last - 1;
       add(last, this.#integer(entryTerm, entry), this.#checksum(entryValue, entry));
     }
-    return { entries: found, prevIndex: before, prevTerm: termBefore, lastIndex: last };
+    return { entries: found, prevIndex: before, prevTerm: termBefore, lastIndex: last, gap };
   }
 
   /** A misspelt field with `?` must not state an empty log, so it counts once a message had it. */
@@ -180,7 +221,7 @@ export class Matcher {
       fields.lastTerm,
     ].map((one) => {
       const value = this.#integer(one, message);
-      return one?.[0]?.wasFound ? value : undefined;
+      return one?.every(({ wasFound }) => wasFound) ? value : undefined;
     });
     const isEntry = this.mapped.kind === 'installSnapshot' && lastIndex && lastTerm;
     const entries = isEntry ? [{ index: lastIndex, term: lastTerm, value: undefined }] : [];
@@ -205,14 +246,19 @@ export class Matcher {
   }
 
   #integer(fields: readonly Field[] | undefined, root: unknown): number | undefined {
-    const value = this.#read(fields?.[0], root, integerOf);
-    return value === undefined ? undefined : value + (fields?.[0]?.offset ?? 0);
+    if (fields === undefined) return undefined;
+    let sum = 0;
+    for (const field of fields)
+      sum += (this.#read(field, root, integerOf) ?? Number.NaN) + field.offset;
+    return Number.isNaN(sum) ? undefined : sum;
   }
 
   /** Undefined if it is not mapped, and null if the message lacks it. */
   #identifier(fields: readonly Field[] | undefined, root: unknown): string | undefined | null {
     if (fields === undefined) return undefined;
-    const parts = fields.map((field) => this.#read(field, root, identifierOf));
+    const parts = fields.map((field) =>
+      this.#read(field, root, field.isDescending ? reversedOf : identifierOf),
+    );
     const text = parts.length === 1 ? parts[0] : identifierOf(parts);
     return text === undefined ? null : abridged(text);
   }
@@ -220,6 +266,7 @@ export class Matcher {
   #checksum(fields: readonly Field[] | undefined, root: unknown): string | undefined {
     const parts = fields?.map((field) => this.#read(field, root, checksumOf));
     if (parts === undefined || parts.every((part) => part === undefined)) return undefined;
+    if (parts.every((part) => !part)) return emptyValue;
     return `#${checksumOf(parts).toString(16).padStart(8, '0')}`;
   }
 
@@ -230,7 +277,7 @@ export class Matcher {
     const value = field.mayBeOmitted ? (found ?? field.omittedValue) : found;
     const converted = value === undefined ? undefined : convert(value);
     if (converted !== undefined && (found !== undefined || field.mayStayZero)) field.wasRead = true;
-    else if (!field.wasRead) field.failure ??= failureOf(root, found);
+    else if (!field.wasRead) field.failure ??= failureOf(field, root, found);
     return converted;
   }
 

@@ -12,6 +12,8 @@ export interface SentMessage {
   readonly request?: Receipt | undefined;
   /** It stands for traffic that could not be decoded, and `label` is the cause. */
   readonly isUndecoded?: true;
+  /** Of such traffic in an HTTP request, as in `POST /gossip`. */
+  readonly route?: string | undefined;
 }
 
 /** What a sink keeps of a message. */

@@ -1,7 +1,6 @@
 /** Which protocol rules a mapping enables, and what it lacks for the others. */
 
 import { paxosRules, raftRules } from '#checkers/protocol/all';
-import { commitWithinMatch } from '#checkers/protocol/raft/commit-rules';
 import type { RuleDescription } from '#checkers/protocol/rule';
 import { isPaxos } from '#checkers/protocol/step';
 import type { Miss } from '#packages/core/observation';
@@ -15,7 +14,7 @@ export function matchesOnlySuccess({ kind, mapping }: Mapped, all: readonly Mapp
   return Boolean((type ?? when) && (index ?? all.some((one) => one.kind === 'rejected')));
 }
 
-function lacking({ needs }: RuleDescription, all: readonly Mapped[]): string[] {
+function lacking(needs: readonly string[], all: readonly Mapped[]): string[] {
   const has = (need: string): boolean => {
     const [kind, field] = need.split('.');
     const hasField = (one: Mapped): boolean =>
@@ -25,18 +24,27 @@ function lacking({ needs }: RuleDescription, all: readonly Mapped[]): string[] {
   return needs.filter((need) => !need.split('|').some(has));
 }
 
-/** Most designs have no `followerCommit`, so they do not lack its rule. */
 function rulesFor(all: readonly Mapped[]): RuleDescription[] {
   return [
     ...(all.some(({ kind }) => !isPaxos(kind)) ? raftRules : []),
     ...(all.some(({ kind }) => isPaxos(kind)) ? paxosRules : []),
-  ].filter((rule) => rule !== commitWithinMatch || all.some((one) => one.mapping.followerCommit));
+  ].filter(({ appliesWith = [] }) => lacking(appliesWith, all).length === 0);
 }
 
 export const checkedRules = (all: readonly Mapped[], skipped: readonly string[] = []): string[] =>
   rulesFor(all)
-    .filter((rule) => !skipped.includes(rule.name) && lacking(rule, all).length === 0)
+    .filter((rule) => !skipped.includes(rule.name) && lacking(rule.needs, all).length === 0)
     .map(({ name }) => name);
+
+/** The rules that are blind if no acknowledgement tells which entries it covers. */
+export function unplacedRules(): Record<string, Miss> {
+  const miss = {
+    cause: 'no `appended` had an index, or was paired with its request',
+    remedy: 'map `appended.index`, or declare events.pairing (docs/message-invariants.md)',
+  };
+  const blind = raftRules.filter(({ needs }) => needs.includes('appended.when'));
+  return Object.fromEntries(blind.map(({ name }) => [name, miss]));
+}
 
 /** By rule. */
 export function uncheckedRules(
@@ -46,7 +54,7 @@ export function uncheckedRules(
   const misses = rulesFor(all).flatMap((rule): [string, Miss][] => {
     if (skipped.includes(rule.name))
       return [[rule.name, { cause: 'events.skipRules lists it', remedy: 'remove it from there' }]];
-    const fields = lacking(rule, all).join(', ').replaceAll('|', ' or ');
+    const fields = lacking(rule.needs, all).join(', ').replaceAll('|', ' or ');
     const remedy = 'extend the mapping (docs/message-invariants.md)';
     return fields ? [[rule.name, { cause: `events.messages lacks ${fields}`, remedy }]] : [];
   });

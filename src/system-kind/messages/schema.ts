@@ -12,7 +12,8 @@ import {
   rolesOf,
 } from './mapping.ts';
 import { messagePresets } from './presets.ts';
-import { withoutOffset } from './values.ts';
+import { matchesOnlySuccess } from './rule-needs.ts';
+import { addendsOf, withoutOffset } from './values.ts';
 
 const isPath = (value: unknown): boolean =>
   typeof value === 'string' && /^[^.?]+(\.[^.?]+)*\??$/.test(value) && !/ [+-] ?\d+$/.test(value);
@@ -49,10 +50,15 @@ function formProblems({ kind, path, mapping }: Mapped): Problem[] {
     const isList = compoundRoles.includes(role) && Array.isArray(value) && value.length > 0;
     const isIndex = indexRoles.includes(role) && typeof value === 'string';
     return unless(
-      isList ? value.every(isPath) : isPath(isIndex ? withoutOffset(value)[0] : value),
+      (isList
+        ? value
+        : isIndex
+          ? addendsOf(value).map((one) => withoutOffset(one)[0])
+          : [value]
+      ).every(isPath),
       at,
       value,
-      `the path of a field, such as ${isIndex ? 'body.index or body.next - 1' : 'body.term'}`,
+      `the path of a field, such as ${isIndex ? 'body.index, body.next - 1 or body.prev + body.count' : 'body.term'}`,
     );
   });
 }
@@ -75,15 +81,25 @@ interface Overview {
   readonly kinds: ReadonlySet<string>;
   readonly hasGroups: boolean;
   readonly proposesValues: boolean;
+  readonly all: readonly Mapped[];
 }
 
-function omissions(
-  { kind, path, mapping }: Mapped,
-  { kinds, hasGroups, proposesValues }: Overview,
-): Problem[] {
+/** A response may take the term of its request only if a higher term cannot be its cause. */
+function needsTerm(mapped: Mapped, all: readonly Mapped[]): boolean {
+  const { kind, mapping } = mapped;
+  if (kind === 'appended') return !matchesOnlySuccess(mapped, all);
+  const values = Object.values(mapping.when ?? {});
+  return (
+    kind === 'rejected' && (values.length === 0 || values.some((one) => typeof one === 'boolean'))
+  );
+}
+
+function omissions(mapped: Mapped, { kinds, hasGroups, proposesValues, all }: Overview): Problem[] {
+  const { kind, path, mapping } = mapped;
   const { required, respondsTo } = messageKinds[kind];
   return [
     ...required.map((role) => !mapping[role] && `lacks \`${role}\``),
+    !mapping.term && needsTerm(mapped, all) && 'lacks `term`',
     ...companions.map(
       ([role, ...others]) =>
         mapping[role] &&
@@ -120,6 +136,24 @@ function omissions(
   ].flatMap((text): Problem[] => (typeof text === 'string' ? [[path, text]] : []));
 }
 
+export const statelessProblems = (given: unknown): Problem[] =>
+  unless(
+    Array.isArray(given) && given.every((type) => typeof type === 'string'),
+    ['stateless'],
+    given,
+    'a list of types, such as [ClientRequest]',
+  );
+
+export const pairingProblems = (given: unknown): Problem[] =>
+  unless(
+    isMapping(given) &&
+      Object.keys(given).length === 2 &&
+      [given['request'], given['response']].every(isPath),
+    ['pairing'],
+    given,
+    'the fields that hold the ID of a request, such as {request: id, response: reply_to}',
+  );
+
 export function messageProblems(messages: unknown): Problem[] {
   const kinds = Object.keys(messageKinds);
   const presets = Object.keys(messagePresets);
@@ -147,6 +181,7 @@ export function messageProblems(messages: unknown): Problem[] {
   ];
   if (problems.length > 0) return problems;
   const overview = {
+    all,
     kinds: new Set(all.map(({ kind }) => kind)),
     hasGroups: all.some(({ mapping }) => mapping.group),
     proposesValues: all.some(({ kind, mapping }) => kind === 'accept' && mapping.value),

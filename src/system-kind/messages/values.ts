@@ -16,6 +16,9 @@ export function opened(value: unknown): unknown {
   return ((text[0] === '{' || text[0] === '[') && parseJson(text)) || value;
 }
 
+/** The two fields of `prev_index + count`, or else the only one. */
+export const addendsOf = (path: string): string[] => path.split(/ \+ (?!\d+$)/);
+
 /** Splits `next_index - 1` or `prev_index ?? -1`. */
 export function withoutOffset(path: string): [path: string, offset: number, omitted: number] {
   if (path.endsWith(' ?? -1')) return [path.replace(' ?? -1', '?'), 0, -1];
@@ -23,8 +26,11 @@ export function withoutOffset(path: string): [path: string, offset: number, omit
   return [field, sign ? Number(`${sign}1`) : 0, 0];
 }
 
+/** Marks a part of a ballot in which the lower value wins. */
+export const descending = / desc$/;
+
 export const stepsOf = (path: string): string[] =>
-  withoutOffset(path)[0].replace(/\?$/, '').split('.');
+  withoutOffset(path.replace(descending, ''))[0].replace(/\?$/, '').split('.');
 
 /** Undefined if there is no such field. */
 export function valueAt(root: unknown, steps: readonly string[], open = opened): unknown {

@@ -9,8 +9,9 @@ import { eventProblems } from '#src/system-kind/events/schema';
 import { mappedIn } from '#src/system-kind/messages/mapping';
 
 export function scriptedCluster(declared, size = 3) {
-  const { messages, skipRules, toleratesMinority } = declared;
-  assert.deepEqual(eventProblems({ messages, skipRules }), []);
+  const { skipRules, stateless, pairing, toleratesMinority } = declared;
+  const messages = JSON.parse(JSON.stringify(declared.messages));
+  assert.deepEqual(eventProblems({ messages, skipRules, stateless, pairing }), []);
   const events = [];
   let timeNs = 0;
   const recorder = new EventRecorder({

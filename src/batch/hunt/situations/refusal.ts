@@ -1,6 +1,11 @@
 /** A hunt tries an even cluster size that no adapter has promised, and must not blame a refusal. */
 
-import type { History } from '#packages/core/history/operation';
+import { messageOf } from '#packages/core/errors';
+import { excuse, excused } from '#packages/core/excuse';
+import { fieldOf } from '#packages/core/fields';
+import { shorten } from '#reports/kit/text';
+import { symptomsIn } from '../../../run/analyze/verdict.ts';
+import type { Outcome } from '../../../run/outcome.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Attempt } from '../attempt.ts';
 import { declaredSpace } from '../generate/declared.ts';
@@ -10,17 +15,35 @@ import { factsOf } from '../tested.ts';
 const hasGuessedSize = ({ focus }: TestSpec, subject: HuntSubject): boolean =>
   focus === 'even-cluster' && (subject.nodes ?? declaredSpace(subject)?.nodes) === undefined;
 
-/**
- * The result of such a test if its cluster never served; otherwise undefined.
- */
+/** The result of such a test if its cluster could not be started; otherwise undefined. */
 export function refusalOf(
   seed: number,
   spec: TestSpec,
   subject: HuntSubject,
-  history: History = [],
+  error: unknown,
 ): Attempt | undefined {
-  if (!hasGuessedSize(spec, subject) || history.some(({ type }) => type === 'ok')) return undefined;
+  if (!hasGuessedSize(spec, subject)) return undefined;
   const verdict = { kind: 'idle' } as const;
-  const facts = factsOf({ spec, outcome: { verdict, history: [], claims: [] } }, subject);
+  const [reason = ''] = messageOf(error).split('\n', 1);
+  const observation = excused([excuse('refused-size', shorten(reason, 120))]);
+  const claims = [{ kind: 'scenario', name: 'even-cluster', observation, tests: 1 } as const];
+  const facts = factsOf({ spec, outcome: { verdict, history: [], claims } }, subject);
   return { seed, verdict, virtualSeconds: 0, coverage: {}, facts };
+}
+
+/** The same for a test whose only failure is that nodes exited before any election or response. */
+export function refusalIn(
+  seed: number,
+  spec: TestSpec,
+  subject: HuntSubject,
+  { verdict, history, invariants }: Outcome,
+): Attempt | undefined {
+  if (verdict.kind !== 'failed' || verdict.by !== 'crash') return undefined;
+  const first = history.find(({ f, type }) => f === 'node-exit' || type === 'invoke');
+  const isRefusal =
+    first?.f === 'node-exit' &&
+    history.every(({ type }) => type !== 'ok') &&
+    !fieldOf(invariants?.['eventCounts'], 'becomeLeader') &&
+    symptomsIn(verdict).every(({ by }) => by === 'crash' || by === 'liveness');
+  return isRefusal ? refusalOf(seed, spec, subject, verdict.explanation) : undefined;
 }

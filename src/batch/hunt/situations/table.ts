@@ -199,7 +199,6 @@ const table = {
     focus: scripted('even-split', { size: 'even', ...oneKey }),
     sign: (run) =>
       run.spec.nodes % 2 === 0 && is.some(is.of('partition', { shape: 'halves' }))(run),
-    remedy: 'set `hunt.nodes` if the system refuses four nodes',
   },
   deletes: {
     title: '`delete` before or during an outage',

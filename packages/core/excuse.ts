@@ -1,0 +1,93 @@
+/**
+ * An excuse sets aside a violation or a test that a correct system could also have caused. It may
+ * hide a bug, so its claim never counts as tested, and summaries name it with its seeds.
+ */
+
+import { missed, type Observation } from './observation.ts';
+
+/** Each row has a correct design and a bug with the same symptom in `test/protocol/excuses`. */
+export const excuseTable = {
+  'unmapped-message': {
+    cause: 'only a message without a mapping could justify a step',
+    remedy: 'map that type, or list it in events.stateless',
+  },
+  'undecoded-message': {
+    cause: 'a step was justified by no message, but some traffic was not decoded',
+    remedy: 'decode all traffic between the nodes (docs/messages.md)',
+  },
+  'unmatched-mapping': {
+    cause: 'a step was justified by no message, but a mapping or a field never matched',
+    remedy: 'compare the mappings with the examples of `dissent adapter --world sim`',
+  },
+  'flexible-quorum': {
+    cause: 'less than a majority sufficed, which is safe only with flexible quorums',
+    remedy: 'if the system has none, declare `tolerates: minority` or test with partitions',
+  },
+  'loading-snapshot': {
+    cause: 'a follower rejected an append that it could accept, perhaps while it loaded a snapshot',
+    remedy: 'map `rejected.lastIndex`',
+  },
+  'damaged-disk': {
+    cause: 'a node violated the rule after a fault had damaged its files',
+    remedy: 'also hunt without such faults',
+  },
+  witness: {
+    cause: 'a node was sent only entries without their commands, as a witness is',
+    remedy: 'if the system has no witnesses, its leader drops commands',
+  },
+  'refused-size': {
+    cause: 'an even cluster did not start',
+    remedy: 'set `hunt.nodes` if the system refuses four nodes',
+  },
+} as const;
+
+export type ExcuseName = keyof typeof excuseTable;
+
+export interface Excuse {
+  readonly name: ExcuseName;
+  /** What it relied on, such as the types of messages. */
+  readonly subjects: readonly string[];
+  /** The lowest seeds of a hunt's tests that needed it. */
+  readonly seeds: readonly number[];
+}
+
+const listedMax = 5;
+
+export const excuse = (name: ExcuseName, ...subjects: string[]): Excuse => ({
+  name,
+  subjects,
+  seeds: [],
+});
+
+/** One for each name. The result does not depend on the order or the grouping. */
+export const sumOfExcuses = (all: readonly Excuse[]): Excuse[] =>
+  [...Map.groupBy(all, ({ name }) => name)]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, same]) => ({
+      name,
+      subjects: [...new Set(same.flatMap((one) => one.subjects))].sort().slice(0, listedMax),
+      seeds: [...new Set(same.flatMap((one) => one.seeds))]
+        .sort((a, b) => a - b)
+        .slice(0, listedMax),
+    }));
+
+/** Such as `witness in seed 8: a node was sent only entries without their commands (n3)`. */
+export function excuseText({ name, subjects, seeds }: Excuse): string {
+  const where =
+    seeds.length > 0 ? ` in seed${seeds.length > 1 ? 's' : ''} ${seeds.join(', ')}` : '';
+  const what = subjects.length > 0 ? ` (${subjects.join(', ')})` : '';
+  return `${name}${where}: ${excuseTable[name].cause}${what}`;
+}
+
+export function excused(all: readonly Excuse[]): Observation {
+  const excuses = sumOfExcuses(all);
+  return missed({
+    cause: excuses.map(excuseText).join('; '),
+    remedy: excuses.map(({ name }) => excuseTable[name].remedy).join('; '),
+    isOptional: true,
+    excuses,
+  });
+}
+
+export const excusesOf = (observation: Observation): readonly Excuse[] =>
+  (observation.kind === 'missed' && observation.excuses) || [];

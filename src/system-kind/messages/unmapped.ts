@@ -1,0 +1,55 @@
+/** Tells which of the messages that no mapping matches cannot justify a step of the protocol. */
+
+import { requestKinds } from '#checkers/protocol/step';
+import type { Matcher } from './matcher.ts';
+import type { SentMessage } from './message.ts';
+
+/**
+ * Forwarded client requests, also those of the labrpc wrapper, pre-votes, and the response to
+ * etcd's heartbeat. Their paired responses carry no state either.
+ */
+const statelessType =
+  /^(read|write|cas|txn)(_ok)?$|^forward|^KVServer\.|^Msg(Prop|ReadIndex|HeartbeatResp)|pre[-_]?vote/i;
+const refusalType = /reject|(?<![a-z])nack|refus|denied|preempt/i;
+
+export class UnmappedTypes {
+  readonly #stateless: ReadonlySet<string>;
+  readonly #responses: readonly Matcher[];
+  readonly #campaigns: readonly Matcher[];
+  readonly #requestTypes: readonly string[];
+  readonly #types: readonly (string | undefined)[];
+
+  constructor(matchers: readonly Matcher[]) {
+    this.#stateless = new Set(matchers[0]?.mapped.traffic.stateless);
+    this.#responses = matchers.filter(({ mapped }) => requestKinds[mapped.kind]);
+    this.#campaigns = matchers.filter(({ mapped }) => mapped.kind === 'requestVote');
+    this.#types = matchers.map(({ mapped }) => mapped.mapping.type);
+    this.#requestTypes = matchers.flatMap(({ mapped: { kind, mapping } }) =>
+      requestKinds[kind] ? [] : (mapping.type ?? []),
+    );
+  }
+
+  /** A request for votes that its mapping excludes by a flag is a pre-vote. */
+  isStateless(type: string, fields?: unknown): boolean {
+    if (this.#stateless.has(type) || statelessType.test(type)) return true;
+    return this.#campaigns.some((one) => one.mapped.mapping.type === type && one.isRefusal(fields));
+  }
+
+  /** Whether routes tell the mapped messages apart, and this is none of theirs. */
+  isOtherRoute(route: string): boolean {
+    const isRoute = (type: string): boolean => /^[A-Z]+ \//.test(type);
+    return isRoute(route) && this.#requestTypes.every(isRoute) && !this.#types.includes(route);
+  }
+
+  /** Of a message that is paired with no mapped request. */
+  isRefusal({ label, fields }: SentMessage): boolean {
+    if (refusalType.test(label)) return true;
+    return this.#responses.some((matcher) => {
+      const { kind, mapping } = matcher.mapped;
+      const { type } = mapping;
+      // Where requests have the same type, only a field tells what a message is.
+      if (type === label && !this.#requestTypes.includes(label)) return true;
+      return kind !== 'rejected' && (type ?? label) === label && matcher.isRefusal(fields);
+    });
+  }
+}

@@ -1,0 +1,262 @@
+/** Each excuse: a correct design that needs it, and a bug with the same symptom that still fails. */
+
+import assert from 'node:assert/strict';
+import { checkEvents } from '#checkers/invariants/check-events';
+import { logMonitor } from '#checkers/invariants/log-monitor';
+import { sumOfClaims, withSeed } from '#packages/core/claim';
+import { excuse, excused, excusesOf, excuseTable } from '#packages/core/excuse';
+import { coverageLines } from '#reports/hunt/coverage-lines';
+import { coverageFields } from '#src/batch/formats/hunt-coverage';
+import { refusalIn } from '#src/batch/hunt/situations/refusal';
+import { buildSpec } from '#src/run/spec/build-spec';
+import { commitOldEntry, paired, raft } from './support/scripted-raft.ts';
+
+/** Such as `['violated commit-quorum']` or `['commit-quorum: unmapped-message (Ack)']`. */
+function outcomeOf({ anomalies = [], observations }): string[] {
+  const excuses = Object.entries(observations).flatMap(([rule, one]) =>
+    excusesOf(Object(one)).map(({ name, subjects }) => `${rule}: ${name} (${subjects.join()})`),
+  );
+  return [...anomalies.map(({ name }) => `violated ${name}`), ...excuses];
+}
+
+function played(scenario, options = {}): string[] {
+  const cluster = raft(options);
+  scenario(cluster);
+  return outcomeOf(Object(cluster.result()));
+}
+
+const undecoded = (route?: string) => ({ isUndecoded: true, route });
+
+/** By excuse: a scenario, its outcome for the correct design, and the rule that the bug violates. */
+const rows: Record<string, [scenario: (isBug: boolean) => string[], string, string]> = {
+  'unmapped-message': [
+    (isBug) =>
+      played(
+        ({ n1, send }) => {
+          n1('n2', '11', 1);
+          send(isBug ? 'n3' : 'n2', 'n1', 'Stored', {});
+          n1('n3', '11', 1, 2);
+        },
+        { skipRules: ['commit-own-term'] },
+      ),
+    'commit-quorum: unmapped-message (Stored)',
+    'commit-quorum',
+  ],
+  'undecoded-message': [
+    (isBug) =>
+      played(({ post, n1 }) => {
+        if (!isBug) post('n1', 'n2', 'compressed', undefined, undecoded());
+        n1('n2', '111', 2)();
+        post('n1', 'n2', 'compressed', undefined, undecoded());
+      }),
+    'acknowledged-match: undecoded-message (compressed)',
+    'acknowledged-match',
+  ],
+  'unmatched-mapping': [
+    (isBug) =>
+      played(
+        ({ ask, elect }) => {
+          ask('n1', 'n2', 1, '')({ granted: 'yes' });
+          elect('n1', 1, '', [])('n2', '1', 0);
+          if (isBug) ask('n1', 'n3', 1, '')({ granted: true });
+        },
+        { isFounded: false },
+      ),
+    'election-quorum: unmatched-mapping ()',
+    'election-quorum',
+  ],
+  'flexible-quorum': [
+    (isBug) =>
+      played(
+        ({ elect }) => {
+          const n1 = elect('n1', 1, '', isBug ? ['n2', 'n3'] : ['n2', 'n3', 'n4']);
+          n1('n2', '1', 0)();
+          n1('n2', '1', 1, 1);
+        },
+        { size: 5, isFounded: false, skipRules: ['commit-own-term'] },
+      ),
+    'commit-quorum: flexible-quorum ()',
+    'commit-quorum',
+  ],
+  'loading-snapshot': [
+    (isBug) =>
+      played(({ n1, send }) => {
+        n1('n2', '111', 1)();
+        send('n1', isBug ? 'n3' : 'n2', 'snapshot', { term: 1, index: 2 });
+        n1('n2', '1111', 3)(false);
+      }),
+    'acknowledged-durable: loading-snapshot ()',
+    'acknowledged-durable',
+  ],
+  'damaged-disk': [
+    (isBug) => {
+      const { n1, events, result } = raft();
+      n1('n2', '11', 1)();
+      n1('n2', '111', 2)(false);
+      result();
+      const nodes = [isBug ? 'n3' : 'n2'];
+      const history = [
+        {
+          process: 'nemesis',
+          type: 'info',
+          f: 'corrupt',
+          time: 0,
+          value: { index: 0, resolved: nodes },
+        },
+      ];
+      const monitor = logMonitor(Object(history), 0, () => 'erases');
+      return outcomeOf(Object(checkEvents(events, monitor, Infinity)));
+    },
+    'acknowledged-durable: damaged-disk (corrupt)',
+    'acknowledged-durable',
+  ],
+  witness: [
+    (isBug) =>
+      played(
+        ({ send }) => {
+          const append = (to, prev, command) =>
+            send('n1', to, 'append', {
+              term: 1,
+              prev,
+              prevTerm: 1,
+              commit: 0,
+              entries: [{ term: 1, command }],
+            });
+          for (const to of ['n2', 'n3']) append(to, 1, isBug || to === 'n2' ? 'a' : null);
+          for (const to of ['n3', 'n2']) append(to, 2, to === 'n2' ? 'b' : null);
+        },
+        { messages: { appendEntries: { ...paired.appendEntries[0], entryValue: 'command?' } } },
+      ),
+    'I3 log-matching: witness (n3)',
+    'I3 log-matching',
+  ],
+  'refused-size': [
+    (isBug) => {
+      const spec = { ...buildSpec({ system: 'raft', world: 'sim' }, 1), focus: 'even-cluster' };
+      const verdict = { kind: 'failed', by: 'crash', name: 'crash', explanation: 'n4 exited' };
+      const history = [...(isBug ? [{ type: 'invoke' }] : []), { type: 'info', f: 'node-exit' }];
+      const refusal = refusalIn(1, Object(spec), { system: 'raft' }, Object({ verdict, history }));
+      const observations = refusal?.facts.claims.map((one) => [one.name, one.observation]);
+      return outcomeOf({
+        anomalies: refusal ? [] : [verdict],
+        observations: Object.fromEntries(observations ?? []),
+      });
+    },
+    'even-cluster: refused-size (n4 exited)',
+    'crash',
+  ],
+};
+
+describe('excuses', () => {
+  for (const name of Object.keys(excuseTable)) {
+    const [scenario, excusedAs, rule] = rows[name];
+    it(`${name} is recorded for the design that needs it`, () =>
+      assert.deepEqual(scenario(false), [excusedAs]));
+    it(`${name} does not hide a bug with the same symptom`, () =>
+      assert.deepEqual(scenario(true), [`violated ${rule}`]));
+  }
+
+  it('outweigh any number of clean tests, and leave their seeds in the summary', () => {
+    const claim = (observation, seed) =>
+      withSeed({ kind: 'invariant', name: 'commit-quorum', observation, tests: 1 }, seed);
+    const clean = claim({ kind: 'observed', counts: { 'messages checked': 9 } }, 1);
+    const all = [
+      clean,
+      claim(excused([excuse('unmapped-message', 'Ping')]), 9),
+      claim(excused([excuse('flexible-quorum')]), 3),
+      claim(excused([excuse('unmapped-message', 'Ack')]), 8),
+      clean,
+    ];
+    const claims = sumOfClaims(all);
+    const stored = coverageFields.claims.parse(
+      JSON.parse(JSON.stringify(sumOfClaims(all.slice(2)))),
+    );
+    assert.deepEqual(sumOfClaims([...stored, ...all.slice(0, 2)]), claims);
+    const lines = coverageLines(Object({ claims, coverage: {} }), 0);
+    assert.equal(lines.length, 3);
+    assert.match(lines[1], /^ +commit-quorum: flexible-quorum in seed 3: /);
+    assert.match(lines[2], /^ +commit-quorum: unmapped-message in seeds 8, 9: .*\(Ack, Ping\)/);
+  });
+});
+
+describe('an unmapped message', () => {
+  it('is no vote of a node that has voted for another', () => {
+    const outcomes = [false, true].map((hasVoted) =>
+      played(({ ask, send, elect }) => {
+        if (hasVoted) ask('n1', 'n3', 2, '1')({ granted: true });
+        ask('n2', 'n3', 2, '1');
+        send('n3', 'n2', 'Gossip', {});
+        elect('n2', 2, '1', [])('n3', '1', 1);
+      }),
+    );
+    assert.deepEqual(outcomes, [
+      ['election-quorum: unmapped-message (Gossip)'],
+      ['violated election-quorum'],
+    ]);
+  });
+
+  it('excuses no lost entry if its type is stateless', () => {
+    const outcomeWith = (type, stateless) =>
+      played(
+        ({ n1, send }) => {
+          n1('n2', '11', 1)();
+          send('n3', 'n2', type, {});
+          n1('n2', '111', 2)(false);
+        },
+        { stateless },
+      ).join();
+    assert.equal(outcomeWith('Get', []), 'acknowledged-durable: unmapped-message (Get)');
+    assert.equal(outcomeWith('Get', ['Get']), 'violated acknowledged-durable');
+    assert.equal(outcomeWith('KVServer.Get', []), 'violated acknowledged-durable');
+  });
+
+  it('that may be a snapshot does not let a false acknowledgement pass silently', () => {
+    const outcome = played(({ n1, send }) => {
+      n1('n3', '111', 1)();
+      n1('n3', '1111', 3, 3);
+      send('n1', 'n2', 'Ping', {});
+      n1('n2', '1111', 3)();
+    });
+    assert.deepEqual(outcome, ['acknowledged-match: unmapped-message (Ping)']);
+  });
+
+  it('is what an undecoded request to another HTTP route counts as', () => {
+    const messages = {
+      requestVote: { ...paired.requestVote, type: 'POST /ask' },
+      appendEntries: { ...paired.appendEntries[0], type: 'POST /append' },
+      installSnapshot: { ...paired.installSnapshot, type: 'POST /snapshot' },
+    };
+    const outcomes = ['POST /gossip', 'POST /append'].map((route) =>
+      played(
+        (cluster) => {
+          cluster.post('n3', 'n2', 'binary', undefined, undecoded(route)).arrive('now');
+          commitOldEntry(cluster);
+        },
+        { messages, prefix: 'POST /' },
+      ),
+    );
+    assert.deepEqual(outcomes, [
+      ['violated commit-own-term'],
+      ['commit-own-term: undecoded-message (binary)'],
+    ]);
+  });
+});
+
+describe('a violation that precedes the first match of a mapping', () => {
+  it('is reported for its own node and time', () => {
+    const { elect, ask, result } = raft({ isFounded: false });
+    elect('n1', 1, '', [])('n2', '1', 0);
+    ask('n1', 'n3', 1, '')({ granted: true });
+    assert.match(result().anomalies[0].explanation, /^ +0.003 s {2}n1 sent to n2: appendEntries/m);
+  });
+});
+
+describe('an even cluster that served nothing', () => {
+  it('has not refused its size if it stalled or violated an invariant', () => {
+    const spec = { ...buildSpec({ system: 'raft', world: 'sim' }, 1), focus: 'even-cluster' };
+    for (const by of ['invariant', 'liveness']) {
+      const outcome = { verdict: { kind: 'failed', by, name: by, explanation: by }, history: [] };
+      assert.equal(refusalIn(1, Object(spec), { system: 'raft' }, Object(outcome)), undefined);
+    }
+  });
+});
