@@ -1,4 +1,6 @@
-/** Each excuse: a correct design that needs it, and a bug with the same symptom that still fails. */
+/**
+ * Each excuse: a correct design that needs it, and a bug with the same symptom that still fails.
+ */
 
 import assert from 'node:assert/strict';
 import { checkEvents } from '#checkers/invariants/check-events';
@@ -27,7 +29,9 @@ function played(scenario, options = {}): string[] {
 
 const undecoded = (route?: string) => ({ isUndecoded: true, route });
 
-/** By excuse: a scenario, its outcome for the correct design, and the rule that the bug violates. */
+/**
+ * By excuse: a scenario, its outcome for the correct design, and the rule that the bug violates.
+ */
 const rows: Record<string, [scenario: (isBug: boolean) => string[], string, string]> = {
   'unmapped-message': [
     (isBug) =>

@@ -10,8 +10,13 @@ import {
 } from '#checkers/invariants/message-observations';
 import { catalogue } from '#packages/core/invariant-catalogue';
 import { plain, plural } from '#reports/kit/text';
-import { type MessageMappings, mappedIn, yieldOf } from '../../system-kind/messages/mapping.ts';
-import { checkedRules, uncheckedRules } from '../../system-kind/messages/rule-needs.ts';
+import {
+  type MessageMappings,
+  mappedIn,
+  type TrafficSettings,
+  yieldOf,
+} from '../../system-kind/messages/mapping.ts';
+import { checkedRules } from '../../system-kind/messages/rule-needs.ts';
 import type { EventOffer } from '../../system-kind/protocol.ts';
 import type { Proposal } from '../messages/propose/propose.ts';
 import type { AdapterCheck } from './adapter-check.ts';
@@ -61,14 +66,15 @@ export function mappingChecks(
 /** A mapping with more fields gets a line for each. */
 const inlineFieldsMax = 5;
 
-function yamlOf(messages: MessageMappings): string[] {
-  const document = new Document({ events: { messages } });
+function yamlOf(messages: MessageMappings, traffic: TrafficSettings): string[] {
+  const document = new Document({ events: { messages, ...traffic } });
   visit(document, {
     Map(_, map, ancestors) {
-      map.flow = ancestors.length > 5 && map.items.length <= inlineFieldsMax;
+      map.flow =
+        (ancestors.length > 5 || map.has('request')) && map.items.length <= inlineFieldsMax;
     },
     Seq(_, list, ancestors) {
-      list.flow = ancestors.length > 7;
+      list.flow = ancestors.length !== 7;
     },
   });
   return document.toString({ lineWidth: 0, singleQuote: true }).trimEnd().split('\n').map(plain);
@@ -76,9 +82,10 @@ function yamlOf(messages: MessageMappings): string[] {
 
 /** Never a failure: only a mapping in the adapter affects a verdict. */
 export function proposalChecks(
-  { mappings, summary, conflict, omissions }: Proposal,
+  proposal: Proposal,
   adoption = 'add these lines to the adapter, as --save-mapping does',
 ): AdapterCheck[] {
+  const { mappings, traffic, summary, conflict, omissions } = proposal;
   const mapped = mappedIn({ messages: mappings });
   if (mapped.length === 0) {
     if (summary.types.length === 0) return undecodedChecks(summary);
@@ -91,20 +98,30 @@ export function proposalChecks(
   const names = new Set(
     mapped.flatMap((one) => yieldOf(one).invariants).map((id) => catalogue[id].name),
   );
+  const enabled = checkedRules(mapped).filter((rule) => !summary.uncheckedRules?.[rule]);
+  const unproven = proposal.unproven();
   const details = [
     ...mapped.map(
       ({ kind, key }) => `${kind}, ${summary.mappings[key]?.example ?? 'none in this run'}`,
     ),
     ...omissions.entries().map(([field, cause]) => `omitted ${field}: ${cause}`),
-    ...uncheckedLines(uncheckedRules(mapped)),
+    ...uncheckedLines(summary.uncheckedRules),
+    ...enabled
+      .filter((rule) => unproven.has(rule))
+      .map((rule) => `mapped, but not shown to catch a violation: ${rule}; ${unproven.get(rule)}`),
     ...(conflict
       ? [`This run would already fail, through a bug or a wrong guess: ${conflict}.`]
       : []),
     `next: if these examples are what their names say, ${adoption}`,
   ];
-  const name = `the messages look like ${(mappings.accept ?? mappings.prepare) ? 'Paxos' : 'Raft'}, and could be checked for ${[...names, ...checkedRules(mapped)].join(', ')}`;
+  const name = `the messages look like ${(mappings.accept ?? mappings.prepare) ? 'Paxos' : 'Raft'}, and could be checked for ${[...names, ...enabled.filter((rule) => !unproven.has(rule))].join(', ')}`;
   return [
     ...undecodedChecks(summary),
-    { name, details: details.map(plain), isOpen: true, proposal: yamlOf(mappings).join('\n') },
+    {
+      name,
+      details: details.map(plain),
+      isOpen: true,
+      proposal: yamlOf(mappings, traffic).join('\n'),
+    },
   ];
 }

@@ -20,23 +20,35 @@ import { exceptionChecks, logChecks } from './log-check.ts';
 import { mappingChecks, proposalChecks } from './message-check.ts';
 
 /** A restart and, with `deposes`, a pause of the leader. */
-function faultsFor(
-  kind: SystemKind,
-  options: unknown,
-  restarts: boolean,
-  deposes: boolean,
-  leader = 'leader',
-) {
+function faultsFor(kind: SystemKind, options: unknown, restarts: boolean, deposes: boolean) {
   const schedule = restarts ? [{ at: 1000, for: 500, target: 'n1', fault: { kind: 'kill' } }] : [];
   if (!deposes || isExcluded('pause', [kind.name])) return { time: 3, schedule };
   const forMs = Math.ceil(deposeTimeouts * kind.electionTimeoutMs(options));
   const pause = {
     at: 2000,
     for: forMs,
-    target: withOptions(kind, options, 'sim').leaderless ? 'n1' : leader,
+    target: withOptions(kind, options, 'sim').leaderless ? 'n1' : 'leader',
     fault: { kind: 'pause' },
   };
   return { time: 3 + Math.ceil(forMs / 1000), schedule: [...schedule, pause] };
+}
+
+/**
+ * Cuts off each node in turn, since the adapter may not tell who leads. So a follower falls behind,
+ * and returns when its leader is cut off with uncommitted entries. The messages then include later
+ * candidacies, rejections, a conflicting log and perhaps a snapshot.
+ */
+function failoversOf(kind: SystemKind, options: unknown, nodes: number) {
+  const forMs = Math.ceil(Math.max(1000, 4 * kind.electionTimeoutMs(options)));
+  const fault = ['partition', 'pause', 'kill'].find((name) => !isExcluded(name, [kind.name]));
+  if (fault === undefined) return { time: 3, schedule: [] };
+  const schedule = Array.from({ length: nodes }, (_, i) => ({
+    at: 1000 + i * forMs,
+    for: forMs,
+    target: `n${i + 1}`,
+    fault: { kind: fault },
+  }));
+  return { time: 1 + Math.ceil(((nodes + 0.25) * forMs) / 1000), schedule };
 }
 
 /** `liveness` also passes a run that ended before its probes, as at the work budget. */
@@ -61,7 +73,7 @@ const silenceIn = ({ captured }: SimulatedRun, nodes: number): string[] =>
 async function proposedMappings(
   { simulation, file }: SystemKind,
   run: SimulatedRun,
-  deposing: (leader?: string) => Promise<SimulatedRun>,
+  deposing: () => Promise<SimulatedRun>,
 ): Promise<AdapterCheck[]> {
   if (file === undefined || simulation?.runs !== 'in-worker') return [];
   const { proposalFor } = await import('../messages/propose/propose.ts');
@@ -69,8 +81,10 @@ async function proposedMappings(
   const format = await liveFormatOf(simulation).catch(() => ({}));
   const propose = ({ captured }: SimulatedRun) => proposalFor(captured?.writes ?? [], format);
   const first = propose(run);
-  const second = first.mappings.appendEntries && propose(await deposing(first.leader));
-  return proposalChecks(second?.mappings.appendEntries ? second : first);
+  const sizeOf = ({ mappings }: typeof first): number => Object.keys(mappings).length;
+  if (sizeOf(first) === 0) return proposalChecks(first);
+  const second = propose(await deposing());
+  return proposalChecks(sizeOf(second) >= sizeOf(first) ? second : first);
 }
 
 /**
@@ -89,13 +103,18 @@ export async function checkSimulation(
   const options = buildSpec(base, 1).systemOptions;
   const nodes = request.nodes ?? kind.defaultNodes?.(options, 3) ?? 3;
   const offer = kind.events?.(options, 'sim');
-  const specOf = (deposes: boolean, leader?: string) =>
-    buildSpec({ ...base, nodes, ...faultsFor(kind, options, restarts, deposes, leader) }, 1);
-  const spec = specOf(Boolean(offer?.declared.length));
-  const deposing = (leader?: string): Promise<SimulatedRun> => {
+  const deposes = Boolean(offer?.declared.length);
+  const spec = buildSpec({ ...base, nodes, ...faultsFor(kind, options, restarts, deposes) }, 1);
+  const deposing = (): Promise<SimulatedRun> => {
     const files = { folder: join(folder, 'election') };
     mkdirSync(files.folder, { recursive: true });
-    return runInMemory(specOf(true, leader), { by: [], files, signal });
+    const sim = { ...request.sim, shortFinalPhase: true };
+    const failovers = failoversOf(kind, options, nodes);
+    return runInMemory(buildSpec({ ...base, nodes, sim, ...failovers }, 1), {
+      by: [],
+      files,
+      signal,
+    });
   };
   const { isNative, supported } = await simulatedTrial(spec, signal);
   const workloads = supported?.workloads ?? declared;

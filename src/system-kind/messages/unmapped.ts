@@ -10,6 +10,7 @@ import type { SentMessage } from './message.ts';
  */
 const statelessType =
   /^(read|write|cas|txn)(_ok)?$|^forward|^KVServer\.|^Msg(Prop|ReadIndex|HeartbeatResp)|pre[-_]?vote/i;
+export const isStatelessType = (type: string): boolean => statelessType.test(type);
 const refusalType = /reject|(?<![a-z])nack|refus|denied|preempt/i;
 
 export class UnmappedTypes {
@@ -31,7 +32,7 @@ export class UnmappedTypes {
 
   /** A request for votes that its mapping excludes by a flag is a pre-vote. */
   isStateless(type: string, fields?: unknown): boolean {
-    if (this.#stateless.has(type) || statelessType.test(type)) return true;
+    if (this.#stateless.has(type) || isStatelessType(type)) return true;
     return this.#campaigns.some((one) => one.mapped.mapping.type === type && one.isRefusal(fields));
   }
 

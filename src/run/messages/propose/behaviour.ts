@@ -1,16 +1,18 @@
 /** Recognizes messages and fields by their behaviour in the traffic, where names do not tell. */
 
-import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
+import type { Mapped, MessageMapping } from '../../../system-kind/messages/mapping.ts';
+import { isStatelessType } from '../../../system-kind/messages/unmapped.ts';
 import { isBoolean, type MessageType, pathsIn, type Sample, sole } from './samples.ts';
 
 /** Whether each of these one-way messages follows its own request, and most requests get one. */
 export function respondsTo(responses: MessageType, requests: MessageType): boolean {
+  const delivered = requests.samples.filter(({ isLost }) => !isLost);
   const open = Map.groupBy(
-    requests.samples.toReversed(),
+    delivered.toReversed(),
     ({ message }) => `${message.to} ${message.from}`,
   );
   return (
-    2 * responses.samples.length >= requests.samples.length &&
+    2 * responses.samples.length >= delivered.length &&
     responses.samples.every(
       ({ message, order }) =>
         (open.get(`${message.from} ${message.to}`)?.pop()?.order ?? Infinity) < order,
@@ -18,14 +20,36 @@ export function respondsTo(responses: MessageType, requests: MessageType): boole
   );
 }
 
-/** `granted` are responses of which most must be consent. Needs a single boolean field. */
+/** `granted` are responses of which most must be consent. Needs a single other boolean. */
 export function usualFlagIn(
   { fields }: MessageType,
   granted: readonly Sample[],
+  taken: MessageMapping['when'] = {},
 ): MessageMapping['when'] {
-  const flag = sole(pathsIn(fields, isBoolean));
+  const flag = sole(
+    pathsIn(fields, (value, path) => isBoolean(value) && !(path in taken || `${path}?` in taken)),
+  );
   if (flag === undefined) return undefined;
   // A flag that stays false may be about anything, such as being a learner.
   const set = granted.filter((one) => one.fields.get(flag) === true);
   return 2 * set.length > granted.length ? { [flag]: true } : undefined;
+}
+
+const clientField = /^(\w+\.)?(key|client_?(id)?)$/i;
+const protocolField = /term|ballot|round|epoch|slot|instance|index|commit|snap/i;
+
+/** The unmapped types that carry a client's request, and no position in the protocol. */
+export function forwardedTypes(types: readonly MessageType[], mapped: readonly Mapped[]): string[] {
+  const byLabel = Map.groupBy(types, ({ selector }) => selector.type ?? '');
+  return [...byLabel].flatMap(([label, own]) => {
+    const paths = [
+      ...new Set(own.flatMap(({ fields }) => fields.flatMap((one) => [...one.keys()]))),
+    ];
+    const isForwarded =
+      paths.some((path) => clientField.test(path)) &&
+      ![label, ...paths].some((name) => protocolField.test(name)) &&
+      own.every(({ samples }) => samples.every(({ message }) => !message.request)) &&
+      mapped.every(({ mapping }) => mapping.type !== label);
+    return isForwarded && !isStatelessType(label) ? label : [];
+  });
 }

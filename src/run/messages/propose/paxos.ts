@@ -57,7 +57,7 @@ const names = {
 };
 
 /** A structure gives its round, and then its owner. */
-function ballotIn({ fields }: Pick<MessageType, 'fields'>, patterns = names.ballot): Paths {
+export function ballotIn({ fields }: Pick<MessageType, 'fields'>, patterns = names.ballot): Paths {
   const fits = (value: unknown): boolean =>
     isStructure(value) || [value].flat().some((one) => /\d/.test(scalarText(one) ?? ''));
   const path = fieldNamed(fields, patterns, fits);
@@ -169,6 +169,31 @@ function comesFromProposers(type: MessageType, accept: MessageType, instances: I
   return senders.intersection(sendersOf(accept)).size > 0.7 * senders.size;
 }
 
+/**
+ * Whether a prepare names only the first of the slots that it covers: most slots of a prepared
+ * ballot then have no prepare of their own. A promise with a single acceptance covers one slot.
+ */
+function isOpenEnded(
+  prepare: MessageMapping,
+  accept: MessageMapping,
+  types: readonly MessageType[],
+): boolean {
+  if (!prepare.slot || !accept.slot) return false;
+  const samples = types.flatMap((one) => one.samples);
+  const slotsOf = (kind: 'prepare' | 'accept', mapping: MessageMapping) =>
+    matchesOf(kind, mapping, samples).map(({ sample, content: { group, ballot, slot } }) => ({
+      round: `${sample.message.from} ${group} ${ballot}`,
+      slot,
+    }));
+  const prepared = Map.groupBy(slotsOf('prepare', prepare), ({ round }) => round);
+  const proposed = slotsOf('accept', accept).filter(({ round }) => prepared.has(round));
+  const unprepared = proposed.filter(({ round, slot }) =>
+    prepared.get(round)?.every((one) => one.slot !== slot),
+  );
+  const reportsOne = types.some(({ fields }) => fieldNamed(fields, names.acceptedBallot, isScalar));
+  return 2 * unprepared.length > proposed.length && !reportsOne;
+}
+
 /** Where a promise reports its sender's acceptances. */
 function reportsIn(fields: readonly Fields[], ballot: Paths): MessageMapping {
   const entries = fieldNamed(fields, names.reports, isList);
@@ -254,10 +279,11 @@ export function paxosMappings(all: readonly MessageType[], omit: NoteOmission): 
   const instances = { isPerKey: keyIn(prepare) !== undefined, slots };
   const promise = responseTo(prepare, types, isPromise, instances);
   const asked = placeIn(prepare, instances);
-  // Unless both name the slot, it only says where the sender's log ends.
-  const forAllSlots = promise?.ballot !== undefined &&
-    !(promise.slot && asked.slot) && { slot: undefined };
   const proposal = withValue(accept, instances);
+  // Unless both name the slot, it only says where the sender's log ends.
+  const namesOneSide = promise?.ballot !== undefined && !(promise.slot && asked.slot);
+  const forAllSlots = (namesOneSide ||
+    isOpenEnded({ ...prepare.selector, ...asked }, proposal, types)) && { slot: undefined };
   const accepted = responseTo(accept, types, isAccepted, instances);
   const decide = requests
     .filter(

@@ -2,66 +2,50 @@
 
 import type { MessageSummary } from '#checkers/invariants/log-event';
 import { LogInvariants } from '#checkers/invariants/log-invariants';
-import type { CapturedWrite } from '../../../sim/runtime/net/capture.ts';
 import {
   type MessageMappings,
   mappedIn,
   messageKinds,
+  type TrafficSettings,
 } from '../../../system-kind/messages/mapping.ts';
-import type { MessageSink } from '../../../system-kind/messages/message.ts';
 import { MessageReader } from '../../../system-kind/messages/reader.ts';
+import { RequestIds } from '../../../system-kind/messages/request-ids.ts';
 import { messageProblems } from '../../../system-kind/messages/schema.ts';
-import { scalarText, valueAt } from '../../../system-kind/messages/values.ts';
-import { LiveDecoder, type LiveFormat } from '../live.ts';
+import { stepsOf } from '../../../system-kind/messages/values.ts';
+import type { LiveFormat } from '../live.ts';
+import { forwardedTypes } from './behaviour.ts';
 import { paxosMappings } from './paxos.ts';
+import { withPaxosNames } from './paxos-flow.ts';
+import { unprovenRules } from './proof.ts';
 import { raftMappings } from './raft.ts';
-import { type Sample, sampleOf, typesOf } from './samples.ts';
+import { type Recording, recordingOf, replay, type Write } from './recording.ts';
+import { inferredPairing } from './request-ids.ts';
+import { type MessageType, type Sample, sampleOf, typesOf } from './samples.ts';
 
 export interface Proposal {
   /** Valid, or else empty. */
   readonly mappings: MessageMappings;
+  readonly traffic: TrafficSettings;
   readonly summary: MessageSummary;
   /** The first invariant that this traffic would violate. */
   readonly conflict: string | undefined;
-  /** The sender of the last append. The adapter may not be able to tell who leads. */
-  readonly leader: string | undefined;
   /** By field, why it is not mapped although it seems to exist. */
   readonly omissions: ReadonlyMap<string, string>;
+  /** By rule, why it did not fire on an edited copy of the traffic. */
+  unproven(): ReadonlyMap<string, string>;
 }
 
-type Write = Pick<CapturedWrite, 'from' | 'to' | 'bytes'> & Partial<CapturedWrite>;
+type Guess = Pick<Proposal, 'mappings' | 'traffic' | 'omissions'>;
 
-const writesMax = 30_000;
-
-/** Every write arrives at once. Returns why some are not decoded. */
-function replay(writes: readonly Write[], format: LiveFormat, sink: MessageSink): string[] {
-  const decoder = new LiveDecoder(format, sink);
-  const diallers = new Map(
-    writes.map(({ connection }) => [connection, connection === undefined ? undefined : {}]),
-  );
-  for (const write of writes.slice(0, writesMax))
-    decoder.onWrite(write, write.bytes, diallers.get(write.connection), write.isResponse)?.();
-  return decoder.undecoded();
-}
-
-function tried(
-  mappings: MessageMappings,
-  writes: readonly Write[],
-  format: LiveFormat,
-): Omit<Proposal, 'omissions'> {
+function tried(guess: Guess, recording: Recording): Proposal {
+  const { mappings, traffic } = guess;
   const invariants = new LogInvariants([]);
-  const mapped = mappedIn({ messages: mappings });
-  let leader: string | undefined;
-  const reader = new MessageReader(
-    mapped,
-    (node, event) => invariants.observe({ ...event, node, incarnation: 1, seq: 0, timeNs: 0 }),
-    {
-      onMatch({ step }) {
-        if (step.kind === 'appendEntries') leader = step.from;
-      },
-    },
+  const mapped = mappedIn({ messages: mappings, ...traffic });
+  const reader = new MessageReader(mapped, (node, event) =>
+    invariants.observe({ ...event, node, incarnation: 1, seq: 0, timeNs: 0 }),
   );
-  const summary = reader.summary(replay(writes, format, (message) => reader.read(message)));
+  replay(recording.messages, reader);
+  const summary = reader.summary(recording.undecoded);
   const invalid = messageProblems(mappings).map(([[, kind]]) => kind);
   const failed = mapped.find(({ kind, key }) => {
     const { count, problems = [] } = summary.mappings[key] ?? {};
@@ -69,35 +53,65 @@ function tried(
       invalid.includes(kind) || (count === 0 && !messageKinds[kind].isRare) || problems.length > 0
     );
   });
-  if (failed === undefined)
-    return { mappings, summary, leader, conflict: invariants.conflicts[0]?.explanation };
+  if (failed === undefined) {
+    const conflict = invariants.conflicts[0]?.explanation;
+    const unproven = () => unprovenRules(mapped, recording.messages);
+    return { ...guess, summary, conflict, unproven };
+  }
   const { [failed.kind]: _, ...others } = mappings;
-  return tried(others, writes, format);
+  return tried({ ...guess, mappings: others }, recording);
 }
 
-function samplesIn(writes: readonly Write[], format: LiveFormat): Sample[] {
-  const samples: Sample[] = [];
-  const byMaelstromId = new Map<string, Sample>();
-  replay(writes, format, (message) => {
-    const { from, to, fields } = message;
-    const [id, replyTo] = ['msg_id', 'in_reply_to'].map((name) =>
-      scalarText(valueAt(fields, [name])),
-    );
-    const request = byMaelstromId.get(`${to} ${from} ${replyTo}`) ?? message.request;
-    const sample = sampleOf({ ...message, request }, samples.length);
-    if (id !== undefined) byMaelstromId.set(`${from} ${to} ${id}`, sample);
-    if (!message.isUndecoded) samples.push(sample);
-    return sample;
-  });
-  return samples;
+/** Paired as the reader would pair them without `events.pairing`. */
+function samplesIn({ messages }: Recording): Sample[] {
+  const samples = new Map<unknown, Sample>();
+  const [ids, byId] = [new RequestIds([]), new Map<string, Sample>()];
+  for (const one of messages.filter(({ message }) => !message.isUndecoded)) {
+    const { message, arrival } = one;
+    const { from, to } = message;
+    const request =
+      byId.get(`${to} ${from} ${ids.respondsTo(message)}`) ?? samples.get(message.request);
+    const sample = { ...sampleOf({ ...message, request }, samples.size), isLost: !arrival };
+    const id = ids.own(message);
+    if (id !== undefined) byId.set(`${from} ${to} ${id}`, sample);
+    samples.set(one, sample);
+  }
+  return [...samples.values()];
+}
+
+function guessFor(types: readonly MessageType[], pairing?: TrafficSettings['pairing']): Guess {
+  const omissions = new Map<string, string>();
+  const omit = (field: string, cause: string): void => void omissions.set(field, cause);
+  const named = paxosMappings(types, omit);
+  const raft = (named.accept ?? named.prepare) ? undefined : raftMappings(types, omit);
+  const unnamed =
+    raft && !raft.appendEntries && !raft.requestVote && paxosMappings(withPaxosNames(types), omit);
+  // Without the fields that were not found.
+  const mappings: MessageMappings = JSON.parse(JSON.stringify(unnamed || raft || named));
+  const stateless = forwardedTypes(types, mappedIn({ messages: mappings }));
+  const traffic = { ...(pairing && { pairing }), ...(stateless.length > 0 && { stateless }) };
+  return { mappings, traffic, omissions };
+}
+
+/** Undefined if no field is an ID. One that also has a role, as a slot does, is none. */
+function pairedGuess(types: readonly MessageType[], samples: readonly Sample[]): Guess | undefined {
+  const { pairing, pairs } = inferredPairing(types) ?? {};
+  if (!pairing || !pairs) return undefined;
+  const copies = new Map<Sample | undefined, Sample>();
+  for (const one of samples) {
+    const message = { ...one.message, request: copies.get(pairs.get(one)) };
+    copies.set(one, { ...one, message, needsType: pairing.request === pairing.response });
+  }
+  const guess = guessFor(typesOf([...copies.values()]), pairing);
+  const paths = mappedIn({ messages: guess.mappings })
+    .flatMap(({ mapping: { type: _, when: __, ...roles } }) => Object.values(roles).flat())
+    .map((path) => stepsOf(String(path)).join('.'));
+  return paths.includes(pairing.request) ? undefined : guess;
 }
 
 export function proposalFor(writes: readonly Write[], format: LiveFormat): Proposal {
-  const types = typesOf(samplesIn(writes, format));
-  const omissions = new Map<string, string>();
-  const omit = (field: string, cause: string): void => void omissions.set(field, cause);
-  const paxos = paxosMappings(types, omit);
-  const guess = (paxos.accept ?? paxos.prepare) ? paxos : raftMappings(types, omit);
-  // Without the fields that were not found.
-  return { ...tried(JSON.parse(JSON.stringify(guess)), writes, format), omissions };
+  const recording = recordingOf(writes, format);
+  const samples = samplesIn(recording);
+  const types = typesOf(samples);
+  return tried(pairedGuess(types, samples) ?? guessFor(types), recording);
 }

@@ -46,7 +46,7 @@ export const shifted = (path: string, offset: number): string =>
 export const withAbsence = (path: string, isMinusOne: boolean): string =>
   isMinusOne ? path.replace(/\?$/, ' ?? -1') : path;
 
-/** The field that mostly equals the leader's term, and never exceeds it. */
+/** The field that often equals the leader's term, and never exceeds it. */
 function termOfEntries(all: readonly Fields[], entries: string, term: string): string | undefined {
   const sent = all.flatMap((one) =>
     entriesIn(one, entries).map((entry) => ({ entry, term: numberIn(one, term) })),
@@ -56,10 +56,15 @@ function termOfEntries(all: readonly Fields[], entries: string, term: string): s
     isNumeric,
   ).filter((path) => {
     const ages = sent.map((one) => one.term - numberIn(one.entry, path));
-    return ages.every((age) => age >= 0) && 2 * ages.filter(Boolean).length < ages.length;
+    return ages.every((age) => age >= 0) && 4 * ages.filter(Boolean).length < 3 * ages.length;
   });
-  // In the first term, any constant 1 behaves like that.
-  return sole(paths.filter((path) => path === term || /^(\d|t)$|term/i.test(path)));
+  // Within one term, a constant may behave like that.
+  const followsTerm = (path: string): boolean =>
+    new Set(sent.flatMap((one) => (numberIn(one.entry, path) === one.term ? one.term : []))).size >
+    1;
+  return sole(
+    paths.filter((path) => path === term || /^(\d|t)$|term/i.test(path) || followsTerm(path)),
+  );
 }
 
 /** An entry's only text or structure. Numbers and flags may be a replica's own bookkeeping. */
@@ -97,6 +102,36 @@ function prevTermIn(all: readonly Fields[], prevIndex: string, term: string): st
   const isBeside = (value: unknown, path: string): boolean =>
     isNumeric(value) && path.startsWith(parent) && !term.startsWith(parent);
   return fieldNamed(all, names.prevTerm) ?? fieldNamed(all, names.entryTerm, isBeside);
+}
+
+/** The field that always has the term of the entry at the previous index, of several terms. */
+function prevTermByValue(
+  all: readonly Fields[],
+  {
+    term,
+    prevIndex,
+    entries,
+    entryTerm,
+  }: Readonly<Record<'term' | 'prevIndex' | 'entries' | 'entryTerm', string>>,
+): string | undefined {
+  const terms = new Map<string, number>();
+  const known = all.flatMap((one) => {
+    const keyOf = (offset: number): string =>
+      `${numberIn(one, term)} ${numberIn(one, prevIndex, -9) + offset}`;
+    for (const [i, entry] of entriesIn(one, entries).entries())
+      terms.set(keyOf(i + 1), numberIn(entry, entryTerm));
+    const expected = terms.get(keyOf(0));
+    return expected === undefined ? [] : { one, expected };
+  });
+  // The leader's own term differs from it in the first append after an election.
+  const fits = (path: string): boolean =>
+    known.every(({ one, expected }) => numberIn(one, path) === expected) &&
+    all.some((one) => numberIn(one, path) !== numberIn(one, term));
+  const parent = prevIndex.replace(/[^.]*$/, '');
+  const paths = pathsIn(all, isNumeric).filter((path) => path.startsWith(parent) && fits(path));
+  return new Set(known.map(({ expected }) => expected)).size > 1
+    ? marked(all, sole(paths))
+    : undefined;
 }
 
 export function logIn(fields: readonly Fields[], term: string, omit: NoteOmission): MessageMapping {
@@ -148,7 +183,9 @@ export function logIn(fields: readonly Fields[], term: string, omit: NoteOmissio
   return {
     ...(follows && {
       prevIndex: withAbsence(prevIndex, isMinusOne),
-      prevTerm: prevTermIn(fields, prevIndex, term),
+      prevTerm:
+        prevTermIn(fields, prevIndex, term) ??
+        prevTermByValue(fields, { term, prevIndex, entries, entryTerm }),
     }),
     ...(commit && offset !== undefined && { commit: shifted(commit, offset) }),
     entries,

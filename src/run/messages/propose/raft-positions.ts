@@ -7,7 +7,17 @@ import type { Content } from '#checkers/protocol/step';
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { type Matched, matchesOf, type NoteOmission } from './matches.ts';
 import { numberIn, shifted, withAbsence } from './raft-log.ts';
-import { fieldNamed, isBoolean, type MessageType, marked, type Sample, sole } from './samples.ts';
+import {
+  fieldNamed,
+  isBoolean,
+  isNumeric,
+  type MessageType,
+  marked,
+  pathsIn,
+  type Sample,
+  sole,
+  valueIn,
+} from './samples.ts';
 
 const names = {
   lastIndex: [
@@ -22,14 +32,54 @@ const names = {
   end: /^(last|current|next)?(log|appended|entry)?(index|idx)$|^next$/,
   /** A type that needs no flag, because rejections have another. */
   success: /(appended|accepted|success)$/i,
-  snapshotIndex: [/^(last(included?|log)?|snap(shot)?(last)?|meta(data)?)(index|idx)$/],
+  conflict: /^(\w*conflict|\w*mismatch)$/i,
+  snapshotIndex: [/^(last(included?|log|logid)?|snap(shot)?(last)?|meta(data)?)(index|idx)$/],
   snapshotTerm: [/^(last(included?|log)?|snap(shot)?(last)?|meta(data)?)term$/],
 };
 
 const fieldsOf = (matches: readonly Matched[]) => matches.map(({ sample }) => sample.fields);
 
+/** The fields besides the term whose numbers vary. */
+function numbersIn(matches: readonly Matched[], { term }: MessageMapping): string[] {
+  const fields = fieldsOf(matches);
+  const varies = (path: string): boolean =>
+    new Set(fields.map((one) => numberIn(one, path))).size > 1;
+  return pathsIn(fields, isNumeric).flatMap((path) =>
+    path !== term && varies(path) ? (marked(fields, path) ?? []) : [],
+  );
+}
+
 const leadershipOf = ({ sample, content }: Matched, leader = sample.message.from): string =>
   `${leader} ${content.group} ${content.ballot}`;
+
+interface Exchange {
+  readonly response: Sample;
+  readonly append: Content;
+  /** The last index that the leader had sent on this link. */
+  readonly highest: number;
+}
+
+/** The sum of these fields with its offset, if it behaves like a match index. */
+function matchIndexOf(
+  paths: readonly string[],
+  exchanges: readonly Exchange[],
+): string | undefined {
+  const gaps = exchanges.map(({ response, append, highest }) => {
+    const stated = paths.reduce((sum, path) => sum + numberIn(response.fields, path), 0);
+    return {
+      hasEntries: append.lastIndex !== append.prevIndex,
+      own: (append.lastIndex ?? 0) - stated,
+      room: highest - stated,
+    };
+  });
+  const filled = gaps.filter(({ hasEntries }) => hasEntries);
+  const offset = [0, -1].find(
+    (one) =>
+      gaps.every(({ room }) => room >= one) &&
+      2 * filled.filter(({ own }) => own === one).length > filled.length,
+  );
+  return offset === undefined ? undefined : shifted(paths.join(' + '), offset);
+}
 
 export class Positions {
   readonly #samples: readonly Sample[];
@@ -45,14 +95,32 @@ export class Positions {
     this.#startsAtZero = appends.some(({ content }) => content.prevIndex === -1);
   }
 
-  /** A winner's log ended just before the first entry of its term. */
+  /** Where names do not tell, any field that agrees with the logs of the winners will do. */
   ofCandidate(mapping: MessageMapping): MessageMapping {
     const requests = matchesOf('requestVote', mapping, this.#samples);
     const fields = fieldsOf(requests);
     const [index, lastTerm] = [names.lastIndex, names.lastTerm].map((one) =>
       fieldNamed(fields, one),
     );
-    if (index === undefined || lastTerm === undefined) return {};
+    if (index && lastTerm) return this.#endOfLog(requests, index, lastTerm, this.#omit);
+    const others = numbersIn(requests, mapping);
+    const fitting = (index ? [index] : others).flatMap((one) =>
+      (lastTerm ? [lastTerm] : others)
+        .filter((other) => other !== one)
+        .map((other) => this.#endOfLog(requests, one, other, () => undefined, true))
+        .filter(({ lastIndex }) => lastIndex),
+    );
+    return sole(fitting) ?? {};
+  }
+
+  /** A winner's log ended just before the first entry of its term. */
+  #endOfLog(
+    requests: readonly Matched[],
+    index: string,
+    lastTerm: string,
+    omit: NoteOmission,
+    needsEntries = false,
+  ): MessageMapping {
     // A later copy may have been composed after the election.
     const won = [...Map.groupBy(requests, (one) => leadershipOf(one)).values()].flatMap(
       ([first]) => {
@@ -73,7 +141,9 @@ export class Positions {
     );
     // An empty log may be stated as 0 in any convention, so it justifies no offset.
     const filled = won.filter(({ isEmpty }) => !isEmpty);
-    const offset = sole([...new Set((filled.length > 0 ? filled : won).map((one) => one.offset))]);
+    const offset = sole([
+      ...new Set((filled.length > 0 || needsEntries ? filled : won).map((one) => one.offset)),
+    ]);
     if (offset === 0 || (filled.length > 0 && Math.abs(offset ?? 0) === 1))
       return {
         lastIndex: offset
@@ -85,7 +155,7 @@ export class Positions {
       won.length > 0
         ? 'differ from the end of the log that the winner then sent'
         : 'could not be compared with the log of a winner';
-    this.#omit('requestVote.lastIndex', `${index} and ${lastTerm} ${cause}`);
+    omit('requestVote.lastIndex', `${index} and ${lastTerm} ${cause}`);
     return {};
   }
 
@@ -98,45 +168,64 @@ export class Positions {
       isPaired ? [names.match] : [names.match, names.end],
     );
     const isSuccess = mapping.when !== undefined || names.success.test(mapping.type ?? '');
-    if (index === undefined || !isSuccess) return {};
-    const gaps = this.#exchanges(responses).map(({ response, append, highest }) => {
-      const stated = numberIn(response.fields, index);
-      return {
-        hasEntries: append.lastIndex !== append.prevIndex,
-        own: (append.lastIndex ?? 0) - stated,
-        room: highest - stated,
-      };
-    });
-    const filled = gaps.filter(({ hasEntries }) => hasEntries);
-    const offset = [0, -1].find(
-      (one) =>
-        gaps.every(({ room }) => room >= one) &&
-        2 * filled.filter(({ own }) => own === one).length > filled.length,
+    if (!isSuccess) return {};
+    const exchanges = this.#exchanges(responses);
+    const named = index && matchIndexOf([index], exchanges);
+    // A paired response needs none, so a guess is not worth its risk.
+    const paths = named || isPaired ? [] : numbersIn(responses, mapping);
+    const sums = paths.flatMap((one, i) => paths.slice(i + 1).map((other) => [one, other]));
+    const [single, sum] = [paths.map((one) => [one]), sums].map((all) =>
+      sole(all.flatMap((one) => matchIndexOf(one, exchanges) ?? [])),
     );
-    if (offset !== undefined) return { index: shifted(index, offset) };
-    this.#omit(
-      'appended.index',
-      `${index} differs from the last index of the appends that it acknowledges`,
-    );
+    const found = named ?? single ?? sum;
+    if (found !== undefined) return { index: found };
+    if (index !== undefined)
+      this.#omit(
+        'appended.index',
+        `${index} differs from the last index of the appends that it acknowledges`,
+      );
     return {};
   }
 
-  /** The opposite of the flag for success. Its indexes are often mere hints. */
+  /** The opposite of the condition for success. Its indexes are often mere hints. */
   rejection(appended: MessageMapping): MessageMapping | undefined {
     const { when = {}, ...others } = appended;
-    const [flag, value] = Object.entries(when).find(([, one]) => isBoolean(one)) ?? [];
-    // Without its request, it would not say which append it rejects.
-    if (
-      flag === undefined ||
-      !this.#responses(appended).some(({ sample }) => sample.message.request)
-    )
-      return undefined;
+    const conditions = Object.entries(when);
+    const [flag, value] = conditions.find(([, one]) => isBoolean(one)) ?? conditions.at(-1) ?? [];
+    if (flag === undefined) return undefined;
     const { [flag]: _, ...selector } = when;
     const all = fieldsOf(this.#responses({ ...others, when: selector }));
-    return {
-      ...appended,
-      when: { ...selector, [marked(all, flag.replace(/\?$/, '')) ?? flag]: !value },
-    };
+    const opposite = isBoolean(value)
+      ? !value
+      : all.map((one) => valueIn(one, flag)).find((one) => names.conflict.test(String(one)));
+    if (opposite === undefined) return undefined;
+    const path = marked(all, flag.replace(/\?$/, '')) ?? flag;
+    const rejected = { ...appended, when: { ...selector, [path]: opposite as boolean | string } };
+    if (this.#responses(appended).some(({ sample }) => sample.message.request)) return rejected;
+    // Without its request, it must say which append it rejects.
+    const prevIndex = this.#rejectedIndex(rejected);
+    return prevIndex === undefined ? undefined : { ...rejected, prevIndex };
+  }
+
+  /** A hint may equal the previous index of a later append, but not always of an earlier one. */
+  #rejectedIndex(mapping: MessageMapping): string | undefined {
+    const rejections = this.#responses(mapping).flatMap((one) => {
+      const { from, to } = one.sample.message;
+      const earlier = (this.#appends.get(leadershipOf(one, to)) ?? []).filter(
+        ({ sample }) => sample.message.to === from && sample.order < one.sample.order,
+      );
+      const indexes = new Set(earlier.map(({ content }) => content.prevIndex));
+      return indexes.size > 0 ? { fields: one.sample.fields, indexes } : [];
+    });
+    const all = rejections.map(({ fields }) => fields);
+    const fits = (path: string): boolean =>
+      rejections.every(({ fields, indexes }) => indexes.has(numberIn(fields, path))) &&
+      // Only the first appends of a leader tell the two apart.
+      rejections.some(({ fields, indexes }) => indexes.size === 1 && numberIn(fields, path) > 0);
+    return marked(
+      all,
+      sole(pathsIn(all, isNumeric).filter((path) => path !== mapping.term && fits(path))),
+    );
   }
 
   /** A snapshot ends at an entry of the leader's log. */
@@ -176,9 +265,7 @@ export class Positions {
   }
 
   /** Each response with its append, or else with the latest on its link. */
-  #exchanges(
-    responses: readonly Matched[],
-  ): { response: Sample; append: Content; highest: number }[] {
+  #exchanges(responses: readonly Matched[]): Exchange[] {
     const appends = [...this.#appends.values()].flat();
     const contents = new Map<unknown, Content>(
       appends.map(({ sample, content }) => [sample, content]),

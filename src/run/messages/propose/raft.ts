@@ -3,6 +3,7 @@
 import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
 import { respondsTo, usualFlagIn } from './behaviour.ts';
 import type { NoteOmission } from './matches.ts';
+import { preVoteName, realRequestIn, realVoteIn } from './pre-votes.ts';
 import { logIn, prevIndexName } from './raft-log.ts';
 import { Positions } from './raft-positions.ts';
 import {
@@ -27,7 +28,6 @@ const names = {
     /^(t|tm|trm|gen|generation)$/,
   ],
   candidate: [/^candidate(id)?$/],
-  preVote: /pre(vote|elect)|^(is)?pre$|dryrun/,
 };
 
 /** Under an abbreviated name, a larger number is probably a time. */
@@ -46,11 +46,6 @@ function termIn({ fields, selector }: MessageType): MessageMapping['term'] {
   return fields.some((one) => one.has(owner)) ? [term, owner] : term;
 }
 
-function notPreVote({ fields }: MessageType): MessageMapping['when'] {
-  const flag = fieldNamed(fields, [names.preVote], (value) => typeof value === 'boolean');
-  return flag === undefined ? undefined : { [flag]: false };
-}
-
 const isResponse = (type: MessageType): boolean =>
   responseWord.test(type.name) ||
   /grant|appended|voted|^http/.test(type.name) ||
@@ -67,6 +62,13 @@ function inTermOf(type: MessageType): (sample: Sample, node?: string) => string 
 function sendersOf(type: MessageType): Set<string> {
   const inTerm = inTermOf(type);
   return new Set(type.samples.map((one) => inTerm(one)));
+}
+
+function firstOfEachLeader(append: MessageType): Sample[] {
+  const inTerm = inTermOf(append);
+  return [...Map.groupBy(append.samples, (one) => inTerm(one)).values()].flatMap((own) =>
+    own.slice(0, 1),
+  );
 }
 
 /** The responses to candidates that went on to lead, except from their rivals. */
@@ -88,12 +90,16 @@ function precedesLeading(type: MessageType, append: MessageType): boolean {
   return append.samples.every((one) => (lastSent.get(ofAppend(one)) ?? Infinity) < one.order);
 }
 
+/** As `Success` and `Conflict` do, so that a response needs no term. */
+const namesOutcome = (type: MessageType): boolean =>
+  Object.values(consentIn(type) ?? {}).some((value) => typeof value === 'string');
+
 function responseTo(
   request: MessageType,
   types: readonly MessageType[],
   word: RegExp,
   needsTerm: boolean,
-  grantedIn: (responses: MessageType) => readonly Sample[],
+  conditionsOf: (responses: MessageType) => MessageMapping['when'] | null,
 ): MessageMapping | undefined {
   const paired = pairedWith(request, types);
   const separate = types.filter(
@@ -113,24 +119,48 @@ function responseTo(
   );
   if (following?.samples.some(({ message }) => !message.request)) separate.push(following);
   for (const type of [...paired, ...separate]) {
-    const [consent, term] = [consentIn(type) ?? usualFlagIn(type, grantedIn(type)), termIn(type)];
+    const [consent, term] = [conditionsOf(type), termIn(type)];
+    if (consent === null) continue;
     const isSeparate = type.selector.type !== undefined;
     // A response without a term may only acknowledge the delivery.
     if (
       term === undefined &&
-      (needsTerm ||
+      ((needsTerm && !namesOutcome(type)) ||
         !paired.includes(type) ||
         separate.some((one) => one.name !== type.name && termIn(one)))
     )
       continue;
     if (consent === undefined && !needsTerm && !/grant/.test(type.name)) continue;
     return {
-      ...selected(type, consent && { ...consent, ...notPreVote(type) }),
+      ...selected(type, consent),
       ...(isSeparate && { group: groupIn(type) }),
       ...((isSeparate || needsTerm) && { term }),
     };
   }
   return undefined;
+}
+
+function electionMappings(
+  campaign: MessageType,
+  append: MessageType | undefined,
+  types: readonly MessageType[],
+  omit: NoteOmission,
+): MessageMappings {
+  const real = realRequestIn(campaign, append ? firstOfEachLeader(append) : []);
+  const conditionsOf = (votes: MessageType): MessageMapping['when'] | null => {
+    const isReal = realVoteIn(votes, campaign, real);
+    if (isReal === null) {
+      omit('vote', `${votes.name} also responds to pre-votes, and no field tells which`);
+      return null;
+    }
+    const granted = append ? votesForWinners(votes, campaign, append) : [];
+    const consent = consentIn(votes) ?? usualFlagIn(votes, granted, isReal);
+    return consent && { ...consent, ...isReal };
+  };
+  return {
+    requestVote: { ...selected(campaign, real), group: groupIn(campaign), term: termIn(campaign) },
+    vote: responseTo(campaign, types, /vote|grant/, false, conditionsOf),
+  };
 }
 
 /** By their numbers in etcd's raft.proto, which raft-rs shares. */
@@ -169,6 +199,8 @@ function withPositions(
   if (append?.entries === undefined) return mappings;
   const positions = new Positions(types, append, omit);
   const snapshot = types.find((one) => /snap/.test(one.name) && termIn(one) && !isResponse(one));
+  if (snapshot === undefined)
+    omit('installSnapshot', 'this run had no snapshot; add it if the system sends any');
   return {
     ...mappings,
     requestVote: requestVote && { ...requestVote, ...positions.ofCandidate(requestVote) },
@@ -185,7 +217,7 @@ function withPositions(
 }
 
 export function raftMappings(all: readonly MessageType[], omit: NoteOmission): MessageMappings {
-  const types = all.map(withEtcdName).filter(({ name }) => !names.preVote.test(name));
+  const types = all.map(withEtcdName).filter(({ name }) => !preVoteName.test(name));
   const requests = types.filter((one) => termIn(one) !== undefined && !isResponse(one));
   const has = ({ fields }: MessageType, patterns: readonly RegExp[]): boolean =>
     fieldNamed(fields, patterns, Boolean) !== undefined;
@@ -209,16 +241,7 @@ export function raftMappings(all: readonly MessageType[], omit: NoteOmission): M
     precedesLeading(one, append.type);
   const campaign = named ?? sole(requests.filter(isCampaign));
   const mappings = {
-    ...(campaign && {
-      requestVote: {
-        ...selected(campaign, notPreVote(campaign)),
-        group: groupIn(campaign),
-        term: termIn(campaign),
-      },
-      vote: responseTo(campaign, types, /vote|grant/, false, (votes) =>
-        append ? votesForWinners(votes, campaign, append.type) : [],
-      ),
-    }),
+    ...(campaign && electionMappings(campaign, append?.type, types, omit)),
     ...(append && {
       appendEntries: appends.length > 1 ? appends.map(({ mapping }) => mapping) : append.mapping,
       appended: responseTo(
@@ -226,7 +249,7 @@ export function raftMappings(all: readonly MessageType[], omit: NoteOmission): M
         types,
         /app(end|resp)|replicat|logresp/,
         true,
-        ({ samples }) => samples,
+        (type) => consentIn(type) ?? usualFlagIn(type, type.samples),
       ),
     }),
   };

@@ -12,6 +12,9 @@ export interface Sample extends Receipt {
   readonly fields: Fields;
   /** Of sending. */
   readonly order: number;
+  readonly isLost?: boolean;
+  /** Requests and responses have their ID in one field, so only a type tells them apart. */
+  readonly needsType?: boolean;
 }
 
 export interface MessageType {
@@ -158,7 +161,9 @@ export function pairedWith(requests: MessageType, types: readonly MessageType[])
       protocolWord.test(normalized(selector.type ?? '')) && !selector.type?.endsWith(' reply');
     const isTagged = Object.values(selector.when ?? {}).some((value) => value !== '*');
     const isUseful = own.length > 0 && !refusalWord.test(name) && !/^http[^2]/.test(name);
-    return isUseful ? typeOf(name, isNamed || isTagged ? selector : {}, own) : [];
+    return isUseful
+      ? typeOf(name, isNamed || isTagged || own[0]?.needsType ? selector : {}, own)
+      : [];
   });
 }
 

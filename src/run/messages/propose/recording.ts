@@ -1,0 +1,65 @@
+/** The decoded messages of a run, which can be read again with any mapping. */
+
+import type { CapturedWrite } from '../../../sim/runtime/net/capture.ts';
+import type { Receipt, SentMessage } from '../../../system-kind/messages/message.ts';
+import type { MessageReader } from '../../../system-kind/messages/reader.ts';
+import { LiveDecoder, type LiveFormat } from '../live.ts';
+
+export type Write = Pick<CapturedWrite, 'from' | 'to' | 'bytes'> & Partial<CapturedWrite>;
+
+export interface Recorded extends Receipt {
+  /** Its `request` is also one of these. */
+  readonly message: SentMessage;
+  /** Undefined if it was lost. Otherwise it counts as arriving at once. */
+  arrival: Parameters<Receipt['arrive']>[0] | undefined;
+}
+
+export interface Recording {
+  readonly messages: readonly Recorded[];
+  /** Each continues "some traffic is". */
+  readonly undecoded: readonly string[];
+}
+
+const writesMax = 30_000;
+
+export function recordingOf(writes: readonly Write[], format: LiveFormat): Recording {
+  const messages: Recorded[] = [];
+  const decoder = new LiveDecoder(format, (message) => {
+    const one: Recorded = {
+      message,
+      arrival: undefined,
+      arrive(when) {
+        one.arrival ??= when;
+      },
+    };
+    messages.push(one);
+    return one;
+  });
+  const diallers = new Map(
+    writes.map(({ connection }) => [connection, connection === undefined ? undefined : {}]),
+  );
+  for (const write of writes.slice(0, writesMax)) {
+    const { bytes, connection, isResponse, deliveredBytes } = write;
+    const arrive = decoder.onWrite(write, bytes, diallers.get(connection), isResponse);
+    if (deliveredBytes !== 0) arrive?.();
+  }
+  return { messages, undecoded: decoder.undecoded() };
+}
+
+/** `edited` may change a message's fields, lose it, or omit it. */
+export function replay(
+  messages: Iterable<Recorded>,
+  reader: MessageReader,
+  edited: (one: Recorded) => { fields?: unknown; isLost?: true } | undefined = () => ({}),
+): void {
+  const receipts = new Map<Receipt | undefined, Receipt>();
+  for (const one of messages) {
+    const edit = edited(one);
+    if (edit === undefined) continue;
+    const { message, arrival } = one;
+    const { fields = message.fields, isLost } = edit;
+    const receipt = reader.read({ ...message, fields, request: receipts.get(message.request) });
+    receipts.set(one, receipt);
+    if (arrival && !isLost) receipt.arrive(arrival);
+  }
+}

@@ -1,0 +1,278 @@
+/** The proposal finds fields by what they do, and proves each rule on an edited copy of the run. */
+
+import assert from 'node:assert/strict';
+import { parse } from 'yaml';
+import { proposalChecks } from '#src/run/doctor/message-check';
+import { withProposal } from '#src/run/doctor/save-mapping';
+import { proposalFor } from '#src/run/messages/propose/propose';
+import { eventProblems } from '#src/system-kind/events/schema';
+
+type Sent = readonly [from: string, to: string, body: object];
+
+/** As `--save-mapping` would save it. */
+function propose(messages: readonly Sent[]) {
+  const writes = messages.map(([from, to, body]) => ({
+    from,
+    to,
+    bytes: Buffer.from(JSON.stringify(body)),
+  }));
+  const [check] = proposalChecks(proposalFor(writes, {}));
+  const { events } = parse(withProposal('name: a\n', check.proposal));
+  assert.deepEqual(eventProblems(events), []);
+  const text = check.details.join('\n');
+  assert.doesNotMatch(text, /would already fail/);
+  return { ...events, ...events.messages, headline: check.name, text };
+}
+
+/** How a design spells each message. `id` counts the requests of their sender. */
+const plain = {
+  ask: ({ term, last, lastTerm }): object => ({
+    type: 'RequestVote',
+    term,
+    lastIndex: last,
+    lastTerm,
+  }),
+  vote: ({ term }): object => ({ type: 'Vote', term, granted: true }),
+  append: ({ term, prev, prevTerm, entries, commit }): object => ({
+    type: 'Append',
+    term,
+    prevIndex: prev,
+    prevTerm,
+    commit,
+    entries: entries.map((one) => ({ term: one.term, command: `c${one.index}` })),
+  }),
+  appended: ({ term, ok, prev, entries }): object => ({
+    type: 'Appended',
+    term,
+    success: ok,
+    index: ok ? prev + entries.length : 0,
+  }),
+};
+
+/** Each of n1, n2 and n3 leads a term of four entries, while the node before it is away. */
+function raft(spelling = {}, { terms = 3, hasPreVotes = false } = {}): Sent[] {
+  const spell = { ...plain, ...spelling };
+  const [sent, log]: [Sent[], { index: number; term: number }[]] = [[], []];
+  const [ids, lengths] = [
+    { n1: 0, n2: 0, n3: 0 },
+    { n1: 0, n2: 0, n3: 0 },
+  ];
+  const call = (from, to, request, response, facts) => {
+    const all = { ...facts, id: ++ids[from] };
+    sent.push([from, to, request(all)], [to, from, response(all)]);
+  };
+  for (let term = 1; term <= terms; term += 1) {
+    const [leader, next, away] = [0, 1, 2].map((i) => `n${1 + ((term - 1 + i) % 3)}`);
+    const end = { term, last: log.length, lastTerm: term - 1 };
+    for (const isPre of hasPreVotes ? [true, false] : [false])
+      for (const voter of [next, away])
+        call(leader, voter, spell.ask, spell.vote, { ...end, isPre });
+    const append = (to, prev) => {
+      const ok = prev <= lengths[to];
+      const facts = {
+        term,
+        prev,
+        prevTerm: log[prev - 1]?.term ?? 0,
+        entries: log.slice(prev),
+        ok,
+      };
+      call(leader, to, spell.append, spell.appended, {
+        ...facts,
+        commit: Math.max(0, log.length - 1),
+      });
+      if (ok) lengths[to] = log.length;
+      else append(to, lengths[to]);
+    };
+    for (let i = 0; i < 4; i += 1) {
+      lengths[leader] = log.push({ index: log.length + 1, term });
+      for (const to of i < 2 ? [next, away] : [next]) append(to, log.length - 1);
+    }
+  }
+  return sent;
+}
+
+const allRules =
+  /election-quorum, up-to-date-vote, candidate-log, (contiguous-entries, )?acknowledged-match, acknowledged-durable, commit-quorum, commit-own-term$/;
+
+describe('a mapping that is inferred from behaviour', () => {
+  const withIds = (request: string, response: string, more = {}) => ({
+    ask: (facts) => ({ ...plain.ask(facts), [request]: facts.id, ...Object(more).ask?.(facts) }),
+    vote: (facts) => ({ ...plain.vote(facts), [response]: facts.id }),
+    append: (facts) => ({ ...plain.append(facts), [request]: facts.id }),
+    appended: ({ term, ok, id }) => ({ type: 'Appended', term, success: ok, [response]: id }),
+  });
+
+  for (const [request, response] of [
+    ['tag', 'tag'],
+    ['nonce', 'echo'],
+  ]) {
+    it(`pairs responses by ${request} and ${response}`, () => {
+      const { pairing, rejected, headline } = propose(raft(withIds(request, response)));
+      assert.deepEqual([pairing, rejected.when], [{ request, response }, { success: false }]);
+      assert.match(headline, allRules);
+    });
+  }
+
+  it('needs no declaration for the IDs of the labrpc wrapper, and takes no index for an ID', () => {
+    const { pairing, headline } = propose(raft(withIds('call', 're')));
+    assert.deepEqual([pairing, propose(raft()).pairing], [undefined, undefined]);
+    assert.match(headline, allRules);
+  });
+
+  it('excludes pre-votes by a flag of any name and polarity', () => {
+    const of = (ask, vote = (_facts) => ({})) => {
+      const spelling = {
+        ask: (facts) => ({ ...plain.ask(facts), ...ask(facts) }),
+        vote: (facts) => ({ ...plain.vote(facts), ...vote(facts) }),
+      };
+      return propose(raft(spelling, { hasPreVotes: true }));
+    };
+    const binding = ({ isPre }) => ({ binding: !isPre });
+    assert.deepEqual(of(binding, binding).vote.when, { granted: true, binding: true });
+    const unmarked = of(({ isPre }) => (isPre ? { trial: true } : {}));
+    assert.deepEqual([unmarked.requestVote.when, unmarked.vote], [{ 'trial?': false }, undefined]);
+    assert.match(unmarked.text, /^omitted vote: .*pre-votes/m);
+    const ask = ({ isPre }) => ({ is_test: isPre });
+    const paired = propose(raft(withIds('id', 'id', { ask }), { hasPreVotes: true }));
+    assert.deepEqual(paired.requestVote.when, { is_test: false });
+    assert.match(paired.headline, allRules);
+  });
+
+  it('finds a match index that is a sum, and the index of a rejected append', () => {
+    const { appended, rejected, headline } = propose(
+      raft({
+        appended: ({ term, ok, prev, entries }) => ({
+          type: 'Appended',
+          term,
+          success: ok,
+          a: prev,
+          b: entries.length,
+        }),
+      }),
+    );
+    assert.deepEqual([appended.index, rejected.prevIndex], ['a + b', 'a']);
+    assert.match(headline, allRules);
+  });
+
+  it("reads openraft's log IDs, and its responses without a term", () => {
+    const idOf = (index, term) => (index > 0 ? { leader_id: term, index: index - 1 } : null);
+    const { requestVote, appendEntries, appended, rejected, headline } = propose(
+      raft({
+        ask: ({ term, last, lastTerm, id }) => ({
+          type: 'Vote',
+          msg_id: id,
+          request: { vote: { leader_id: { term } }, last_log_id: idOf(last, lastTerm) },
+        }),
+        vote: ({ id }) => ({ type: 'Response', in_reply_to: id, response: { vote_granted: true } }),
+        append: ({ term, prev, prevTerm, entries, commit, id }) => ({
+          type: 'Append',
+          msg_id: id,
+          request: {
+            vote: { leader_id: { term } },
+            prev_log_id: idOf(prev, prevTerm),
+            leader_commit: idOf(commit, term),
+            entries: entries.map((one) => ({
+              log_id: idOf(one.index, one.term),
+              payload: `c${one.index}`,
+            })),
+          },
+        }),
+        appended: ({ ok, id }) => ({
+          type: 'Response',
+          in_reply_to: id,
+          response: ok ? 'Success' : 'Conflict',
+        }),
+      }),
+    );
+    assert.deepEqual(
+      [requestVote.lastTerm, appendEntries.prevTerm, appendEntries.entryTerm],
+      ['request.last_log_id.leader_id?', 'request.prev_log_id.leader_id?', 'log_id.leader_id'],
+    );
+    assert.deepEqual(
+      [appended, rejected],
+      [{ when: { response: 'Success' } }, { when: { response: 'Conflict' } }],
+    );
+    assert.match(headline, allRules);
+  });
+
+  it('lists forwarded client requests as stateless, but nothing that has a position', () => {
+    const { stateless } = propose([
+      ...raft(),
+      ['n1', 'n2', { type: 'Relay', op: { key: 'k' } }],
+      ['n1', 'n2', { type: 'Transfer', index: 3, data: { key: 'k' } }],
+    ]);
+    assert.deepEqual(stateless, ['Relay']);
+  });
+});
+
+describe('a proposal', () => {
+  it('calls a rule checkable only if it fires on an edited copy of the run', () => {
+    const { headline, text } = propose(raft({}, { terms: 1 }));
+    assert.match(headline, /election-quorum, acknowledged-match, commit-quorum$/);
+    assert.match(text, /not shown to catch a violation: commit-own-term; .* a second leader/);
+  });
+
+  it('names the unmapped type that would excuse every violation', () => {
+    const chatty = raft().flatMap((one): Sent[] => [one, [one[0], one[1], { type: 'Ping' }]]);
+    const { headline, text } = propose(chatty);
+    assert.doesNotMatch(headline, /election-quorum/);
+    assert.match(text, /violation: election-quorum; unmapped-message: .*\(Ping\)/);
+  });
+
+  it('names what an acknowledgement without a request or an index lacks', () => {
+    const appended = ({ term, ok }) => ({ type: 'Appended', term, success: ok });
+    const { headline, text } = propose(raft({ appended }));
+    assert.doesNotMatch(headline, /acknowledged|up-to-date/);
+    assert.match(text, /^unchecked, since no `appended` had an index.*: up-to-date-vote, /m);
+  });
+});
+
+describe('a mapping of Multi-Paxos', () => {
+  /** Two leaders propose four slots each. The second repeats the last slot of the first. */
+  function paxos(names: readonly (string | number)[], more = {}): Sent[] {
+    return [1, 2].flatMap((ballot) => {
+      const [leader, first] = [`n${ballot}`, 3 * ballot - 2];
+      const peers = ['n1', 'n2', 'n3'].filter((one) => one !== leader);
+      const phase = (at: number, request: object, response?: object) => [
+        ...peers.map((to): Sent => [leader, to, { type: names[at], ...more, ballot, ...request }]),
+        ...peers.flatMap((from): Sent[] =>
+          response ? [[from, leader, { type: names[at + 1], ...more, ballot, ...response }]] : [],
+        ),
+      ];
+      const accepted = ballot > 1 ? [{ slot: first, ballot: 1, value: `v${first}` }] : [];
+      return [
+        ...phase(0, { slot: first }, { slot: first, accepted }),
+        ...[0, 1, 2, 3].flatMap((i) => {
+          const proposal = { slot: first + i, value: `v${first + i}` };
+          return [...phase(2, proposal, { slot: first + i }), ...(i < 3 ? phase(4, proposal) : [])];
+        }),
+      ];
+    });
+  }
+  const paxosRules = /complete-promise, proposal-quorum, highest-value, decision-quorum$/;
+
+  it('has a prepare for all slots, if later slots have none of their own', () => {
+    const { prepare, promise, headline } = propose(
+      paxos(['Prepare', 'Promise', 'Accept', 'Accepted', 'Decide']),
+    );
+    assert.deepEqual(
+      [prepare.slot, promise.slot, promise.entries],
+      [undefined, undefined, 'accepted'],
+    );
+    assert.match(headline, paxosRules);
+  });
+
+  for (const names of [
+    [4, 2, 0, 3, 1],
+    ['Ask', 'Tell', 'Store', 'Stored', 'Done'],
+  ]) {
+    it(`finds the phases of one structure with the types ${names.join()}`, () => {
+      const found = propose(paxos(names, { value: null, slot: 0 }));
+      const types = ['prepare', 'promise', 'accept', 'accepted', 'decide'].map(
+        (kind) => found[kind].when?.type ?? found[kind].type,
+      );
+      assert.deepEqual(types, names);
+      assert.match(found.headline, paxosRules);
+    });
+  }
+});
