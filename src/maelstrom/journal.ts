@@ -11,7 +11,7 @@ export const maxJournaled = 5000;
 /** Limits on what a node can make the journal remember. */
 const maxBodyLength = 500;
 const maxResponseFields = 100;
-const maxSampleLength = 500_000;
+const maxSampleLength = 2_000_000;
 
 export interface JournalEntry {
   /** The process that wrote the message, which differs from `src` when it forwards one. */

@@ -195,6 +195,16 @@ describe('a mapping that is inferred from behaviour', () => {
     assert.match(headline, allRules);
   });
 
+  it('takes the term of the request for a success that sets none', () => {
+    const appended = ({ ok, id }) => ({ type: 'Appended', term: 0, success: ok, re: id });
+    assert.match(propose(raft({ ...withIds('call', 're'), appended })).headline, allRules);
+  });
+
+  it('has a snapshot that names its leader', () => {
+    const snapshot = { type: 'Snapshot', term: 3, leaderId: 3, lastIndex: 9, lastTerm: 3 };
+    assert.equal(propose([...raft(), ['n3', 'n2', snapshot]]).installSnapshot.type, 'Snapshot');
+  });
+
   it('lists forwarded client requests as stateless, but nothing that has a position', () => {
     const { stateless } = propose([
       ...raft(),
@@ -260,6 +270,18 @@ describe('a mapping of Multi-Paxos', () => {
       [undefined, undefined, 'accepted'],
     );
     assert.match(headline, paxosRules);
+  });
+
+  it('finds a misspelt phase whose responses have only a status', () => {
+    const found = propose(
+      [1, 2, 3].flatMap((seq) =>
+        ['Prepare', 'Accpet'].flatMap((type, i): Sent[] => [
+          ['n1', 'n2', { type, msg_id: 2 * seq + i, seq, n: 1, ...(i > 0 && { value: 'v' }) }],
+          ['n2', 'n1', { type: `${type}Reply`, in_reply_to: 2 * seq + i, reply: 1 }],
+        ]),
+      ),
+    );
+    assert.deepEqual([found.accept.type, found.accepted.when], ['Accpet', { reply: 1 }]);
   });
 
   for (const names of [

@@ -125,6 +125,8 @@ describe('proposed positions in a log', () => {
       ).promise;
     assert.equal(of((n) => ({ acceptedN: n - 1 })).acceptedBallot, 'acceptedN');
     assert.equal(of((n) => ({ acceptedN: n })).acceptedBallot, undefined);
+    const nested = of((n) => ({ seen: n, acceptedProposal: { number: n - 1, value: 'x' } }));
+    assert.equal(nested.acceptedBallot, 'acceptedProposal.number');
     assert.deepEqual(
       of((n) => ({ log: n > 1 ? [{ slot: 1, ballot: 1 }] : [] }), {}),
       { when: { ok: true }, entries: 'log', entryIndex: 'slot', entryBallot: 'ballot' },

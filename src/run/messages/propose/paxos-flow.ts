@@ -1,41 +1,50 @@
 /** Names the messages of Paxos by their order, where types are numbers or have other names. */
 
 import { scalarText } from '../../../system-kind/messages/values.ts';
-import { ballotIn } from './paxos.ts';
+import { ballotIn } from './paxos-fields.ts';
 import { commandIn, type MessageType, type Sample, valueIn } from './samples.ts';
 
-const most = 0.9;
+/** By message. A paired response has that of its request. */
+type Ballots = ReadonlyMap<unknown, string>;
 
-/** The share of `later` that follows a message of `earlier` with the same ballot. */
-function shareAfter(
-  earlier: MessageType,
-  later: MessageType,
-  keysOf: (message: Sample['message']) => readonly [earlier: string, later: string],
-): number {
-  const ballotOf = (type: MessageType) => {
-    const paths = [ballotIn(type)].flat();
-    return ({ fields }: Sample): string =>
-      paths.map((path) => scalarText(valueIn(fields, path))).join();
-  };
-  const [ofEarlier, ofLater] = [ballotOf(earlier), ballotOf(later)];
-  const firstSent = new Map(
-    earlier.samples
-      .toReversed()
-      .map((one) => [`${keysOf(one.message)[0]} ${ofEarlier(one)}`, one.order]),
-  );
-  const following = later.samples.filter(
-    (one) => (firstSent.get(`${keysOf(one.message)[1]} ${ofLater(one)}`) ?? Infinity) < one.order,
-  );
-  return following.length / later.samples.length;
+function ballotsOf(types: readonly MessageType[]): Ballots {
+  const ballots = new Map<unknown, string>();
+  for (const type of types) {
+    const paths = [ballotIn(type) ?? []].flat();
+    if (paths.length === 0 || /term/i.test(paths.join())) continue;
+    for (const one of type.samples)
+      ballots.set(one, paths.map((path) => scalarText(valueIn(one.fields, path))).join());
+  }
+  for (const one of types.flatMap(({ samples }) => samples)) {
+    const inherited = ballots.get(one.message.request);
+    if (inherited !== undefined) ballots.set(one, inherited);
+  }
+  return ballots;
 }
 
-/** Each goes back on the link of a request. */
-const responds = (request: MessageType, response: MessageType): boolean =>
-  shareAfter(request, response, ({ from, to }) => [`${from} ${to}`, `${to} ${from}`]) > most;
+type Route = (message: Sample['message']) => readonly [earlier: string, later: string];
 
-/** Each is sent by a node that was sent such a response. */
-const continues = (response: MessageType, request: MessageType): boolean =>
-  shareAfter(response, request, ({ from, to }) => [to, from]) > most;
+/** A response goes back on the link of its request. */
+const responds: Route = ({ from, to }) => [`${from} ${to}`, `${to} ${from}`];
+
+/** The next phase begins at the node that got the responses. */
+const continues: Route = ({ from, to }) => [to, from];
+
+/** Whether nearly all of `later` follow a message of `earlier` with the same ballot. */
+function follows(
+  earlier: MessageType,
+  later: MessageType,
+  route: Route,
+  ballots: Ballots,
+): boolean {
+  const keyOf = (one: Sample, side: 0 | 1): string =>
+    `${route(one.message)[side]} ${ballots.get(one)}`;
+  const firstSent = new Map(earlier.samples.toReversed().map((one) => [keyOf(one, 0), one.order]));
+  const following = later.samples.filter(
+    (one) => (firstSent.get(keyOf(one, 1)) ?? Infinity) < one.order,
+  );
+  return following.length > 0.9 * later.samples.length;
+}
 
 function carriesValues({ fields }: MessageType): boolean {
   const paths = [commandIn(fields) ?? []].flat();
@@ -46,22 +55,33 @@ function carriesValues({ fields }: MessageType): boolean {
 
 /** The types must be in the order of their first messages. */
 export function withPaxosNames(all: readonly MessageType[]): MessageType[] {
-  const types = all.filter((one) => ballotIn(one) && !/term/i.test(String(ballotIn(one))));
+  const ballots = ballotsOf(all);
+  const types = all.filter(({ samples }) => samples.some((one) => ballots.has(one)));
   /** The first later type that fits. A refusal appears only after the first contention. */
-  const next = (
-    previous: MessageType | undefined,
-    fits: (previous: MessageType, one: MessageType) => boolean,
-  ) => previous && types.slice(types.indexOf(previous) + 1).find((one) => fits(previous, one));
-  const proposes = (response: MessageType, one: MessageType): boolean =>
-    continues(response, one) && carriesValues(one);
+  const next = (previous: MessageType | undefined, route: Route): MessageType | undefined =>
+    previous &&
+    types
+      .slice(types.indexOf(previous) + 1)
+      .find(
+        (one) =>
+          follows(previous, one, route, ballots) && (route === responds || carriesValues(one)),
+      );
   for (const prepare of types) {
     const promise = next(prepare, responds);
-    const accept = next(promise, proposes);
+    const accept = next(promise, continues);
     const accepted = next(accept, responds);
     if (accepted === undefined) continue;
-    const decide = next(accepted, proposes);
-    const roles = Object.entries({ prepare, promise, accept, accepted, decide });
-    return all.map((one) => ({ ...one, name: roles.find(([, type]) => type === one)?.[0] ?? '' }));
+    const roles = Object.entries({
+      prepare,
+      promise,
+      accept,
+      accepted,
+      decide: next(accepted, continues),
+    });
+    return all.map((one) => ({
+      ...one,
+      name: roles.find(([, type]) => type === one)?.[0] ?? one.name,
+    }));
   }
   return [];
 }

@@ -4,17 +4,14 @@ import type { MessageMapping, MessageMappings } from '../../../system-kind/messa
 import { integerOf, scalarText } from '../../../system-kind/messages/values.ts';
 import { usualFlagIn } from './behaviour.ts';
 import { matchesOf, type NoteOmission } from './matches.ts';
+import { ballotIn, names, overlaps } from './paxos-fields.ts';
+import { checkedReports } from './paxos-reports.ts';
 import {
   commandIn,
   consentIn,
-  entriesIn,
-  type Fields,
   fieldNamed,
   groupIn,
-  isList,
-  isNumeric,
   isScalar,
-  isStructure,
   type MessageType,
   normalized,
   pairedWith,
@@ -25,57 +22,6 @@ import {
   usualStatusIn,
   valueIn,
 } from './samples.ts';
-
-type Paths = MessageMapping['ballot'];
-
-const names = {
-  ballot: [
-    /^(ballot|bal|b)(number|num|no|id)?$/,
-    /^(proposal|propose|prop|p)(number|num|no|id|n)$/,
-    /^(n|round|c?rnd|view|epoch|term|proposal)(number|num|no|id)?$/,
-    /^promised?(ballot|id|n)?$/,
-    /^(number|num)$/,
-  ],
-  acceptedBallot: [
-    /^(last|highest|max|prev|previous|prior)?(accept(ed)?|acc|voted?)(ballot|bal|b|n|proposal|prop|round|rnd|seq|number|num|id)(number|num|no|id)?$/,
-    /^(na|naccept(ed)?|[av](bal|ballot|rnd|round)|maxvbal)$/,
-  ],
-  reports: [/accepted|^(pvalues|entries|log|votes|slots|instances)$/],
-  slot: [
-    /^(log)?(slot|instance|inst|index|idx|position|pos)(number|num|no|id|index|idx)?$/,
-    /^(log|entry)(id|number|num|no)$/,
-    /^(seq|sequence|ver|version|round|depth|decree)(number|num|no|id)?$/,
-  ],
-  round:
-    /^(n|num|number|round|rnd|seq|sequence|counter|count|ballot|proposal|epoch|term|time|timestamp)(number|num|no|id)?$/,
-  owner: /^(p|node|proposer|server|leader|replica|process|peer|u)?(id)?$/,
-  prepare: /prepare|(p|phase)1a?$/,
-  promise: /promise|prepared|(p|phase)1b/,
-  accept: /accept(?!or)|(p|phase)2a?$/,
-  accepted: /accepted|(p|phase)2b/,
-  decide: /deci(de|sion)|commit|chosen|learn(?!er)|success/,
-};
-
-/** A structure gives its round, and then its owner. */
-export function ballotIn({ fields }: Pick<MessageType, 'fields'>, patterns = names.ballot): Paths {
-  const fits = (value: unknown): boolean =>
-    isStructure(value) || [value].flat().some((one) => /\d/.test(scalarText(one) ?? ''));
-  const path = fieldNamed(fields, patterns, fits);
-  const value = fields.map((one) => valueIn(one, path)).find(isStructure);
-  if (path === undefined || value === undefined) return path;
-  const parts = Object.entries(value as object).filter(([, one]) => isScalar(one));
-  const round = parts.find(([name, one]) => isNumeric(one) && names.round.test(normalized(name)));
-  const owner = parts.find(
-    (part) => part !== round && (parts.length === 2 || names.owner.test(normalized(part[0]))),
-  );
-  return (
-    round &&
-    [round, ...(owner ? [owner] : [])].map(([name]) => `${path.replace(/\?$/, '')}.${name}`)
-  );
-}
-
-const overlaps = (path: string, taken: Paths): boolean =>
-  [taken ?? []].flat().some((one) => `${one.replace(/\?$/, '')}.`.startsWith(`${path}.`));
 
 /** How the messages tell instances of Paxos apart. */
 interface Instances {
@@ -192,59 +138,6 @@ function isOpenEnded(
   );
   const reportsOne = types.some(({ fields }) => fieldNamed(fields, names.acceptedBallot, isScalar));
   return 2 * unprepared.length > proposed.length && !reportsOne;
-}
-
-/** Where a promise reports its sender's acceptances. */
-function reportsIn(fields: readonly Fields[], ballot: Paths): MessageMapping {
-  const entries = fieldNamed(fields, names.reports, isList);
-  const items = fields.flatMap((one) => entriesIn(one, entries));
-  const entryBallot = ballotIn({ fields: items }, [...names.acceptedBallot, ...names.ballot]);
-  const entryIndex = fieldNamed(
-    items,
-    names.slot,
-    (value, path) => isScalar(value) && !overlaps(path, entryBallot),
-  );
-  if (entryBallot && entryIndex) return { entries, entryIndex, entryBallot };
-  // In a calm run it may always be null, so it is taken to have the parts of the prepare's ballot.
-  const path = fieldNamed(fields, names.acceptedBallot, (value) => typeof value !== 'boolean');
-  if (path === undefined || !Array.isArray(ballot)) return { acceptedBallot: path };
-  return {
-    acceptedBallot: ballot.map((part) => path.replace(/(\?)?$/, `.${part.split('.').at(-1)}$1`)),
-  };
-}
-
-/** A reported ballot is that of an earlier accept request. Zero and below stand for none. */
-function checkedReports(
-  { prepare, promise, accept }: Readonly<Record<'prepare' | 'promise' | 'accept', MessageMapping>>,
-  types: readonly MessageType[],
-  omit: NoteOmission,
-): MessageMapping {
-  const samples = types.flatMap((one) => one.samples);
-  const prepares = matchesOf('prepare', prepare, samples);
-  const promises = (more = {}) => matchesOf('promise', { ...promise, ...more }, samples, prepares);
-  const reports = reportsIn(
-    promises().map(({ sample }) => sample.fields),
-    prepare.ballot,
-  );
-  const firstSent = new Map(
-    matchesOf('accept', accept, samples)
-      .toReversed()
-      .map(({ sample, content }) => [content.ballot, sample.order]),
-  );
-  const fits = promises(reports).every(({ sample, content }) =>
-    [...(content.reports?.values() ?? [])].every(
-      (ballot) =>
-        /^\(?(-|0\b|$)/.test(ballot) || (firstSent.get(ballot) ?? Infinity) < sample.order,
-    ),
-  );
-  // One ballot cannot describe the acceptances of many slots.
-  const isPerSlot = reports.entries ?? prepare.slot ?? !accept.slot;
-  if (!fits)
-    omit(
-      `promise.${reports.entries ? 'entries' : 'acceptedBallot'}`,
-      `${String(reports.entries ?? reports.acceptedBallot)} has ballots that no accept request had`,
-    );
-  return fits && isPerSlot ? reports : {};
 }
 
 export function paxosMappings(all: readonly MessageType[], omit: NoteOmission): MessageMappings {

@@ -111,7 +111,8 @@ const namesMessage = (value: unknown): boolean =>
 
 /** Where one label stands for several types: a tag, the variant of a oneof, or a telltale field. */
 function conditionOf({ message, fields }: Sample): [string, string | number] | undefined {
-  if (protocolWord.test(normalized(message.label))) return undefined;
+  const label = normalized(message.label);
+  if (protocolWord.test(label) || label.includes('snap')) return undefined;
   const tag =
     fieldNamed([fields], [tagField], isScalar) ??
     (message.request ? undefined : pathsIn([fields], namesMessage)[0]);
@@ -198,7 +199,7 @@ export function consentIn({ fields }: MessageType): MessageMapping['when'] {
 export function usualStatusIn({ fields, selector }: MessageType): MessageMapping['when'] {
   const field = fieldNamed(
     fields,
-    [/^(status|code|result|type)$/],
+    [/^(status|code|result|type|reply|response)$/],
     (value, path) => typeof value === 'number' && selector.when?.[path] === undefined,
   );
   if (field === undefined) return undefined;
