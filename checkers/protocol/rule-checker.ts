@@ -1,6 +1,6 @@
 /** Applies the rules to the messages of all groups, and records what each decided or excused. */
 
-import { type ExcuseName, excuse, sumOfExcuses } from '#packages/core/excuse';
+import { type ExcuseName, excuse, excuseTable, sumOfExcuses } from '#packages/core/excuse';
 import type { Matched, RuleTally } from '../invariants/log-event.ts';
 import type { Finding, ProtocolRule, RuleDescription, Violation } from './rule.ts';
 import { describeStep, type MessageKey, type Step } from './step.ts';
@@ -44,6 +44,9 @@ function eventOf({ rule, step, found }: Violated, nowNs: number): Matched {
 }
 
 const isViolation = (finding: Finding): finding is Violation => typeof finding === 'object';
+
+const isExcuse = (finding: Finding): finding is ExcuseName =>
+  typeof finding === 'string' && finding in excuseTable;
 
 export class RuleChecker {
   /** The violations since the caller last emptied it. */
@@ -103,7 +106,7 @@ export class RuleChecker {
       return rule.check(step, state);
     }, types);
     const { undecoded } = this.#uncertainty;
-    if (found === 'flexible-quorum' || found === 'loading-snapshot') this.#excuse(tally, found);
+    if (isExcuse(found)) this.#excuse(tally, found);
     else if (!isViolation(found)) this.#excuse(tally, 'unmapped-message', ...types);
     else if (undecoded !== undefined) this.#excuse(tally, 'undecoded-message', undecoded);
     else if (this.#violated.size < this.#violated.add(`${rule.name} ${step.from}`).size)

@@ -27,6 +27,10 @@ export const excuseTable = {
     cause: 'a follower rejected an append that it could accept, perhaps while it loaded a snapshot',
     remedy: 'map `rejected.lastIndex`',
   },
+  'unchecked-heartbeat': {
+    cause: 'a follower accepted a heartbeat although it lacked the previous entry',
+    remedy: 'check that such a heartbeat advances neither a match index nor a commit index',
+  },
   'damaged-disk': {
     cause: 'a node violated the rule after a fault had damaged its files',
     remedy: 'also hunt without such faults',

@@ -92,6 +92,15 @@ const rows: Record<string, [scenario: (isBug: boolean) => string[], string, stri
     'acknowledged-durable: loading-snapshot ()',
     'acknowledged-durable',
   ],
+  'unchecked-heartbeat': [
+    (isBug) =>
+      played(({ n1 }) => {
+        n1('n3', '11', 2)(!isBug);
+        n1('n2', '11', 2)();
+      }),
+    'acknowledged-match: unchecked-heartbeat ()',
+    'acknowledged-match',
+  ],
   'damaged-disk': [
     (isBug) => {
       const { n1, events, result } = raft();

@@ -333,11 +333,6 @@ describe('the rule acknowledged-match', () => {
     n1('n2', '1111', 3, 3)();
   });
 
-  contrast('allows a design that accepts every heartbeat', ({ n1 }, isBug) => {
-    n1('n3', '11', 2)(!isBug);
-    n1('n2', '11', 2)();
-  });
-
   it('is unchecked with a mapping that also matches rejections', () => {
     const { n1, result } = raft({ messages: { appended: { term } } });
     n1('n2', '111', 2)(false);

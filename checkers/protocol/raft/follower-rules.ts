@@ -19,13 +19,14 @@ export const acknowledgedMatch: ProtocolRule<RaftState> = {
   ],
   check(step, state) {
     const { from, to, request } = step;
-    const [leadership, index = 0] = [state.leadershipFor(step), state.acknowledgedBy(step)];
+    const [leadership, index = 0] = [state.leadershipFor(step), state.acknowledgedBy(step, true)];
     if (leadership === undefined || index <= state.initial) return undefined;
     const { log, followers, first } = leadership;
     const [received, term] = [followers.get(from)?.received, log.at(index)?.term];
     if (index <= (received?.index ?? 0)) return 'holds';
     // A follower may respond with its own commit index, which this leader need not have sent.
     if ((term || state.mayBeCommitted(index)) && state.mayHave(from, index, term)) return 'holds';
+    if (state.acknowledgedBy(step) === undefined) return 'unchecked-heartbeat';
     const unmatched = state
       .replica(from)
       .waiting.findLast((one) =>

@@ -125,11 +125,14 @@ export class RaftState {
   }
 
   /** The index up to which this response certainly claims to have the leader's log. */
-  acknowledgedBy({ isSuccess, ballot, lastIndex, request }: Step): number | undefined {
+  acknowledgedBy(
+    { isSuccess, ballot, lastIndex, request }: Step,
+    countsHeartbeats = this.#rejectsHeartbeats,
+  ): number | undefined {
     if (!isSuccess || Number(ballot) > Number(request?.ballot)) return undefined;
     if (lastIndex !== undefined || request === undefined) return lastIndex;
     const isHeartbeat = request.lastIndex === request.prevIndex;
-    return isHeartbeat && !this.#rejectsHeartbeats ? undefined : request.lastIndex;
+    return isHeartbeat && !countsHeartbeats ? undefined : request.lastIndex;
   }
 
   /** The append that was rejected or, if that is uncertain, the earliest that it can be. */

@@ -43,7 +43,9 @@ function reportsIn(fields: readonly Fields[], ballot: Paths): MessageMapping {
   };
 }
 
-/** Whether some promises report a ballot, and each is a lower one that was proposed for their slot. */
+/**
+ * Whether some promises report a ballot, and each is a lower one that was proposed for their slot.
+ */
 function reportsOwnSlot(
   promises: readonly Matched[],
   prepares: readonly Matched[],
