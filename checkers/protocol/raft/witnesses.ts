@@ -13,8 +13,11 @@ export class Witnesses {
 
   /** The entries without the values that only a witness would be sent. */
   comparable({ to }: Step, entries: readonly Entry[], log: LeaderLog): readonly Entry[] {
-    if (entries.some(({ value }) => isCommand(value))) this.#replicas.add(to);
-    if (this.#replicas.has(to)) return entries;
+    if (this.#replicas.has(to) || entries.every(({ value }) => value === undefined)) return entries;
+    if (entries.some(({ value }) => isCommand(value))) {
+      this.#replicas.add(to);
+      return entries;
+    }
     return entries.map((entry) => {
       if (entry.value === undefined) return entry;
       this.#blanks.set(log, (this.#blanks.get(log) ?? new Map()).set(entry.index, to));

@@ -105,7 +105,10 @@ describe('situations', () => {
       const limits = { seed: seedOf(subject, 'even-cluster'), runs: 1, workers: 1, out: folder };
       const result = await hunt({ ...subject, ...limits, systemOptions: { mode: 'odd-only' } });
       assert.deepEqual([result.idle, result.undecided, result.failures], [1, 0, []]);
-      assert.match(huntSummary(result).join(), /even-cluster: refused-size in seed \d+: .*refuses four nodes/);
+      assert.match(
+        huntSummary(result).join(),
+        /even-cluster: refused-size in seed \d+: .*refuses four nodes/,
+      );
     });
   });
 });
