@@ -22,6 +22,7 @@ const documented: Readonly<Record<string, string>> = {
   differences: 'compare.md',
   downtime: 'compare.md',
   trend: 'compare.md',
+  excuses: 'verdicts.md',
 };
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));

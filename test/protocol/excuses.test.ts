@@ -14,7 +14,7 @@ import { buildSpec } from '#src/run/spec/build-spec';
 import { commitOldEntry, paired, raft } from './support/scripted-raft.ts';
 
 /** Such as `['violated commit-quorum']` or `['commit-quorum: unmapped-message (Ack)']`. */
-function outcomeOf({ anomalies = [], observations }): string[] {
+function outcomeOf({ anomalies = [] as { name: string }[], observations }): string[] {
   const excuses = Object.entries(observations).flatMap(([rule, one]) =>
     excusesOf(Object(one)).map(({ name, subjects }) => `${rule}: ${name} (${subjects.join()})`),
   );

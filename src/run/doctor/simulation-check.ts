@@ -108,13 +108,9 @@ export async function checkSimulation(
   const deposing = (): Promise<SimulatedRun> => {
     const files = { folder: join(folder, 'election') };
     mkdirSync(files.folder, { recursive: true });
-    const sim = { ...request.sim, shortFinalPhase: true };
-    const failovers = failoversOf(kind, options, nodes);
-    return runInMemory(buildSpec({ ...base, nodes, sim, ...failovers }, 1), {
-      by: [],
-      files,
-      signal,
-    });
+    const sim = { ...Object(request.sim), shortFinalPhase: true };
+    const failovers = buildSpec({ ...base, nodes, sim, ...failoversOf(kind, options, nodes) }, 1);
+    return runInMemory(failovers, { by: [], files, signal });
   };
   const { isNative, supported } = await simulatedTrial(spec, signal);
   const workloads = supported?.workloads ?? declared;

@@ -6,6 +6,7 @@ import {
   type MessageMappings,
   mappedIn,
   messageKinds,
+  rolesOf,
   type TrafficSettings,
 } from '../../../system-kind/messages/mapping.ts';
 import { MessageReader } from '../../../system-kind/messages/reader.ts';
@@ -104,8 +105,8 @@ function pairedGuess(types: readonly MessageType[], samples: readonly Sample[]):
   }
   const guess = guessFor(typesOf([...copies.values()]), pairing);
   const paths = mappedIn({ messages: guess.mappings })
-    .flatMap(({ mapping: { type: _, when: __, ...roles } }) => Object.values(roles).flat())
-    .map((path) => stepsOf(String(path)).join('.'));
+    .flatMap(({ kind, mapping }) => rolesOf(kind).flatMap((role) => mapping[role] ?? []))
+    .map((path) => stepsOf(path).join('.'));
   return paths.includes(pairing.request) ? undefined : guess;
 }
 

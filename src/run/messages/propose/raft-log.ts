@@ -67,18 +67,21 @@ function termOfEntries(all: readonly Fields[], entries: string, term: string): s
   );
 }
 
-/** An entry's only text or structure. Numbers and flags may be a replica's own bookkeeping. */
+/** An entry's command, or else its only text or structure. Numbers may be mere bookkeeping. */
 function contentOf(
   items: readonly Fields[],
   taken: readonly (string | undefined)[],
-): string | undefined {
+): string | string[] | undefined {
   const isContent = (value: unknown, path: string): boolean =>
     !/\.|stat(e|us)|time|ack/i.test(path) &&
     !taken.some((one) => one?.startsWith(`${path}.`)) &&
     value !== null &&
     !isNumeric(value) &&
     !isBoolean(value);
-  return marked(items, sole(pathsIn(items, isContent)));
+  return (
+    commandIn(items, (path) => taken.includes(path)) ??
+    marked(items, sole(pathsIn(items, isContent)))
+  );
 }
 
 /** If an entry seems committed when it is first sent, the commit index counts from another base. */
@@ -191,8 +194,6 @@ export function logIn(fields: readonly Fields[], term: string, omit: NoteOmissio
     entries,
     ...(hasOwn && { entryIndex }),
     entryTerm,
-    entryValue:
-      commandIn(items, (path) => path === entryTerm || path === entryIndex) ??
-      contentOf(items, [entryTerm, entryIndex]),
+    entryValue: contentOf(items, [entryTerm, entryIndex]),
   };
 }
