@@ -53,7 +53,10 @@ export class Group {
 
   /** How many messages had been sent when the first request arrived that this may respond to. */
   requestedAfter({ kind, from, to, ballot, slot = '' }: Step): number | undefined {
-    return this.#arrivals.get(arrivalKey(requestKinds[kind], to, from, ballot) + slot);
+    const known = this.#arrivals.get(arrivalKey(requestKinds[kind], to, from, ballot) + slot);
+    if (known !== undefined || kind !== 'accepted') return known;
+    // A proposer tells the learners of its own acceptance, for which no request is seen.
+    return this.paxos.slot(slot).proposals.get(ballot)?.first.from === from ? 0 : undefined;
   }
 
   /** Checks a message against the rules, and records it. */

@@ -17,6 +17,8 @@ const multi = {
   promise: { when: { ok: true }, entries: 'votes', entryIndex: slot, entryBallot: ballot },
 };
 
+const withLearners = { ...multi, accepted: [multi.accepted, { type: 'accepted', ballot, slot }] };
+
 /** Five nodes, of which three have chosen slot 1. Scenarios are about slot 2. */
 function paxos(messages: object = perSlot) {
   const cluster = scriptedCluster({ messages }, 5);
@@ -67,6 +69,31 @@ describe('the rule complete-promise', () => {
       propose('a', ['n2', 'n3']);
       decide('n1', isBug ? 'n3' : 'n2', 'a');
       prepare('n5', 3, { n2: 0 });
+    },
+  );
+
+  contrast(
+    'lets it omit a slot that a learner knows to be chosen by its own acceptance',
+    ({ propose, prepare, send }, isBug) => {
+      propose('a', ['n2', 'n3'], true);
+      send('n2', isBug ? 'n4' : 'n3', 'accepted', { ballot: 2, slot: 2 });
+      prepare('n3', 3, { n2: 0 });
+    },
+    withLearners,
+  );
+
+  contrastFor('complete-promise', () =>
+    scriptedCluster({ messages: withLearners, toleratesMinority: true }),
+  )(
+    "lets it omit a slot that a learner knows to be chosen by the proposer's acceptance",
+    ({ send, post }, isBug) => {
+      for (const peer of ['n2', 'n3'])
+        send('n1', peer, 'prepare', { ballot: 1 })({ ok: true, votes: [] });
+      for (const peer of ['n2', 'n3'])
+        send('n1', peer, 'accept', { ballot: 1, slot: 1, value: 'a' })({ ok: true }, true);
+      post('n3', 'n2', 'accepted', { ballot: 1, slot: 1 });
+      if (!isBug) send('n1', 'n2', 'accepted', { ballot: 1, slot: 1 });
+      send('n2', 'n3', 'prepare', { ballot: 2 })({ ok: true, votes: [] });
     },
   );
 

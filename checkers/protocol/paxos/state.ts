@@ -13,6 +13,8 @@ export interface Proposal {
   readonly requests: Map<string, Step>;
   /** By acceptor: its first acceptance that has reached any node. */
   readonly acceptances: Map<string, Step>;
+  /** The nodes that such an acceptance has reached. Each may add its own. */
+  readonly learners: Set<string>;
 }
 
 export class Slot {
@@ -87,7 +89,11 @@ export class PaxosState {
     return (
       isDecided ||
       hasTooManyBallots ||
-      proposals.values().some((one) => this.replication(one) !== 'none')
+      proposals
+        .values()
+        .some((one) =>
+          [one.first.from, ...one.learners].some((node) => this.replication(one, node) !== 'none'),
+        )
     );
   }
 
@@ -121,7 +127,12 @@ export class PaxosState {
       this.#announce([slot ?? '']);
       return noChange;
     }
-    const create = () => ({ first: step, requests: new Map(), acceptances: new Map() });
+    const create = () => ({
+      first: step,
+      requests: new Map(),
+      acceptances: new Map(),
+      learners: new Set<string>(),
+    });
     getOrCreate(this.slot(slot).proposals, ballot, create);
     if (commit === undefined) return noChange;
     this.#spansSlots = true;
@@ -164,12 +175,13 @@ export class PaxosState {
     const { kind, from, to, ballot, number } = step;
     if (kind === 'prepare') return;
     const slot = this.slot(step.slot);
-    const { requests, acceptances } = slot.proposals.get(ballot) ?? {};
+    const { requests, acceptances, learners } = slot.proposals.get(ballot) ?? {};
     if (kind === 'accept') {
       if (requests?.has(to) === false) requests.set(to, step);
       return;
     }
     slot.learners.add(to);
+    if (kind === 'accepted') learners?.add(to);
     if (kind === 'accepted' && acceptances?.has(from) === false) acceptances.set(from, step);
     const isCumulative = kind === 'accepted' && (this.#spansSlots || step.slot === undefined);
     if (kind !== 'promise' && !isCumulative) return;
