@@ -1,5 +1,6 @@
 /** The rules of Paxos: each excuse for a correct system, beside a bug that looks alike. */
 
+import assert from 'node:assert/strict';
 import { contrastFor, scriptedCluster } from './support/scripted-cluster.ts';
 
 const [ballot, slot] = ['ballot', 'slot'];
@@ -15,6 +16,8 @@ const multi = {
   prepare: { type: 'prepare', ballot },
   promise: { when: { ok: true }, entries: 'votes', entryIndex: slot, entryBallot: ballot },
 };
+
+const withLearners = { ...multi, accepted: [multi.accepted, { type: 'accepted', ballot, slot }] };
 
 /** Five nodes, of which three have chosen slot 1. Scenarios are about slot 2. */
 function paxos(messages: object = perSlot) {
@@ -66,6 +69,31 @@ describe('the rule complete-promise', () => {
       propose('a', ['n2', 'n3']);
       decide('n1', isBug ? 'n3' : 'n2', 'a');
       prepare('n5', 3, { n2: 0 });
+    },
+  );
+
+  contrast(
+    'lets it omit a slot that a learner knows to be chosen by its own acceptance',
+    ({ propose, prepare, send }, isBug) => {
+      propose('a', ['n2', 'n3'], true);
+      send('n2', isBug ? 'n4' : 'n3', 'accepted', { ballot: 2, slot: 2 });
+      prepare('n3', 3, { n2: 0 });
+    },
+    withLearners,
+  );
+
+  contrastFor('complete-promise', () =>
+    scriptedCluster({ messages: withLearners, toleratesMinority: true }),
+  )(
+    "lets it omit a slot that a learner knows to be chosen by the proposer's acceptance",
+    ({ send, post }, isBug) => {
+      for (const peer of ['n2', 'n3'])
+        send('n1', peer, 'prepare', { ballot: 1 })({ ok: true, votes: [] });
+      for (const peer of ['n2', 'n3'])
+        send('n1', peer, 'accept', { ballot: 1, slot: 1, value: 'a' })({ ok: true }, true);
+      post('n3', 'n2', 'accepted', { ballot: 1, slot: 1 });
+      if (!isBug) send('n1', 'n2', 'accepted', { ballot: 1, slot: 1 });
+      send('n2', 'n3', 'prepare', { ballot: 2 })({ ok: true, votes: [] });
     },
   );
 
@@ -169,5 +197,26 @@ describe('the rule decision-quorum', () => {
     propose('a', ['n2', 'n3'], true);
     prepare('n5', 3, { n2: 2, ...(!isBug && { n3: 2 }) });
     decide('n5', 'n2', 'a');
+  });
+});
+
+describe('a ballot whose lower node wins', () => {
+  it('is ordered by `desc`', () => {
+    const promises = (order: string, nodes: readonly string[]) => {
+      const prepare = { type: 'prepare', ballot: ['round', `node${order}`] };
+      const { send, result } = scriptedCluster({
+        messages: { prepare, promise: { when: { ok: true } } },
+      });
+      for (const node of nodes) send(node, 'n3', 'prepare', { round: 4, node })({ ok: true });
+      return result().valid;
+    };
+    assert.deepEqual(
+      [
+        promises(' desc', ['n2', 'n1']),
+        promises(' desc', ['n1', 'n2']),
+        promises('', ['n2', 'n1']),
+      ],
+      [true, false, false],
+    );
   });
 });

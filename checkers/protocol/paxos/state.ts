@@ -13,6 +13,8 @@ export interface Proposal {
   readonly requests: Map<string, Step>;
   /** By acceptor: its first acceptance that has reached any node. */
   readonly acceptances: Map<string, Step>;
+  /** The nodes that such an acceptance has reached. Each may add its own. */
+  readonly learners: Set<string>;
 }
 
 export class Slot {
@@ -64,14 +66,14 @@ export class PaxosState {
   acceptors({ first, requests, acceptances }: Proposal, learner?: string): string[] {
     const nodes = new Set([first.from, ...acceptances.keys()]);
     for (const [node, request] of requests) {
+      if (nodes.has(node)) continue;
       const isReported = [this.slot(first.slot), this.slot()].some(
         ({ lastReport }) => (lastReport.get(node) ?? 0) > (request.arrivedAfter ?? 0),
       );
-      const sent = this.#accepted.get(node)?.get(first.slot ?? '');
-      const isUncertain =
-        this.uncertainty.mayBeGranted(request, 'accepted') ||
-        (sent?.ballot === first.ballot && this.uncertainty.mayBeRepeated(sent));
-      if (node === learner || isReported || isUncertain) nodes.add(node);
+      const mayHaveHeard = (one = request.from): boolean =>
+        this.uncertainty.mayHaveHeard(one, request.arrivedAfter, node);
+      if (node === learner || isReported || mayHaveHeard() || mayHaveHeard(learner))
+        nodes.add(node);
     }
     return [...nodes];
   }
@@ -87,7 +89,11 @@ export class PaxosState {
     return (
       isDecided ||
       hasTooManyBallots ||
-      proposals.values().some((one) => this.replication(one) !== 'none')
+      proposals
+        .values()
+        .some((one) =>
+          [one.first.from, ...one.learners].some((node) => this.replication(one, node) !== 'none'),
+        )
     );
   }
 
@@ -121,7 +127,12 @@ export class PaxosState {
       this.#announce([slot ?? '']);
       return noChange;
     }
-    const create = () => ({ first: step, requests: new Map(), acceptances: new Map() });
+    const create = () => ({
+      first: step,
+      requests: new Map(),
+      acceptances: new Map(),
+      learners: new Set<string>(),
+    });
     getOrCreate(this.slot(slot).proposals, ballot, create);
     if (commit === undefined) return noChange;
     this.#spansSlots = true;
@@ -141,7 +152,7 @@ export class PaxosState {
       pushTo(this.#prepared, `${from} ${slot ?? ''}`, election);
       this.#spansSlots ||= slot === undefined;
     } else if (kind === 'accept' && election)
-      this.elections.completed('election', this.elections.supporters(from, election).length);
+      this.elections.completed('election', () => this.elections.supporters(from, election).length);
     else if (kind === 'promise') this.#promise(step);
     else if (kind === 'accepted') {
       const all = getOrCreate(this.#accepted, from, () => new Map<string, Step>());
@@ -150,8 +161,10 @@ export class PaxosState {
     }
     for (const name of this.announced) {
       const decided = this.slot(name);
-      const sizes = decided.proposals.values().map((one) => this.acceptors(one, from).length);
-      this.elections.completed('replication', Math.max(0, ...sizes));
+      const sizeOf = (one: Proposal): number => this.acceptors(one, from).length;
+      this.elections.completed('replication', () =>
+        Math.max(0, ...decided.proposals.values().map(sizeOf)),
+      );
       decided.isDecided = true;
       decided.learners.add(from);
     }
@@ -162,12 +175,13 @@ export class PaxosState {
     const { kind, from, to, ballot, number } = step;
     if (kind === 'prepare') return;
     const slot = this.slot(step.slot);
-    const { requests, acceptances } = slot.proposals.get(ballot) ?? {};
+    const { requests, acceptances, learners } = slot.proposals.get(ballot) ?? {};
     if (kind === 'accept') {
       if (requests?.has(to) === false) requests.set(to, step);
       return;
     }
     slot.learners.add(to);
+    if (kind === 'accepted') learners?.add(to);
     if (kind === 'accepted' && acceptances?.has(from) === false) acceptances.set(from, step);
     const isCumulative = kind === 'accepted' && (this.#spansSlots || step.slot === undefined);
     if (kind !== 'promise' && !isCumulative) return;
@@ -185,7 +199,7 @@ export class PaxosState {
     const { learners, proposals } = this.slot(slot);
     const [earliest] = proposals.values();
     const since = earliest?.first.number ?? 0;
-    return this.#spansSlots || learners.has(node) || this.uncertainty.hasHeardSince(node, since);
+    return this.#spansSlots || learners.has(node) || this.uncertainty.mayHaveHeard(node, since);
   }
 
   #promise({ from, ballot, slot }: Step): void {

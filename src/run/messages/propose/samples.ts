@@ -12,6 +12,9 @@ export interface Sample extends Receipt {
   readonly fields: Fields;
   /** Of sending. */
   readonly order: number;
+  readonly isLost?: boolean;
+  /** Requests and responses have their ID in one field, so only a type tells them apart. */
+  readonly needsType?: boolean;
 }
 
 export interface MessageType {
@@ -108,7 +111,8 @@ const namesMessage = (value: unknown): boolean =>
 
 /** Where one label stands for several types: a tag, the variant of a oneof, or a telltale field. */
 function conditionOf({ message, fields }: Sample): [string, string | number] | undefined {
-  if (protocolWord.test(normalized(message.label))) return undefined;
+  const label = normalized(message.label);
+  if (protocolWord.test(label) || label.includes('snap')) return undefined;
   const tag =
     fieldNamed([fields], [tagField], isScalar) ??
     (message.request ? undefined : pathsIn([fields], namesMessage)[0]);
@@ -158,7 +162,9 @@ export function pairedWith(requests: MessageType, types: readonly MessageType[])
       protocolWord.test(normalized(selector.type ?? '')) && !selector.type?.endsWith(' reply');
     const isTagged = Object.values(selector.when ?? {}).some((value) => value !== '*');
     const isUseful = own.length > 0 && !refusalWord.test(name) && !/^http[^2]/.test(name);
-    return isUseful ? typeOf(name, isNamed || isTagged ? selector : {}, own) : [];
+    return isUseful
+      ? typeOf(name, isNamed || isTagged || own[0]?.needsType ? selector : {}, own)
+      : [];
   });
 }
 
@@ -193,7 +199,7 @@ export function consentIn({ fields }: MessageType): MessageMapping['when'] {
 export function usualStatusIn({ fields, selector }: MessageType): MessageMapping['when'] {
   const field = fieldNamed(
     fields,
-    [/^(status|code|result|type)$/],
+    [/^(status|code|result|type|reply|response)$/],
     (value, path) => typeof value === 'number' && selector.when?.[path] === undefined,
   );
   if (field === undefined) return undefined;
