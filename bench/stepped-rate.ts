@@ -1,12 +1,13 @@
 /**
- * Whole hunts of etcd's Raft as a stepped node, and as a Maelstrom node in another checkout. They
- * run at the same time, with one worker each, until they have used the same CPU time. Linux only.
+ * Whole hunts of etcd's Raft as a stepped node, in this checkout and in another. They run at the
+ * same time, with one worker each, until they have used the same CPU time. A node that panics at
+ * its first request then shows the CPU time until a repro is saved. Linux only.
  *
  *     node bench/stepped-rate.ts [--against CHECKOUT] [--seconds 120] [--seed 1]
  */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { cpSync, globSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -35,14 +36,34 @@ function residentMb(pid: number): number {
 
 using out = mkdtempDisposableSync(join(tmpdir(), 'dissent-bench-'));
 
-async function measure(name: string, checkout: string, subject: readonly string[]) {
-  const flags = `--world sim --json --workers 1 --runs 1000000 --seed ${values.seed} --failures 1000 --shrink-budget 0 --out`;
-  const args = [join(checkout, 'bin/dissent.js'), 'hunt', ...subject, ...flags.split(' ')];
+/** Builds a copy of the checkout's example, and returns the arguments of its hunt. */
+function huntOf(checkout: string, name: string, edit = (source: string) => source): string[] {
+  const cwd = join(out.path, name);
+  cpSync(join(checkout, 'examples/libraries/go'), cwd, { recursive: true });
+  writeFileSync(join(cwd, 'main.go'), edit(readFileSync(join(cwd, 'main.go'), 'utf8')));
+  execFileSync('go', ['build', '-o', 'etcd-raft'], { cwd });
+  const flags = `--skip-build --json --workers 1 --runs 1000000 --seed ${values.seed} --shrink-budget 0`;
+  const hunt = [join(checkout, 'bin/dissent.js'), 'hunt', join(cwd, 'dissent.yaml')];
+  return [...hunt, ...flags.split(' '), '--out', cwd];
+}
+
+async function secondsUntilRepro(checkout: string, name: string): Promise<string> {
+  const args = huntOf(checkout, name, (source) =>
+    source.replace(/ Request\(.*\) \{/, '$& panic("planted");'),
+  );
+  let saved: number | undefined;
+  const { cpuSeconds } = await withCpuTime(process.execPath, args, undefined, (used) => {
+    if (globSync('*.repro.json', { cwd: join(out.path, name) }).length > 0) saved ??= used;
+  });
+  return (saved ?? cpuSeconds).toFixed(1);
+}
+
+async function measure(args: readonly string[]): Promise<string[]> {
   const spent = new AbortController();
   const memory: number[] = [];
   const { stdout, stderr, cpuSeconds } = await withCpuTime(
     process.execPath,
-    [...args, join(out.path, name)],
+    [...args, '--failures', '1000'],
     spent.signal,
     (used, { pid = 0 }) => {
       if (memory.length < Math.floor((5 * used) / seconds)) memory.push(residentMb(pid));
@@ -56,16 +77,23 @@ async function measure(name: string, checkout: string, subject: readonly string[
     0,
   );
   const rates = [runs, elections].map((count) => ((60 * count) / cpuSeconds).toFixed(0));
-  return [name, ...rates, String(failures.length), memory.map(Math.round).join(' ')];
+  return [...rates, String(failures.length), memory.map(Math.round).join(' ')];
 }
 
-const [example, bin] = [join(root, 'examples/libraries/go'), join(out.path, 'raft-library')];
-execFileSync('go', ['build', '-o', 'etcd-raft'], { cwd: example });
-execFileSync('go', ['build', '-o', bin], { cwd: join(values.against, 'examples/raft-library') });
-const maelstrom = ['--bin', bin, ...'--durable --events etcd --workload lin-kv'.split(' ')];
-const rows = await Promise.all([
-  measure('stepped', root, [join(example, 'dissent.yaml'), '--skip-build']),
-  measure('Maelstrom', values.against, ['maelstrom', ...maelstrom]),
+const checkouts = [root, values.against];
+const hunts = checkouts.map((checkout, i) => huntOf(checkout, `whole-${i}`));
+const rates = await Promise.all(hunts.map(measure));
+const rows = await Array.fromAsync(checkouts.entries(), async ([i, checkout]) => [
+  i === 0 ? 'this checkout' : 'the other',
+  await secondsUntilRepro(checkout, `planted-${i}`),
+  ...(rates[i] ?? []),
 ]);
-const head = ['', 'tests per CPU minute', 'elections', 'failures', 'MB after each fifth'];
+const head = [
+  '',
+  'CPU s until a repro',
+  'tests per CPU minute',
+  'elections',
+  'failures',
+  'MB after each fifth',
+];
 console.log(aligned([head, ...rows]).join('\n'));

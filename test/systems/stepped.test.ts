@@ -240,7 +240,7 @@ describe('a disk in the step loop', () => {
   }
 
   it('keeps all, none or a prefix of the unsynced writes, and replaces atomically', () => {
-    const after = (unsynced) =>
+    const survivors = (unsynced) =>
       new Set(
         Array.from({ length: 40 }, (_, key) => {
           const { disk, due } = diskWith(key, [1, 2], [3, -4, 5]);
@@ -249,8 +249,8 @@ describe('a disk in the step loop', () => {
           return disk.records.map(textOf).join();
         }),
       );
-    assert.deepEqual(after('kept'), new Set(['-4,5']));
-    assert.deepEqual(after('lost'), new Set(['1,2']));
-    assert.deepEqual(after('torn'), new Set(['1,2', '1,2,3', '-4', '-4,5']));
+    assert.deepEqual(survivors('kept'), new Set(['-4,5']));
+    assert.deepEqual(survivors('lost'), new Set(['1,2']));
+    assert.deepEqual(survivors('torn'), new Set(['1,2', '1,2,3', '-4', '-4,5']));
   });
 });

@@ -120,9 +120,16 @@ const ownIo = missed({
   isOptional: true,
 });
 
-const noApplyEffect = {
-  cause: 'no node returned an `apply` effect',
-  remedy: 'return one for each entry that a node applies',
+/** By the cause that a server would be given. */
+const inContractTerms: Readonly<Record<string, { cause: string; remedy: string }>> = {
+  'no line matched events.apply': {
+    cause: 'no node returned an `apply` effect',
+    remedy: 'return one for each entry that a node applies',
+  },
+  'the nodes logged nothing': {
+    cause: 'the nodes wrote nothing to stderr',
+    remedy: 'write errors there, unless they end the process',
+  },
 };
 
 /**
@@ -133,8 +140,8 @@ export function withoutOwnIo(claims: readonly Claim[]): Claim[] {
   const reworded = claims.map(({ observation, ...claim }) => ({
     ...claim,
     observation:
-      observation.kind === 'missed' && observation.cause === 'no line matched events.apply'
-        ? { ...observation, ...noApplyEffect }
+      observation.kind === 'missed'
+        ? { ...observation, ...inContractTerms[observation.cause] }
         : observation,
   }));
   return [...reworded, { kind: 'scenario', name: 'own-io', observation: ownIo, tests: 1 }];

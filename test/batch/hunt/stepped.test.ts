@@ -24,10 +24,10 @@ const faultsOf = (tests) => tests.flatMap(({ schedule }) => schedule.map(({ faul
 
 describe('the tests of stepped nodes', () => {
   it('run in the step loop, except for a fixed share that has every other situation', () => {
-    const tests = testsOf({}, {}, { seedsOf: () => upTo(200) });
+    const tests = testsOf({}, {}, { seedsOf: () => upTo(500) });
     assert.deepEqual(
       tests.filter((one) => !inLoop(one)).map(({ seed }) => seed),
-      [198, 199],
+      [497, 498, 499],
     );
     const others = testsOf({}, {}, ofRound);
     assert.ok(!others.some(inLoop));

@@ -26,6 +26,8 @@ interface Draft extends LoopSpace {
   readonly nodes: readonly string[];
   readonly steps: number;
   readonly hasLeader: boolean;
+  /** Scales the rates and shares of all faults but the operator's requests. */
+  readonly intensity: number;
 }
 
 type Draw = (draft: Draft) => ScheduleEntry[];
@@ -36,8 +38,9 @@ const elected = { event: 'becomeLeader' };
 const stepsPerElection = 14;
 
 /** In ms. A kind that is alone in a hunt never has the rate zero. */
-function timesOf({ random, steps, stepMs, kinds }: Draft, rates: readonly number[]): number[] {
-  const rate = pick(random, kinds.length > 1 ? rates : rates.filter(Boolean));
+function timesOf(draft: Draft, rates: readonly number[]): number[] {
+  const { random, steps, stepMs, kinds, intensity } = draft;
+  const rate = intensity * pick(random, kinds.length > 1 ? rates : rates.filter(Boolean));
   const times: number[] = [];
   for (let step = 0; rate > 0; times.push(Math.round(step * stepMs))) {
     step -= Math.log(1 - fraction(random)) / rate;
@@ -122,7 +125,7 @@ function lostCandidates({ random, steps, stepMs }: Draft): ScheduleEntry[] {
 const partitions: Draw = (draft) => {
   if (draft.nodes.length < 2) return [];
   if (!draft.hasLeader) return randomPartitions(draft, false);
-  const share = pick(draft.random, [0, 0.5, 1]);
+  const share = draft.intensity * pick(draft.random, [0, 0.5, 1]);
   return [
     ...randomPartitions(draft, share > 0),
     ...depositions(draft, share),
@@ -143,7 +146,7 @@ const prematureTimeouts: Draw = (draft) =>
   timesOf(draft, [0.04, 0.08, 0.16]).map((at) => ({
     at,
     for: 1,
-    fault: { kind: 'clock', mode: 'jump', offsetMs: 1.5 * draft.t },
+    fault: { kind: 'clock', mode: 'jump', offsetMs: 2 * draft.t },
     target: 'one',
     withLeader: false,
   }));
@@ -156,6 +159,21 @@ const change = (name: string): FaultSpec => ({
   ...((name === 'remove' || name === 'demote') && { minMembers: 2 }),
 });
 
+/**
+ * A new leader is asked for two changes at once. It may not know yet whether its predecessor's
+ * change has committed, and few other moments have a leader at all.
+ */
+function changesAtElections({ random, steps, stepMs }: Draft, names: readonly string[]) {
+  const entries: ScheduleEntry[] = [];
+  for (let count = 1; count <= steps / stepsPerElection; count += 1) {
+    if (random.below(2) === 0) continue;
+    const on = { ...elected, count, delay: stepMs * pick(random, [0, 1, 2, 4]) };
+    for (const name of [pick(random, names), pick(random, names)])
+      entries.push({ at: 0, on, for: stepMs, fault: change(name), target: 'one' });
+  }
+  return entries;
+}
+
 const membershipChanges: Draw = (draft) => {
   const { random, returns, steps, stepMs, hasOperations } = draft;
   if (!hasOperations) return [];
@@ -167,7 +185,7 @@ const membershipChanges: Draw = (draft) => {
   const joins = changes.length === 0 || random.below(10) < 7;
   const [rates, names] =
     changes.length > 0
-      ? [[0.02, 0.1], changes]
+      ? [[0.01, 0.05], changes]
       : [
           [0.01, 0.02],
           ['remove', 'add'],
@@ -175,6 +193,7 @@ const membershipChanges: Draw = (draft) => {
   return [
     ...(joins ? [{ at, for: stepMs, fault: change('add'), target: 'one' }] : []),
     ...poisson(rates, [1], () => change(pick(random, names)))(draft),
+    ...(draft.hasLeader ? changesAtElections(draft, names) : []),
   ];
 };
 
@@ -196,8 +215,9 @@ const draws: Readonly<Record<string, Draw>> = {
   partition: partitions,
   clock: (draft) => [...prematureTimeouts(draft), ...clocksSetBack(draft)],
   pause: poisson([0, 0, 0, 0.03], [3, 10, 30], () => ({ kind: 'pause' }), ['leader', 'one']),
-  membership: membershipChanges,
-  transfer: (draft) => (draft.hasLeader && draft.nodes.length > 1 ? transfers(draft) : []),
+  membership: (draft) => membershipChanges({ ...draft, intensity: 1 }),
+  transfer: (draft) =>
+    draft.hasLeader && draft.nodes.length > 1 ? transfers({ ...draft, intensity: 1 }) : [],
   'client-cut': poisson(rare, [10, 40], () => ({ kind: 'client-cut' })),
   'slow-link': poisson(rare, [10, 40], ({ t }) => ({ kind: 'slow-link', latencyMs: t / 2 })),
   loss: poisson(rare, [10, 40], () => ({ kind: 'loss' })),
@@ -209,7 +229,11 @@ export const loopKinds: readonly string[] = [...Object.keys(draws), 'kill', 'pow
 
 export function loopFaults(spec: TestSpec, space: LoopSpace, random: Random): ScheduleEntry[] {
   const steps = (1000 * spec.time) / space.stepMs;
-  const draft = { ...space, random, steps, nodes: nodesOf(spec), hasLeader: !isLeaderless(spec) };
+  // A membership change needs a leader that lasts. A kind that is alone must not be missing.
+  const intensities = space.hasOperations ? [0.3, 0.6, 1] : [0.5, 1, 1.3];
+  const intensity = space.kinds.length > 1 ? pick(random, intensities) : 1;
+  const [nodes, hasLeader] = [nodesOf(spec), !isLeaderless(spec)];
+  const draft = { ...space, random, steps, nodes, hasLeader, intensity };
   return inTimeOrder([
     ...space.kinds.flatMap((kind) => draws[kind]?.(draft) ?? []),
     ...crashes(draft),

@@ -8,6 +8,7 @@ import type { HuntSpace } from '../../../adapter/system.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { defaultSimOptions, type SimOptions } from '../../../sim/test-options.ts';
 import type { StepLoop } from '../../../system-kind/step-loop.ts';
+import type { FinalCheck } from '../../../system-kind/tolerance.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes } from './build.ts';
 import { variedOptions } from './declared.ts';
@@ -44,7 +45,14 @@ const otherWorkloadOneIn = 5;
  * These have the whole final phase and one final check, which cost more than the test before.
  * A long outage would cost as much as ten tests, and is left to the other situations.
  */
-const finalCheckOneIn = 50;
+const finalCheckOneIn = 30;
+/** The others count once. */
+const finalCheckWeights: Partial<Record<FinalCheck, number>> = {
+  failover: 3,
+  isolation: 3,
+  transfers: 2,
+  'long-outage': 0,
+};
 
 function networkOf(random: Random, stepMs: number, isLossy: boolean, needsFifo: boolean) {
   const hasDatagrams = isLossy && !needsFifo && random.below(3) > 0;
@@ -76,6 +84,14 @@ function workloadOf(subject: HuntSubject, random: Random) {
     ...(random.below(emptyValuesOneIn) === 0 && { emptyValues: true }),
   };
   return { ...drawn, workloadOptions: { ...(keys || drawn.workloadOptions), ...declared } };
+}
+
+function finalChecksOf(spec: TestSpec, kinds: readonly string[], random: Random) {
+  if (random.below(finalCheckOneIn) > 0) return undefined;
+  const weighted = applicableChecks(spec, kinds).flatMap((check) =>
+    Array<FinalCheck>(finalCheckWeights[check] ?? 1).fill(check),
+  );
+  return shuffle(random, weighted).slice(0, 1);
 }
 
 export function loopTest(
@@ -119,10 +135,7 @@ export function loopTest(
     },
   });
   const { sentinel: _, ...spec } = draft;
-  const checks =
-    random.below(finalCheckOneIn) === 0
-      ? applicableChecks(spec, kinds).filter((one) => one !== 'long-outage')
-      : undefined;
+  const checks = finalChecksOf(spec, kinds, random);
   const hasOperations = focus === 'operations' && nodes > 2;
   return {
     ...spec,
@@ -130,6 +143,6 @@ export function loopTest(
     nemesis: [],
     ...(subject.opTimeoutMs === undefined && { longOpTimeoutMs: timeouts.patientRequest * t }),
     schedule: loopFaults(spec, { kinds, t, stepMs, hasOperations, returns: loop.returns }, random),
-    ...(checks && { finalChecks: shuffle(random, checks).slice(0, 1) }),
+    ...(checks && { finalChecks: checks }),
   };
 }

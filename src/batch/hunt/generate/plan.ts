@@ -30,7 +30,7 @@ interface Agenda extends Setting {
  * Beside the step loop, the round gets the last seeds of each period, and about a tenth of the CPU
  * time. They come last because the first must start a simulation worker, which takes seconds.
  */
-const shared = { period: 200, turns: 2 };
+const shared = { period: 500, turns: 3 };
 
 /** The seed of a turn of the round, from 0, beside the step loop. */
 export const seedOfTurn = (turn: number): number =>

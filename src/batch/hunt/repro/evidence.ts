@@ -4,7 +4,7 @@ import { gapsOfRun } from '#packages/core/claim';
 import { gapTexts } from '#reports/kit/claim-text';
 import { whyUnchecked } from '../../../run/analyze/claims.ts';
 import type { Verdict } from '../../../run/analyze/verdict.ts';
-import type { Outcome } from '../../../run/outcome.ts';
+import type { Outcome, SimulatedOutcome } from '../../../run/outcome.ts';
 import { requestsOf } from '../../../run/rules/probes.ts';
 import { claimsOfTest } from '../test-claims.ts';
 import type { Repro } from './repro.ts';
@@ -20,7 +20,10 @@ export interface ReplayEvidence {
  * Faults may leave the clients without a write, which only a checker needs. The probe's write then
  * shows that the system is not just inert.
  */
-export function verdictFor({ failure }: Repro, { verdict, probes }: Outcome): Verdict {
+export function verdictFor(
+  { failure }: Repro,
+  { verdict, probes }: Outcome & Partial<Pick<SimulatedOutcome, 'probes'>>,
+): Verdict {
   if (verdict.kind !== 'idle' || failure.by === 'checker') return verdict;
   const isWritable = requestsOf(probes, 'healed').some(
     ({ isRead, outcome }) => !isRead && outcome === 'served',
