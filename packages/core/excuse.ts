@@ -39,6 +39,14 @@ export const excuseTable = {
     cause: 'a node was sent only entries without their commands, as a witness is',
     remedy: 'if the system has no witnesses, its leader drops commands',
   },
+  'single-applier': {
+    cause: 'a voter did not apply the last entry, which only one node had applied',
+    remedy: 'check that followers learn the commit index without a further write',
+  },
+  'higher-ballot': {
+    cause: 'a voter that had promised a higher ballot than the others did not catch up',
+    remedy: 'let an acceptor tell a leader that its ballot is too low',
+  },
   'refused-size': {
     cause: 'an even cluster did not start',
     remedy: 'set `hunt.nodes` if the system refuses four nodes',

@@ -23,6 +23,8 @@ const documented: Readonly<Record<string, string>> = {
   downtime: 'compare.md',
   trend: 'compare.md',
   excuses: 'verdicts.md',
+  stepLoop: 'options.md',
+  fallbacks: 'stepped-nodes.md',
 };
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));

@@ -10,7 +10,10 @@ import { excuse, excused, excusesOf, excuseTable } from '#packages/core/excuse';
 import { coverageLines } from '#reports/hunt/coverage-lines';
 import { coverageFields } from '#src/batch/formats/hunt-coverage';
 import { refusalIn } from '#src/batch/hunt/situations/refusal';
+import { finalClaims } from '#src/run/rules/claims';
+import { nodesEndAlike } from '#src/run/rules/replication';
 import { buildSpec } from '#src/run/spec/build-spec';
+import { probedVoters } from './support/lagging-voters.ts';
 import { commitOldEntry, paired, raft } from './support/scripted-raft.ts';
 
 /** Such as `['violated commit-quorum']` or `['commit-quorum: unmapped-message (Ack)']`. */
@@ -27,12 +30,22 @@ function played(scenario, options = {}): string[] {
   return outcomeOf(Object(cluster.result()));
 }
 
+async function afterCatchingUp(applied, promised = {}): Promise<string[]> {
+  const run = await probedVoters(applied, promised);
+  const claims = finalClaims(run).map(({ name, observation }) => [name, observation]);
+  const lagging = nodesEndAlike.check(run).map(() => nodesEndAlike);
+  return outcomeOf({ anomalies: lagging, observations: Object.fromEntries(claims) });
+}
+
 const undecoded = (route?: string) => ({ isUndecoded: true, route });
 
 /**
  * By excuse: a scenario, its outcome for the correct design, and the rule that the bug violates.
  */
-const rows: Record<string, [scenario: (isBug: boolean) => string[], string, string]> = {
+const rows: Record<
+  string,
+  [scenario: (isBug: boolean) => string[] | Promise<string[]>, string, string]
+> = {
   'unmapped-message': [
     (isBug) =>
       played(
@@ -143,6 +156,17 @@ const rows: Record<string, [scenario: (isBug: boolean) => string[], string, stri
     'I3 log-matching: witness (n3)',
     'I3 log-matching',
   ],
+  'single-applier': [
+    (isBug) => afterCatchingUp({ n1: 5, n2: isBug ? 5 : 4, n3: 4 }),
+    'catch-up: single-applier (n2,n3)',
+    'nodes-end-alike',
+  ],
+  'higher-ballot': [
+    (isBug) =>
+      afterCatchingUp({ n1: 5, n2: 5, n3: 4 }, { n1: '2', n2: '2', n3: isBug ? '2' : '3' }),
+    'catch-up: higher-ballot (n3)',
+    'nodes-end-alike',
+  ],
   'refused-size': [
     (isBug) => {
       const spec = { ...buildSpec({ system: 'raft', world: 'sim' }, 1), focus: 'even-cluster' };
@@ -163,10 +187,10 @@ const rows: Record<string, [scenario: (isBug: boolean) => string[], string, stri
 describe('excuses', () => {
   for (const name of Object.keys(excuseTable)) {
     const [scenario, excusedAs, rule] = rows[name];
-    it(`${name} is recorded for the design that needs it`, () =>
-      assert.deepEqual(scenario(false), [excusedAs]));
-    it(`${name} does not hide a bug with the same symptom`, () =>
-      assert.deepEqual(scenario(true), [`violated ${rule}`]));
+    it(`${name} is recorded for the design that needs it`, async () =>
+      assert.deepEqual(await scenario(false), [excusedAs]));
+    it(`${name} does not hide a bug with the same symptom`, async () =>
+      assert.deepEqual(await scenario(true), [`violated ${rule}`]));
   }
 
   it('outweigh any number of clean tests, and leave their seeds in the summary', () => {

@@ -5,7 +5,7 @@ import { missed } from '#packages/core/observation';
 import { missingEvidence } from '#reports/hunt/coverage';
 import { mutedRun } from '#src/batch/chaos/real-run';
 import { coverageFields } from '#src/batch/formats/hunt-coverage';
-import { evidenceOf } from '#src/batch/hunt/repro/evidence';
+import { evidenceOf, verdictFor } from '#src/batch/hunt/repro/evidence';
 import { claimsOfTest } from '#src/batch/hunt/test-claims';
 import { checkWarnings, exitCodeOfChecks } from '#src/batch/measured-run';
 import { maelstromWorkloads } from '#src/maelstrom/workloads/index';
@@ -149,5 +149,18 @@ describe('claims', () => {
         .filter(({ name }) => !['log-pattern', 'refusals'].includes(name));
       assert.deepEqual(without, [], request.workload);
     }
+  });
+});
+
+describe('a replay in which no write of the workload succeeded', () => {
+  const kindOf = (by, outcome) => {
+    const probes = [{ kind: 'request', step: 'healed', isRead: false, outcome }];
+    return verdictFor({ failure: { by } }, { verdict: { kind: 'idle' }, probes }).kind;
+  };
+
+  it('counts if the system was writable after the heal, unless a checker found the failure', () => {
+    assert.equal(kindOf('invariant', 'served'), 'passed');
+    assert.equal(kindOf('invariant', 'failed'), 'idle');
+    assert.equal(kindOf('checker', 'served'), 'idle');
   });
 });

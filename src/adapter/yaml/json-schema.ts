@@ -84,7 +84,10 @@ function eventsSchema(): z.ZodType {
     monotonic: custom,
     optional: z.array(z.string()),
     pairing: z
-      .strictObject({ request: z.string(), response: z.string() })
+      .strictObject({
+        request: z.string().describe('The path of the ID in a request.'),
+        response: z.string().describe('The path of the same ID in its response.'),
+      })
       .describe('The fields in which a request and its response have the ID of the request.'),
     stateless: z
       .array(z.string())

@@ -51,11 +51,9 @@ async function excuseOf(
   node: string,
   voters: readonly string[],
   goal: number,
-): Promise<string | undefined> {
+): Promise<'single-applier' | 'higher-ballot' | undefined> {
   const applied = run.stage.system.appliedIndices?.();
   const ahead = voters.filter((one) => (applied?.get(one) ?? -1) >= goal);
-  if (ahead.length < 2) return 'only one node applied the last entry';
-  if (await hasHigherPromise(run, node, ahead))
-    return 'it has promised a higher ballot than the others';
-  return undefined;
+  if (ahead.length < 2) return 'single-applier';
+  return (await hasHigherPromise(run, node, ahead)) ? 'higher-ballot' : undefined;
 }

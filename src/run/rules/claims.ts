@@ -1,6 +1,7 @@
 /** The claims of a run's final checks, each with its evidence. */
 
 import { type Claim, isMissed } from '#packages/core/claim';
+import { excuse, excused } from '#packages/core/excuse';
 import { type Counts, type Miss, observed } from '#packages/core/observation';
 import type { FinalCheck } from '../../system-kind/tolerance.ts';
 import { systems } from '../../systems/index.ts';
@@ -86,7 +87,7 @@ function memberClaims(probes: readonly ProbeRecord[]): Claim[] {
 
 function catchUpClaims({ spec, probes }: Evidence): Claim[] {
   const voters = recordsOf(probes, 'applied');
-  const excused = voters.filter(({ excuse }) => excuse !== undefined).length;
+  const excuses = voters.flatMap((one) => (one.excuse ? excuse(one.excuse, one.node) : []));
   const own = systems.get(spec.system)?.remedies?.progress;
   if (requestsOf(probes, 'return').length + voters.length === 0) return [];
   const remedy =
@@ -95,11 +96,11 @@ function catchUpClaims({ spec, probes }: Evidence): Claim[] {
       : 'add `committed` to `leads` in the adapter';
   const counts = {
     'returning nodes watched': recordsOf(probes, 'catch-up').length,
-    'voters watched': voters.length - excused,
-    'voters excused': excused,
+    'voters watched': voters.length,
   };
   const cause = 'no returning node reported its commit index';
-  return [claimOf('catch-up', counts, { cause, remedy: own ?? remedy, isOptional: true })];
+  const claim = claimOf('catch-up', counts, { cause, remedy: own ?? remedy, isOptional: true });
+  return [excuses.length > 0 ? { ...claim, observation: excused(excuses) } : claim];
 }
 
 function leaseClaims({ spec, history }: Evidence): Claim[] {

@@ -22,7 +22,7 @@ const byLock = (history: History): Pair[][] => [
   ...Map.groupBy(pairs(history), ({ invoke }) => invoke.key).values(),
 ];
 
-/** The grants that another followed, although nobody had tried to release them. */
+/** The grants that another followed, although no client had tried to release them. */
 export const expiriesIn = (history: History): number =>
   byLock(history).flatMap((all) => {
     const releases = all.filter(({ invoke }) => invoke.f === 'release');

@@ -153,7 +153,7 @@ export const probeSchema = z.discriminatedUnion('kind', [
     index: z.number(),
     goal: z.number(),
     /** Why it need not reach the goal. */
-    excuse: z.string().optional(),
+    excuse: z.enum(['single-applier', 'higher-ballot']).optional(),
     ...interval,
   }),
   /** `nodes`: the new leader, or the new members. It was confirmed unless it has an error. */
