@@ -6,11 +6,15 @@ import { causeIn } from '../../sim/runtime/exit-reason.ts';
 import { outside } from '../../sim/runtime/kernel/running.ts';
 import { fileOfFrame, programFrames } from '../../sim/runtime/loader/stacks.ts';
 
-const ownFolder = fileURLToPath(new URL('.', import.meta.url));
+/** A build moves the code that its entry points have in common to `shared`. */
+const ownFolders = ['.', '../../../shared/'].map((path) =>
+  fileURLToPath(new URL(path, import.meta.resolve('#src/adapter/stepped/module-main'))),
+);
 
 function isInProgram(frame: string): boolean {
   const file = fileOfFrame(frame);
-  return isAbsolute(file) && /\.[cm]?[jt]s$/.test(file) && !file.startsWith(ownFolder);
+  const isOwn = ownFolders.some((folder) => file.startsWith(folder));
+  return isAbsolute(file) && /\.[cm]?[jt]s$/.test(file) && !isOwn;
 }
 
 /** Node names a module by its URL, and the simulated runtime by its path. */
