@@ -58,7 +58,7 @@ export class NodeObserver {
   }
 
   /** Returns what the new incarnation reports to. */
-  started(node: string): Required<Pick<ReplicaParts, 'log' | 'onEvent' | 'onSend'>> {
+  started(node: string): Required<Pick<ReplicaParts, 'log' | 'onEvent' | 'onReplace' | 'onSend'>> {
     const { recorder, printsEvents, onNodeEvent, onActivity } = this.#parts;
     this.logOf(node).startProcess();
     recorder.started(node);
@@ -76,6 +76,7 @@ export class NodeObserver {
         this.#noteProgress(effect);
         recordEffect(recorder, effect, line);
       },
+      onReplace: () => onActivity?.(node, 'the effect "write" with `replace`'),
       onSend: (to, body) => this.#onSend(node, to, body),
     };
   }
@@ -83,12 +84,11 @@ export class NodeObserver {
   /** Of a process or a disk. */
   witness(event: SimEvent): void {
     if (!('node' in event)) return;
-    const { record, onNodeEvent, onActivity } = this.#parts;
+    const { record, onNodeEvent } = this.#parts;
     const { node, kind } = event;
     if (kind === 'write' || kind === 'fsync' || kind === 'rename') {
       record?.(node, 'disk', `${kind} wal`);
       onNodeEvent({ node, source: 'disk', text: kind });
-      if (kind === 'rename') onActivity?.(node, 'the effect "write" with `replace`');
     } else if (kind === 'crash') {
       const { unsynced, discarded } = event;
       record?.(node, 'process', unsynced === 'kept' ? 'killed' : `lost power (${unsynced})`);

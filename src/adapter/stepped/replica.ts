@@ -29,6 +29,8 @@ export interface ReplicaParts {
   wake(): void;
   log(line: string): void;
   onEvent(event: EventEffect): void;
+  /** Before the write is durable, because a crash may keep it all the same. */
+  onReplace?(): void;
   /** The result is called whenever the message arrives. */
   onSend?(to: string, body: Payload): Envelope['onArrival'];
 }
@@ -150,6 +152,7 @@ export class SteppedReplica implements Replica, Receiver {
       if (effect.async) this.#asyncWrites.push(sequence);
       else this.#lastBlockingWrite = sequence;
       const write = { kind: 'persist', sequence, records: [effect.record] } as const;
+      if (effect.replace) this.#parts.onReplace?.();
       effects.push(effect.replace ? { ...write, supersedes: 'installed' } : write);
     } else if (effect.type === 'log' || effect.type === 'panic') {
       for (const line of effect.text.trimEnd().split(/\r?\n/)) this.#parts.log(line);

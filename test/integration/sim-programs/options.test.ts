@@ -54,6 +54,7 @@ const checks = [
   'followsEvents',
   'shortFinalPhase',
   'startDate',
+  'stepLoop',
   'stopsAtAnomaly',
   'workBudget',
 ];

@@ -155,7 +155,7 @@ describe('the step loop', () => {
   it('keeps the results before a malformed line, and names its cause', async () => {
     const { dissent } = store(`if (body.value === '') writeSync(1, '[{"type":\\n')`);
     const { runs, undecidedSeeds } = jsonIn(
-      await dissent(`${hunt} --nemesis none --runs 12 --json`, 2),
+      await dissent(`${hunt} --nemesis none --runs 12 --json`, 255),
     );
     assert.ok(runs === 12 && undecidedSeeds.length < 12);
     assert.match(undecidedSeeds[0].reason, /malformed line/);
