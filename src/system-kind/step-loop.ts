@@ -30,14 +30,14 @@ export interface LoopContext {
   /** Undefined unless people will read the run. */
   readonly record: RecordEvent | undefined;
   readonly capture: MessageCapture | undefined;
-  onEvent(event: LogEvent): void;
-  onNodeEvent(event: NodeEvent): void;
+  readonly onEvent: (event: LogEvent) => void;
+  readonly onNodeEvent: (event: NodeEvent) => void;
   /** See `SimulatedContext`. */
   readonly onActivity: ((node: string, what: string) => void) | undefined;
   onEnd(end: NodeEnd): void;
   /** The test cannot go on. */
-  onStall(stall: Stall): void;
-  onBadInput(error: Error): void;
+  readonly onStall: (stall: Stall) => void;
+  readonly onBadInput: (error: Error) => void;
 }
 
 export interface LoopCluster extends Disposable {

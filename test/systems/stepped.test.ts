@@ -206,8 +206,8 @@ describe('the bodies and records of a stepped node', () => {
     [[new Map()], /body\.votes\.0 is a Map/],
     [-Infinity, /body\.votes is -Infinity/],
     [1n, /body\.votes is a BigInt/],
-  ]) {
-    it(`name what JSON would change in a module: ${cause}`, async () => {
+  ] as const) {
+    it(`name what JSON would change in a module: ${cause.source}`, async () => {
       const handle = lineHandlerOf({ default: () => [{ type: 'send', body: { votes: value } }] });
       await assert.rejects(handle('[]'), cause);
     });

@@ -145,7 +145,8 @@ export function inputText(input: Input): string {
       const stored = `"records":[${records.map(textOf).join()}]`;
       return `${head},"version":${version},"nodes":${JSON.stringify(nodes)},${stored},"options":${JSON.stringify(options)},"seed":${seed}}`;
     }
-    default:
+    case 'synced':
+    case 'tick':
       return `${head}}`;
   }
 }

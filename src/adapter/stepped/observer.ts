@@ -27,8 +27,8 @@ export interface ObserverParts {
   readonly capture: MessageCapture | undefined;
   /** Whether the nodes' logs have a line for each event. */
   readonly printsEvents: boolean;
-  nowNs(): number;
-  onNodeEvent(event: NodeEvent): void;
+  readonly nowNs: () => number;
+  readonly onNodeEvent: (event: NodeEvent) => void;
   /** Gets each kind of effect and each type of message, in words. */
   readonly onActivity: ((node: string, what: string) => void) | undefined;
 }

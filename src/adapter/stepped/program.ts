@@ -21,7 +21,7 @@ export class ProgramOutput {
 
 export interface ProgramHooks extends Omit<ExchangeParts, 'write'> {
   readonly output: ProgramOutput;
-  onError(error: ContractError): void;
+  readonly onError: (error: ContractError) => void;
 }
 
 export interface RunningProgram {

@@ -46,8 +46,8 @@ export interface WorldParts {
   readonly damaged: DamagedNodes;
   readonly spares: readonly string[] | undefined;
   readonly timing: OperatorTiming;
-  nodeOf(name: string): { program: SimProgram; start(): Promise<void> };
-  isResponsive(name: string): boolean;
+  readonly nodeOf: (name: string) => { program: SimProgram; start(): Promise<void> };
+  readonly isResponsive: (name: string) => boolean;
 }
 
 export function steppedWorld(surface: Omit<World, 'nodes' | 'leaders'>, parts: WorldParts): World {

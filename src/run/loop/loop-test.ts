@@ -40,7 +40,11 @@ export class LoopTest {
   readonly #timeline = new SimTimeline(nodeTurns);
   readonly #control: RunControl;
   readonly #hash = new TraceHash();
-  readonly #triggers = programEvents((run) => this.#timeline.soon(() => void run()));
+  readonly #triggers = programEvents((run) =>
+    this.#timeline.soon(() => {
+      run();
+    }),
+  );
   readonly #ends: NodeEnd[] = [];
   readonly #logged = new LatestEvents();
   readonly #lines = { samples: [] as string[], usage: [] as string[], log: [] as string[] };

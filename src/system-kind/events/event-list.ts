@@ -6,10 +6,10 @@ import type { LogEvent } from '#checkers/invariants/log-event';
 import type { TraceWriter } from '#packages/core/trace-writer';
 
 export interface EventListParts {
-  nowNs(): number;
+  readonly nowNs: () => number;
   /** See `LogEvent`. */
   lateNs(): number;
-  onEvent(event: LogEvent): void;
+  readonly onEvent: (event: LogEvent) => void;
 }
 
 export class EventList {

@@ -91,7 +91,7 @@ describe('the step loop', () => {
       ],
       { kind: 'kill' },
     ],
-  ]) {
+  ] as const) {
     it(`gives the verdict of the other driver for ${bug}`, async () => {
       const { dissent, schedule, edit } = project('typescript');
       schedule({ at: 1500, for: 10, target: fault.kind === 'kill' ? 'n3' : 'all', fault });

@@ -19,10 +19,10 @@ export interface ClientParts {
   /** Its requests end with an error once it is closed. */
   open(node: string): Client;
   /** The running nodes that may serve a request that another has refused. */
-  servers(): readonly string[];
-  isUp(node: string): boolean;
+  readonly servers: () => readonly string[];
+  readonly isUp: (node: string) => boolean;
   /** Whether the final checks need each node's own response. */
-  isCalm(): boolean;
+  readonly isCalm: () => boolean;
   onMistake(problem: string): void;
 }
 
@@ -74,7 +74,7 @@ interface RequestParts {
   readonly clients: Map<string, Client>;
   readonly call: Call;
   settle(outcome: Outcome): void;
-  term(): Term;
+  readonly term: () => Term;
 }
 
 class Request {

@@ -17,7 +17,7 @@ interface Write {
 export interface DiskParts {
   readonly key: number;
   readonly timeline: SimTimeline;
-  fsyncMs(): Spread;
+  readonly fsyncMs: () => Spread;
   /** All writes up to this one are durable. */
   onSynced(sequence: number, hasReplaced: boolean): void;
 }

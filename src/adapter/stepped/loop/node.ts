@@ -29,7 +29,7 @@ export interface NodeParts {
   readonly network: Network<PeerMessage>;
   readonly steps: Steps;
   readonly observer: NodeObserver;
-  fsyncMs(): Spread;
+  readonly fsyncMs: () => Spread;
 }
 
 /** An input, which gets its time when the node handles it. */

@@ -22,7 +22,7 @@ export interface ReplayEvidence {
  */
 export function verdictFor(
   { failure }: Repro,
-  { verdict, probes }: Outcome & Partial<Pick<SimulatedOutcome, 'probes'>>,
+  { verdict, probes = [] }: Outcome & Partial<Pick<SimulatedOutcome, 'probes'>>,
 ): Verdict {
   if (verdict.kind !== 'idle' || failure.by === 'checker') return verdict;
   const isWritable = requestsOf(probes, 'healed').some(
