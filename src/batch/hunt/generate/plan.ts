@@ -27,8 +27,8 @@ interface Agenda extends Setting {
 }
 
 /**
- * Beside the step loop, the round gets the last seeds of each period, and about a tenth of the CPU
- * time. They come last because the first must start a simulation worker, which takes seconds.
+ * Beside the step loop, the round gets the last seeds of each period. They come last because the
+ * first must start a simulation worker, which takes seconds.
  */
 const shared = { period: 500, turns: 3 };
 
