@@ -13,6 +13,9 @@ export { BadInput };
  */
 export class SeedFailure extends BadInput {}
 
+/** The user's glue has violated its protocol. In mid-hunt, only that test is inconclusive. */
+export class GlueFailure extends SeedFailure {}
+
 /**
  * The harness, not the system under test, could not do its work (no free port, no disk space, ...).
  * Exit code 255.
@@ -23,6 +26,9 @@ export class HarnessFailure extends Error {
 
 /** The test is inconclusive, because it would prove nothing. Exit code 2. */
 export class Undecided extends HarnessFailure {}
+
+/** No test of the system would prove anything in the way it is connected, so a hunt ends too. */
+export class Untestable extends Undecided {}
 
 /** The user interrupted the run before there was anything to analyze. Exit code 130. */
 export class Interrupted extends Error {

@@ -4,6 +4,7 @@ import { show } from '#reports/kit/text';
 import { parseJson } from '#reports/trace/message-text';
 import { ContractError, problemField } from './contract-error.ts';
 import { Payload, payloadTexts, textOf } from './payload.ts';
+import { UnsupportedUse, unsupportedUses } from './unsupported.ts';
 
 export const contractVersion = 1;
 
@@ -61,15 +62,16 @@ const count: Check = [
   'an integer from 0 to 2^53 - 1',
   (value) => Number.isSafeInteger(value) && Number(value) >= 0,
 ];
+const nodeName: Check = [
+  'the name of a node, such as "n1"',
+  (value, nodes) => nodes.includes(value),
+];
 const flag: Check = ['true or false', (value) => typeof (value ?? false) === 'boolean'];
 
 /** Not zod: this is on the path of every message. */
 const fieldsByType = new Map(
   Object.entries<Record<string, Check>>({
-    send: {
-      to: ['the name of a node, such as "n1"', (value, nodes) => nodes.includes(value)],
-      body: json,
-    },
+    send: { to: nodeName, body: json },
     write: { record: json, replace: flag, async: flag },
     respond: { id: count },
     refuse: { id: count },
@@ -84,6 +86,14 @@ const fieldsByType = new Map(
     },
     log: { text },
     panic: { text },
+    unsupported: {
+      node: nodeName,
+      what: [
+        Object.keys(unsupportedUses).join(', '),
+        (value) => Object.keys(unsupportedUses).some((one) => one === value),
+      ],
+      text,
+    },
   }).map(([type, fields]) => [type, Object.entries(fields)]),
 );
 
@@ -123,6 +133,8 @@ export function effectsIn(line: string, nodes: readonly string[]): readonly Effe
   for (const effect of effects) {
     const problem = problemOf(Object(effect), nodes);
     if (problem) throw new ContractError(`returned the effect ${show(effect)}, but ${problem}`);
+    // Before any effect is performed, because a panic in this line may be its consequence.
+    if (effect.type === 'unsupported') throw new UnsupportedUse(effect);
   }
   for (const [i, { body = '', record = '' }] of payloadTexts(line).entries()) {
     const effect = effects[i];

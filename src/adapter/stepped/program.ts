@@ -1,8 +1,10 @@
 /** The harness's end of the pipes to a stepped program, whatever runs its process. */
 
+import { GlueFailure, Untestable } from '#packages/core/errors';
 import { causeIn } from '../../sim/runtime/exit-reason.ts';
 import { ContractError } from './contract-error.ts';
 import { Exchange, type ExchangeParts } from './exchange.ts';
+import { UnsupportedUse } from './unsupported.ts';
 
 const keptCharacters = 1_000_000;
 const tailCharacters = 8000;
@@ -23,6 +25,10 @@ export interface ProgramHooks extends Omit<ExchangeParts, 'write'> {
   readonly output: ProgramOutput;
   readonly onError: (error: ContractError) => void;
 }
+
+/** The error that ends the test. `file` is the adapter. */
+export const testErrorOf = (file: string, error: ContractError): Error =>
+  new (error instanceof UnsupportedUse ? Untestable : GlueFailure)(`${file}: ${error.message}`);
 
 export interface RunningProgram {
   readonly exchange: Exchange;

@@ -1,6 +1,5 @@
 /** Stepped nodes on the driver, network and write-ahead log of the built-in algorithms. */
 
-import { SeedFailure } from '#packages/core/errors';
 import type { ReplicaSetup } from '../../builtin/consensus/replica.ts';
 import { PortableCluster } from '../../builtin/sim/cluster.ts';
 import { nodeParts } from '../../builtin/sim/node-parts.ts';
@@ -12,7 +11,7 @@ import type { SimulatedContext, SimulatedNode } from '../../system-kind/simulate
 import type { Options } from '../system.ts';
 import { NodeObserver } from './observer.ts';
 import { summaryOf } from './panic.ts';
-import { ProgramOutput } from './program.ts';
+import { ProgramOutput, testErrorOf } from './program.ts';
 import { SteppedReplica } from './replica.ts';
 import { SimulatedProgram } from './simulated-program.ts';
 import type { SteppedSystem } from './system.ts';
@@ -83,7 +82,7 @@ export class SteppedCluster {
       nodes,
       output: this.output,
       schedule: () => timeline.push((Math.floor(timeline.nowNs() / stepNs) + 1) * stepNs, flush),
-      onError: ({ message }) => simulation.abort(new SeedFailure(`${stepped.file}: ${message}`)),
+      onError: (error) => simulation.abort(testErrorOf(stepped.file, error)),
     });
   }
 

@@ -1,6 +1,12 @@
 /** A harness error in one test says nothing about the system, and must not end a hunt of hours. */
 
-import { BadInput, HarnessFailure, Interrupted, Undecided } from '#packages/core/errors';
+import {
+  BadInput,
+  GlueFailure,
+  HarnessFailure,
+  Interrupted,
+  Undecided,
+} from '#packages/core/errors';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Attempt } from './attempt.ts';
 import type { HuntSubject } from './subject.ts';
@@ -21,10 +27,11 @@ export function unfinished(
 ): Attempt {
   const isExpected = error instanceof HarnessFailure || error instanceof BadInput;
   const harnessError = isExpected ? error.message : String(Object(error).stack ?? error);
-  const reason = `the harness failed: ${harnessError.replace(/\n\s*/g, '; ')}`;
+  const isOurs = !(error instanceof GlueFailure);
+  const reason = `${isOurs ? 'the harness failed: ' : ''}${harnessError.replace(/\n\s*/g, '; ')}`;
   const verdict = { kind: 'undecided', reason } as const;
   const facts = factsOf({ spec, outcome: { verdict, history: [], claims: [] } }, subject);
-  return { seed, verdict, virtualSeconds: 0, coverage: {}, facts, harnessError };
+  return { seed, verdict, virtualSeconds: 0, coverage: {}, facts, ...(isOurs && { harnessError }) };
 }
 
 /** This many in a row have a lasting cause, such as a missing program or a full disk. */

@@ -2,19 +2,23 @@
 
 import {
   BadInput,
+  GlueFailure,
   HarnessFailure,
   Interrupted,
   SeedFailure,
   Undecided,
+  Untestable,
 } from '#packages/core/errors';
 
 export interface SentError {
-  readonly kind: 'bad-input' | 'seed' | 'undecided' | 'interrupted' | 'harness';
+  readonly kind: keyof typeof classes;
   readonly message: string;
 }
 
 /** `context` goes before the stack of an unexpected error. */
 export function toSentError(error: unknown, context: string): SentError {
+  if (error instanceof GlueFailure) return { kind: 'glue', message: error.message };
+  if (error instanceof Untestable) return { kind: 'untestable', message: error.message };
   if (error instanceof SeedFailure) return { kind: 'seed', message: error.message };
   if (error instanceof BadInput) return { kind: 'bad-input', message: error.message };
   if (error instanceof Undecided) return { kind: 'undecided', message: error.message };
@@ -25,6 +29,8 @@ export function toSentError(error: unknown, context: string): SentError {
 
 const classes = {
   'bad-input': BadInput,
+  glue: GlueFailure,
+  untestable: Untestable,
   seed: SeedFailure,
   undecided: Undecided,
   interrupted: Interrupted,

@@ -155,10 +155,22 @@ describe('the step loop', () => {
   it('keeps the results before a malformed line, and names its cause', async () => {
     const { dissent } = store(`if (body.value === '') writeSync(1, '[{"type":\\n')`);
     const { runs, undecidedSeeds } = jsonIn(
-      await dissent(`${hunt} --nemesis none --runs 12 --json`, 255),
+      await dissent(`${hunt} --nemesis none --runs 12 --json`, 2),
     );
     assert.ok(runs === 12 && undecidedSeeds.length < 12);
-    assert.match(undecidedSeeds[0].reason, /malformed line/);
+    assert.match(undecidedSeeds[0].reason, /^\S+: the stepped program returned a malformed line/);
+  });
+
+  it('does not blame a node that opens a socket, in either driver or a hunt', async () => {
+    const { dissent, schedule } = store(
+      "return [{ node, type: 'panic', text: 'in use' }, { node, type: 'unsupported', what: 'socket', text: ':80' }]",
+    );
+    schedule();
+    for (const line of [test, `${test} ${inLoop}`, `${hunt} --nemesis none --runs 50`])
+      assert.match(
+        await dissent(line, 2),
+        /dissent: inconclusive: .*own socket: ":80"\nnext: .*server/,
+      );
   });
 
   it('ends a message storm', async () => {

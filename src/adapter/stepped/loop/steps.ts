@@ -4,10 +4,9 @@
  * process, unless they share state in it.
  */
 
-import { SeedFailure } from '#packages/core/errors';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
 import type { Exchange } from '../exchange.ts';
-import { type ProgramHooks, ProgramOutput, type RunningProgram } from '../program.ts';
+import { type ProgramHooks, ProgramOutput, type RunningProgram, testErrorOf } from '../program.ts';
 import type { SteppedSystem } from '../system.ts';
 import { startProgram } from './programs.ts';
 
@@ -44,9 +43,9 @@ export class Steps {
       output: this.output,
       schedule: () => undefined,
       onResponse: () => this.#inHarness(() => this.#onResponse()),
-      onError: ({ message }) =>
+      onError: (error) =>
         this.#inHarness(() => {
-          this.#failure ??= new SeedFailure(`${stepped.file}: ${message}`);
+          this.#failure ??= testErrorOf(stepped.file, error);
           this.#wait?.reject(this.#failure);
         }),
     };

@@ -1,0 +1,34 @@
+/** What a stepped node cannot do, and the way to connect a library that does it. */
+
+import { show } from '#reports/kit/text';
+import { ContractError } from './contract-error.ts';
+
+const asServer = 'or test it as a server (docs/guide-connect.md)';
+
+export const unsupportedUses = {
+  socket: [
+    'opened its own socket',
+    `give the library a transport that uses the glue's \`send\` or \`call\`, ${asServer}`,
+  ],
+  file: [
+    'opened its own file',
+    `give the library a storage that uses the glue's \`write\` and print logs to stderr, ${asServer}`,
+  ],
+  thread: [
+    'used a thread that the glue cannot control',
+    "start all of the node's work from the glue's callbacks, or test it as a Maelstrom node (docs/maelstrom.md)",
+  ],
+} as const;
+
+export interface UnsupportedEffect {
+  readonly node: string;
+  readonly what: keyof typeof unsupportedUses;
+  readonly text: string;
+}
+
+export class UnsupportedUse extends ContractError {
+  constructor({ node, what, text }: UnsupportedEffect) {
+    const [use, next] = unsupportedUses[what];
+    super(`cannot be tested this way, because ${node} ${use}: ${show(text, 300)}`, next);
+  }
+}
