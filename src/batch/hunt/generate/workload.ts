@@ -5,7 +5,7 @@ import { pick, type Random } from '#packages/core/random/random';
 import { shippedWorkloads, workloads } from '#workloads/index';
 import { accepts, canCheck, declaredBy } from '../../../run/spec/guarantee.ts';
 import { systems } from '../../../systems/index.ts';
-import type { HuntSubject } from '../subject.ts';
+import type { HuntSubject, ProbedSubject } from '../subject.ts';
 import type { Focus } from './focus.ts';
 
 interface Drawn {
@@ -61,6 +61,23 @@ export function usualWorkload(subject: HuntSubject): string {
   return subject.workload ?? (choices.includes(usual) ? usual : (choices[0] ?? usual));
 }
 
+/** By operation: a workload whose reads show a request that was applied twice. */
+const nonIdempotent = { add: 'counter', append: 'set-full' };
+const nonIdempotentOneIn = 3;
+
+/**
+ * For a share of the tests, a workload of `add` or `append`. An emulated operation does not count,
+ * because its compare-and-set fails when it is applied again.
+ */
+export function drawNonIdempotent(subject: ProbedSubject, random: Random): string | undefined {
+  const declared = Object.entries(nonIdempotent).flatMap(([operation, name]) =>
+    subject.ownOperations?.includes(operation) ? name : [],
+  );
+  if (declared.length === 0 || random.below(nonIdempotentOneIn) > 0) return undefined;
+  const usable = workloadChoices(subject).filter((name) => declared.includes(name));
+  return usable.length > 0 ? pick(random, usable) : undefined;
+}
+
 /** Throws BadInput for an unknown system. */
 export function drawWorkload(
   subject: HuntSubject,
@@ -72,9 +89,11 @@ export function drawWorkload(
   const registered = kind.ownWorkloads ?? workloads;
   const choices = workloadChoices(subject);
   const isUsual = preferred === 'default' && (script !== undefined || random.below(4) > 0);
+  const isSensitive = preferred === 'sensitive';
   const name =
     workload ??
-    (isUsual ? usualWorkload(subject) : pickWorkload(random, choices, preferred === 'sensitive'));
+    (isSensitive ? drawNonIdempotent(subject, random) : undefined) ??
+    (isUsual ? usualWorkload(subject) : pickWorkload(random, choices, isSensitive));
   return {
     workload: name,
     workloadOptions: registered.get(name)?.draw?.(random, kind.nativeWorkloads) ?? {},
