@@ -34,10 +34,11 @@ import {
   worldField,
 } from '../formats/hunt-result.ts';
 import { ResultsFile } from '../results-file.ts';
-import { type Batch, runBatch, Stopwatch, seedsOf } from '../run-batch.ts';
+import { type Batch, runBatch, Stopwatch } from '../run-batch.ts';
 import type { Attempt } from './attempt.ts';
 import type { Avoided } from './avoidance.ts';
 import { HarnessErrors } from './harness-errors.ts';
+import { seedsInOrder } from './seed-order.ts';
 import { changesOf, lcovFile } from './source-coverage.ts';
 import { fixedPartsOf, type HuntSubject } from './subject.ts';
 import { countsOf, eachCounted, type SearchSpace } from './tested.ts';
@@ -91,6 +92,8 @@ type Options = HuntLimits &
     readonly protocol?: ProtocolDepth | undefined;
     /** The situations that its tests should show, as missed claims. */
     readonly owed?: readonly Claim[];
+    /** The seeds that run before the others. */
+    readonly opening?: readonly number[];
     readonly coverage?: boolean | undefined;
   };
 
@@ -181,14 +184,6 @@ function folderOf({ folder, command, out, system, ...callbacks }: Options): stri
   }
 }
 
-function* startingWith(
-  first: number | undefined,
-  seeds: Iterable<number>,
-): Generator<number, undefined> {
-  if (first !== undefined) yield first;
-  for (const seed of seeds) if (seed !== first) yield seed;
-}
-
 /** A job is a list of seeds that one worker runs in order. */
 class Hunt implements Batch<readonly number[], HuntCounts> {
   readonly identity: HuntIdentity;
@@ -206,7 +201,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
   readonly #triage: Triage;
 
   constructor(options: Options, where: HuntWorld, preparedSeconds: number) {
-    const { system, seed, shard, runs, protocol } = options;
+    const { system, seed, shard, protocol, opening = [] } = options;
     const asked = {
       ...askedOf(options, fixedPartsOf(options)),
       ...(where.states && { guided: true }),
@@ -217,7 +212,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     this.#where = where;
     this.#preparedSeconds = preparedSeconds;
     this.errors = new HarnessErrors(options.onTrouble);
-    this.#seeds = startingWith(where.firstSeed, seedsOf(seed, shard, runs));
+    this.#seeds = seedsInOrder([where.firstSeed ?? [], opening].flat(), options);
     const space = {
       ...where.space,
       ...(protocol?.needs && { invariants: Object.keys(protocol.needs) }),

@@ -12,7 +12,7 @@ import { callName } from '#packages/faulty-folder/model/calls';
 import { Catalog, cheapest } from '#src/batch/hunt/crash-points/catalog';
 import { crashPointSearchOf } from '#src/batch/hunt/crash-points/search';
 import { costOf } from '#src/batch/hunt/generate/cost';
-import { agendaOf } from '#src/batch/hunt/generate/plan';
+import { agendaOf, planOf } from '#src/batch/hunt/generate/plan';
 import { drawTest } from '#src/batch/hunt/strategies';
 
 const subject = { system: 'etcd', workload: 'register', nodes: 3, nemesis: ['kill'] };
@@ -96,7 +96,7 @@ describe('the crash point search', () => {
       const generated = [];
       for (const seed of seeds(3 * round.length)) {
         await search.attempt(seed, async (given) => {
-          if (!given) generated.push(round[(seed - 1) % round.length]);
+          if (!given) generated.push(planOf(of, 'sim', seed).name);
           const verdict = { kind: 'passed' };
           return { spec, verdict, facts: { claims }, sightings: sightingsOf(spec) };
         });

@@ -3,7 +3,9 @@ import { huntSummary } from '#reports/hunt/console';
 import { noCounts } from '#src/batch/formats/hunt-result';
 import { isStartCostly } from '#src/batch/hunt/costly-start';
 import { omittedKinds } from '#src/batch/hunt/generate/declared';
+import { isElectionLayout } from '#src/batch/hunt/generate/focus';
 import { agendaOf, planOf } from '#src/batch/hunt/generate/plan';
+import { openingSeeds, seedsInOrder } from '#src/batch/hunt/seed-order';
 import { owedClaims } from '#src/batch/hunt/situations/claims';
 import { drawTest, strategyOf } from '#src/batch/hunt/strategies';
 import { eachCounted, factsOf, searchSpace } from '#src/batch/hunt/tested';
@@ -27,12 +29,50 @@ describe('the situations of a hunt', () => {
     full = register('full', { ...operations, maintenance, hunt }, { ownOperations });
   });
 
-  it('each have a test before any has a second, and within any 60 seeds', () => {
+  it('each have a test before any has a second, and in every round', () => {
     const foci = [...new Set(agendaOf(full, 'sim').round)];
     const fociOf = (...range) => seeds(...range).map((seed) => planOf(full, 'sim', seed).name);
     assert.equal(foci.length, 26);
     assert.deepEqual(fociOf(foci.length), foci);
-    for (const from of [0, 17, 2 ** 40]) assert.deepEqual(new Set(fociOf(60, from)), new Set(foci));
+    const { length } = agendaOf(full, 'sim').round;
+    for (const from of [0, 117, 2 ** 40])
+      assert.deepEqual(new Set(fociOf(length, from)), new Set(foci));
+    for (const from of seeds(length, 1000)) {
+      const names = fociOf(16, from);
+      assert.ok(new Set(names).size >= 7 && names.includes('elections'), names.join());
+    }
+  });
+
+  it('come first from any seed, and shards still run each seed once', () => {
+    const foci = [...new Set(agendaOf(full, 'sim').round)];
+    const orderOf = (seed, runs, index = 1, of = 1) => {
+      const range = { seed, runs, shard: { index, of } };
+      return [...seedsInOrder(openingSeeds(full, 'sim', range), range)];
+    };
+    assert.deepEqual(orderOf(1, 200), seeds(200));
+    for (const from of [0, 24, 1000, 2 ** 40]) {
+      const names = orderOf(from, 200).map((seed) => planOf(full, 'sim', seed).name);
+      assert.deepEqual(names.slice(0, foci.length), foci);
+      for (const runs of [1, 10, 200]) {
+        const all = [1, 2, 3].flatMap((index) => orderOf(from, runs, index, 3));
+        assert.deepEqual(
+          all.sort((a, b) => a - b),
+          seeds(runs, from),
+        );
+      }
+    }
+  });
+
+  it('give a third of the election and operation tests a declared `add` or `append`', () => {
+    const shareOf = (subject) => {
+      const used = seeds(200)
+        .filter((seed) => isElectionLayout(planOf(subject, 'sim', seed).name))
+        .map((seed) => drawTest(subject, seed).workload);
+      return used.filter((name) => ['counter', 'set-full'].includes(name)).length / used.length;
+    };
+    const share = shareOf(full);
+    assert.ok(share > 0.15 && share < 0.55, String(share));
+    assert.equal(shareOf({ ...full, ownOperations: [] }), 0);
   });
 
   it('join one test of each block, whatever its focus', () => {

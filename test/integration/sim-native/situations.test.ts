@@ -18,8 +18,8 @@ import { skip } from '#test/support/skip';
 import { useWarmWorker } from '#test/support/warm-worker';
 
 function seedOf(subject, situation, rounds = 0) {
-  const { round } = agendaOf(subject, 'sim');
-  return 1 + round.indexOf(situation) + rounds * round.length;
+  const { round, laterRound } = agendaOf(subject, 'sim');
+  return 1 + (rounds > 0 ? laterRound : round).indexOf(situation) + rounds * round.length;
 }
 
 /** The verdict, or `shown` for a pass whose records show the situation. */

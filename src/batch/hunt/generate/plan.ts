@@ -20,8 +20,10 @@ interface Agenda extends Setting {
   readonly owed: readonly SituationName[];
   /** With what the adapter lacks. */
   readonly outOfReach: ReadonlyMap<SituationName, string>;
-  /** The foci of the seeds from 1 on, until they repeat. */
+  /** The foci of the seeds from 1 on. */
   readonly round: readonly SituationName[];
+  /** The same foci in the order of every later round. */
+  readonly laterRound: readonly SituationName[];
   /** It then runs the election and operation tests, and the round has only the other foci. */
   readonly loop: StepLoop | undefined;
 }
@@ -65,6 +67,19 @@ function roundOf(owed: readonly SituationName[], setting: Setting): SituationNam
   return setting.space ? round : round.map((name) => (name === 'elections' ? name : 'anything'));
 }
 
+/** Its multiples spread evenly over the unit interval. */
+const goldenRatio = 0.618_033_988_75;
+
+/** Spreads the turns of each focus over the round, so that no range of seeds is narrow. */
+function interleaved(round: readonly SituationName[]): SituationName[] {
+  return [...Map.groupBy(round, (name) => name).values()]
+    .flatMap((turns, n) =>
+      turns.map((name, i) => ({ name, at: (i + ((n * goldenRatio) % 1)) / turns.length })),
+    )
+    .sort((a, b) => a.at - b.at)
+    .map(({ name }) => name);
+}
+
 const agendas = new WeakMap<HuntSubject, Agenda>();
 
 export function agendaOf(subject: HuntSubject, world: World): Agenda {
@@ -84,7 +99,8 @@ export function agendaOf(subject: HuntSubject, world: World): Agenda {
   const round = loop
     ? owed.filter((name) => situations[name].focus && !isElectionLayout(name))
     : roundOf(owed, setting);
-  const agenda = { ...setting, owed, outOfReach, round, loop };
+  const laterRound = space ? interleaved(round) : round;
+  const agenda = { ...setting, owed, outOfReach, round, laterRound, loop };
   agendas.set(subject, agenda);
   return agenda;
 }
@@ -106,18 +122,19 @@ export interface Plan {
 }
 
 export function planOf(subject: HuntSubject, world: World, seed: number): Plan {
-  const { round, owed, loop, kinds } = agendaOf(subject, world);
+  const { round, laterRound, owed, loop, kinds } = agendaOf(subject, world);
   const turn = loop ? turnOfSeed(seed) : (seed || round.length) - 1;
   if (turn === undefined) {
     const changesMembers = kinds.includes('membership') && (kinds.length === 1 || seed % 2 === 0);
     const name = changesMembers ? 'operations' : 'elections';
     return { name, focus: {}, turn: seed, loop, has: () => false };
   }
-  const name = round[turn % round.length] as SituationName;
+  const order = turn < round.length ? round : laterRound;
+  const name = order[turn % round.length] as SituationName;
   const has = (other: SituationName): boolean => {
     const [oneIn, group] = situations[other].joins ?? [];
     if (!oneIn || !group || !owed.includes(other) || !isIn(group, name)) return false;
-    const count = (end?: number) => round.slice(0, end).filter((one) => isIn(group, one)).length;
+    const count = (end?: number) => order.slice(0, end).filter((one) => isIn(group, one)).length;
     const before = Math.floor(turn / round.length) * count() + count(turn % round.length);
     // Even a hunt of one test checks failover.
     if (other === 'failover' && before < oneIn) return before === 0;
