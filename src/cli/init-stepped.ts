@@ -1,105 +1,49 @@
-/** `dissent init --stepped`: the glue, a node to fill in, and their adapter. */
+/** `dissent init` for a library: the glue, a node to fill in, and their adapter. */
 
-import { readFileSync } from 'node:fs';
-import { BadInput } from '#packages/core/errors';
+import { nodeFolder } from '../adapter/stepped/starter.ts';
+import { type Draft, type Glue, glues } from './draft/glues.ts';
+import { chooseGlue } from './draft/library.ts';
+import type { Tree } from './draft/toolchain.ts';
 
-/** Beside the project's sources, the node would join their package. */
-const folder = 'dissent-node';
-
-const example = (path: string): string =>
-  readFileSync(
-    new URL(`examples/libraries/${path}`, import.meta.resolve('dissent/package.json')),
-    'utf8',
-  );
-
-interface Language {
-  readonly build?: string;
-  readonly program: string;
-  /** Their contents, by their path within the folder. */
-  files(): Readonly<Record<string, string>>;
+export interface SteppedDraft {
+  /** Which glue was chosen, and why. */
+  readonly notes: readonly string[];
+  readonly adapter: string;
+  /** By their path from the adapter's folder. */
+  readonly files: ReadonlyMap<string, string>;
 }
 
-const cargoManifest = `[package]
-name = "${folder}"
-version = "0.1.0"
-edition = "2021"
-
-[dependencies]
-# TODO: add your crate, such as my-raft = { path = ".." }
-serde = { version = "1", features = ["derive"] }
-serde_json = "1"
-
-[profile.dev]
-opt-level = 1
-
-[workspace]
-`;
-
-const languages = new Map<string, Language>(
-  Object.entries({
-    go: {
-      build: `go build -o ${folder}/node ${folder}/*.go`,
-      program: `command: ${folder}/node`,
-      files: () => ({
-        'dissent.go': example('go/dissent.go'),
-        'main.go': example('starters/go/main.go'),
-      }),
-    },
-    python: {
-      program: `command: env PYTHONPATH=. python3 ${folder}/node.py`,
-      files: () => ({
-        'dissent.py': example('python/dissent.py'),
-        'node.py': example('starters/python/node.py'),
-      }),
-    },
-    rust: {
-      build: `cargo build --manifest-path ${folder}/Cargo.toml --target-dir ${folder}/target`,
-      program: `command: ${folder}/target/debug/${folder}`,
-      files: () => ({
-        'Cargo.toml': cargoManifest,
-        'src/dissent.rs': example('rust/src/dissent.rs'),
-        'src/main.rs': example('starters/rust/main.rs'),
-      }),
-    },
-    // With .mts, they are ES modules in a CommonJS project too.
-    typescript: {
-      program: `module: ${folder}/node.mts`,
-      files: () => ({
-        'dissent.mts': example('typescript/dissent.ts'),
-        'node.mts': example('starters/typescript/node.ts').replace(
-          /'.*dissent\.ts'/,
-          "'./dissent.mts'",
-        ),
-      }),
-    },
-  }),
-);
-
-export const steppedLanguages = [...languages.keys()].join(', ');
-
-/** `files` are by their path from the adapter's folder. Throws BadInput. */
-export function steppedDraft(
-  language: string,
-  name: string,
-): { readonly adapter: string; readonly files: ReadonlyMap<string, string> } {
-  const found = languages.get(language);
-  if (found === undefined)
-    throw new BadInput(`--stepped ${language} is not known; allowed: ${steppedLanguages}`);
-  const lines = [
-    "# See docs/stepped-nodes.md in Dissent's manual.",
+const adapterOf = ({ page, evidence }: Glue, { build, program }: Draft, name: string): string =>
+  [
+    `# See docs/${page} in Dissent's manual.`,
     `name: ${JSON.stringify(name)}`,
-    ...(found.build ? [`build: ${found.build}`] : []),
+    'repros: repros',
+    ...(build ? [`build: ${build}`] : []),
     'stepped:',
-    `  ${found.program}`,
+    `  ${program}`,
     "  operations: [read, write, cas, delete, add, append]     # those of the glue's Store",
-    'electionTimeoutMs: 1000     # ten ticks',
+    `electionTimeoutMs: 1000     # ${evidence ? "set it to the library's shortest election timeout" : 'ten ticks'}`,
     'hunt: { faults: [power-loss, clock] }     # remove clock if safety depends on leases',
     '# excludeFaults: [kill]     # if the node writes nothing',
     '',
+  ].join('\n');
+
+function notesOn(glue: Glue, reason: string): readonly string[] {
+  const others = glues.filter((one) => one !== glue && one.language === glue.language);
+  return [
+    `chose the glue for ${glue.purpose}, because ${reason}`,
+    ...others.map(({ name, purpose }) => `  for ${purpose}, use --stepped ${name}`),
   ];
-  const files = Object.entries(found.files());
+}
+
+/** `wanted` is a value of `--stepped`. Throws BadInput. */
+export function steppedDraft(wanted: string, name: string, tree: Tree): SteppedDraft {
+  const { glue, reason } = chooseGlue(wanted, tree);
+  const draft = glue.draft(tree);
+  const files = Object.entries(draft.files);
   return {
-    adapter: lines.join('\n'),
-    files: new Map(files.map(([path, text]) => [`${folder}/${path}`, text])),
+    notes: reason === undefined ? [] : notesOn(glue, reason),
+    adapter: adapterOf(glue, draft, name),
+    files: new Map(files.map(([path, text]) => [`${nodeFolder}/${path}`, text])),
   };
 }

@@ -26,7 +26,8 @@ import { steppedSchema } from '../adapter/yaml/stepped.ts';
 import { exampleFile, withPages } from '../batch/example-file.ts';
 import { eventKinds } from '../system-kind/events/events.ts';
 import { newCommand } from './command.ts';
-import { inspectForCommand, inspectProject, type Project } from './draft/inspect.ts';
+import { inspectForCommand, inspectProject, type Project, treeAt } from './draft/inspect.ts';
+import { glueNames, libraryLanguage } from './draft/library.ts';
 import { clusterList, deleteLine, projectLines } from './draft/text.ts';
 import {
   type ClientTemplate,
@@ -36,7 +37,7 @@ import {
   clientTemplate,
   withClient,
 } from './init-client.ts';
-import { steppedDraft, steppedLanguages } from './init-stepped.ts';
+import { steppedDraft } from './init-stepped.ts';
 import { projectFile, projectFiles } from './project.ts';
 
 type Flags = Partial<Answers> & {
@@ -293,11 +294,12 @@ function writeAdapter(file: string, text: string, schema: object, name = schemaF
 }
 
 function writeStepped(file: string, language: string, name = usual.name): void {
-  const { adapter, files } = steppedDraft(language, name);
+  const { notes, adapter, files } = steppedDraft(language, name, treeAt(dirname(file)));
   const located = [...files].map(([path, text]) => [join(dirname(file), path), text] as const);
   checkAdapterFile(file);
   steppedSystem(parse(adapter), file);
   for (const [path] of located) refuseToReplace(path, 'edit it, or remove it');
+  for (const note of notes) printLine(plain(note));
   for (const [path, text] of located) {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text);
@@ -308,6 +310,17 @@ function writeStepped(file: string, language: string, name = usual.name): void {
   printLine(
     `next: edit the lines marked TODO in ${node}, then run: ${checkCommand(file, undefined)}`,
   );
+}
+
+/** Returns whether the project is a library. Every flag but `--name` describes a server. */
+function writeIfLibrary(project: Project, { name = project.name, ...others }: Flags): boolean {
+  const language = Object.keys(others).length === 0 && libraryLanguage(project, treeAt('.'));
+  if (!language) return false;
+  printLine(
+    plain(`found ${project.manifest} and no server; if there is one, use \`init ${projectFile}\``),
+  );
+  writeStepped(projectFile, language, name);
+  return true;
 }
 
 async function run(given: string | undefined, flags: Flags): Promise<void> {
@@ -321,6 +334,7 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
   if (client && existing && (given ?? flags.command ?? flags.example) === undefined)
     return addClient(existing, client);
   const project = projectFor(given, flags);
+  if (project && given === undefined && writeIfLibrary(project, flags)) return;
   const isTalking =
     process.stdin.isTTY && flags.command === undefined && !project && !flags.example;
   const protocol = project?.server.protocol ?? usual.protocol;
@@ -387,7 +401,7 @@ export const initCommand = (): Command =>
     .addOption(
       new Option(
         '--stepped <language>',
-        `for an algorithm without a server: ${steppedLanguages}`,
+        `for an algorithm without a server; a language selects the glue that fits the project: ${glueNames}`,
       ).conflicts(['command', 'peers', 'protocol', 'path', 'client', 'example']),
     )
     .action(run);

@@ -54,6 +54,12 @@ const filesIn = (root: string, folder = '.'): string[] =>
     return entry.isDirectory() && !isSkipped(root, path) ? filesIn(root, path) : [];
   });
 
+/** Empty if the folder does not exist yet. */
+export const treeAt = (root: string): Tree => ({
+  root,
+  files: isReadable(`${root}/`) ? filesIn(root) : [],
+});
+
 /** Words in the path of an entry point, and how much they suggest a key-value server. */
 const hints: readonly (readonly [RegExp, number])[] = [
   [/server|daemon|\bnode\b|replica/, 3],

@@ -282,6 +282,8 @@ export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
   refuseMisfits(spec, system);
   refuseLargeValues(spec, system);
   refuseUnknownGroups(spec, system);
+  if (system.refusesFaults && kinds.length + spec.schedule.length > 0)
+    throw new BadInput(system.refusesFaults);
   if (request.schedule !== undefined || kinds.length === 0) return spec;
   const schedule = generateSchedule({
     seed,

@@ -129,6 +129,7 @@ describe('the glue that init writes', () => {
     const created = project();
     const [file, write] = starters[language];
     await created.dissent(`init --stepped ${language}`);
+    created.edit(`dissent-node/${file}`, /.*TODO: delete this line.*/, '');
     if (replacement) created.edit(`dissent-node/${file}`, write, replacement);
     return created;
   }

@@ -3,6 +3,7 @@ package main
 
 import "encoding/json"
 
+// TODO: delete this line once the node runs your algorithm. Until then, faults are refused.
 type node struct {
 	*IO
 	store Store

@@ -3,6 +3,7 @@
 from dissent import IO, Store, serve
 
 
+# TODO: delete this line once the node runs your algorithm. Until then, faults are refused.
 class Node:
     def __init__(self, io: IO, start: dict):
         self.io, self.store = io, Store()

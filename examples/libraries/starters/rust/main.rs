@@ -4,6 +4,7 @@ mod dissent;
 
 use dissent::{decode, Io, Node, Request, Start, Store, Value};
 
+// TODO: delete this line once the node runs your algorithm. Until then, faults are refused.
 struct Replica {
     store: Store,
 }

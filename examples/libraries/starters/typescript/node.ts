@@ -2,6 +2,7 @@
 
 import { type Request, Store, serve } from '../../typescript/dissent.ts';
 
+// TODO: delete this line once the node runs your algorithm. Until then, faults are refused.
 export default serve<unknown, Request>((io, start) => {
   const store = new Store();
   // TODO: create your algorithm from start.nodes and start.records.

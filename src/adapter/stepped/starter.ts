@@ -1,0 +1,23 @@
+/** Recognizes the node that `init` writes, for as long as its user has not filled it in. */
+
+// A default import, because Node 20 lacks globSync.
+import fs, { readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+
+/** Beside the project's sources, the node would join their package. */
+export const nodeFolder = 'dissent-node';
+
+const marker = 'TODO: delete this line once the node runs your algorithm';
+
+/** A starter does not replicate, so it would be blamed for the outage that any fault causes. */
+export function starterProblem(cwd: string, command: string): string | undefined {
+  if (!command.includes(nodeFolder)) return undefined;
+  for (const path of fs.globSync(`${nodeFolder}/{.,src}/{main,node}.{go,mts,py,rs}`, { cwd })) {
+    const file = relative('.', join(cwd, path));
+    const lines = readFileSync(file, 'utf8').split('\n');
+    const line = lines.findIndex((text) => text.includes(marker)) + 1;
+    if (line > 0)
+      return `${file} is still the starter, which tolerates no fault.\nnext: connect your algorithm at the lines marked TODO, and then delete line ${line}`;
+  }
+  return undefined;
+}

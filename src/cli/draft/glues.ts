@@ -1,0 +1,121 @@
+/** The glue that `init` can write for a library, and the evidence that selects each. */
+
+import { readFileSync } from 'node:fs';
+import { parse } from 'smol-toml';
+import { nodeFolder as folder } from '../../adapter/stepped/starter.ts';
+import { has, type Tree, tableAt, tableIn } from './toolchain.ts';
+
+export const languages = {
+  go: { manifests: /^go\./, sources: /\.go$/ },
+  python: { manifests: /^(?:pyproject|setup|requirements)\./, sources: /\.py$/ },
+  rust: { manifests: /^Cargo\./, sources: /\.rs$/ },
+  typescript: { manifests: /^package\./, sources: /(?<!\.d)\.[cm]?[jt]s$/ },
+} as const;
+
+export type Language = keyof typeof languages;
+
+export interface Draft {
+  readonly build?: string;
+  /** The field of `stepped` that names the program. */
+  readonly program: string;
+  /** Their contents, by their path within the folder. The last is the node to fill in. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
+export interface Glue {
+  /** A value of `--stepped`. */
+  readonly name: string;
+  readonly language: Language;
+  /** Completes "the glue for". */
+  readonly purpose: string;
+  /** Its page in docs. */
+  readonly page: string;
+  /** Selects it, if a line of the library's code matches. Omitted for the language's default. */
+  readonly evidence?: RegExp;
+  draft(tree: Tree): Draft;
+}
+
+const example = (path: string): string =>
+  readFileSync(
+    new URL(`examples/libraries/${path}`, import.meta.resolve('dissent/package.json')),
+    'utf8',
+  );
+
+function cargoManifest(tree: Tree, dependencies: readonly string[] = []): string {
+  const { name } = tableAt(tableIn(tree, 'Cargo.toml', parse), 'package');
+  return [
+    `[package]\nname = "${folder}"\nversion = "0.1.0"\nedition = "2021"\n\n[dependencies]`,
+    typeof name === 'string' && has(tree, 'src/lib.rs')
+      ? `${JSON.stringify(name)} = { path = ".." }`
+      : '# TODO: add your crate, such as my-raft = { path = ".." }',
+    'serde = { version = "1", features = ["derive"] }\nserde_json = "1"',
+    ...dependencies,
+    '\n[profile.dev]\nopt-level = 1\n\n[workspace]\n',
+  ].join('\n');
+}
+
+const cargoBuild = `cargo build --manifest-path ${folder}/Cargo.toml --target-dir ${folder}/target`;
+const cargoBinary = `${folder}/target/debug/${folder}`;
+
+function pythonProgram(tree: Tree): string {
+  const python = ['.venv/bin/python', 'venv/bin/python'].find((one) => has(tree, one)) ?? 'python3';
+  return `command: env PYTHONPATH=${has(tree, 'src') ? '.:src' : '.'} ${python} ${folder}/node.py`;
+}
+
+/** With .mts, they are ES modules in a CommonJS project too. */
+const esModule = (path: string): string =>
+  example(path).replace(/'\.[./a-z]*\/(dissent[\w-]*)\.ts'/g, "'./$1.mts'");
+
+const stepped = { purpose: 'a stepped node', page: 'stepped-nodes.md' };
+
+/** Within a language, the first that fits is chosen. */
+export const glues: readonly Glue[] = [
+  {
+    ...stepped,
+    name: 'go-sync',
+    language: 'go',
+    draft: () => ({
+      build: `go build -o ${folder}/node ${folder}/*.go`,
+      program: `command: ${folder}/node`,
+      files: { 'dissent.go': example('go/dissent.go'), 'main.go': example('starters/go/main.go') },
+    }),
+  },
+  {
+    ...stepped,
+    name: 'python-sync',
+    language: 'python',
+    draft: (tree) => ({
+      program: pythonProgram(tree),
+      files: {
+        'dissent.py': example('python/dissent.py'),
+        'node.py': example('starters/python/node.py'),
+      },
+    }),
+  },
+  {
+    ...stepped,
+    name: 'rust-sync',
+    language: 'rust',
+    draft: (tree) => ({
+      build: cargoBuild,
+      program: `command: ${cargoBinary}`,
+      files: {
+        'Cargo.toml': cargoManifest(tree),
+        'src/dissent.rs': example('rust/src/dissent.rs'),
+        'src/main.rs': example('starters/rust/main.rs'),
+      },
+    }),
+  },
+  {
+    ...stepped,
+    name: 'typescript-sync',
+    language: 'typescript',
+    draft: () => ({
+      program: `module: ${folder}/node.mts`,
+      files: {
+        'dissent.mts': esModule('typescript/dissent.ts'),
+        'node.mts': esModule('starters/typescript/node.ts'),
+      },
+    }),
+  },
+];

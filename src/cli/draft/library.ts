@@ -1,0 +1,57 @@
+/** Reads a library's sources, to choose its glue. */
+
+import { BadInput } from '#packages/core/errors';
+import { type Glue, glues, type Language, languages } from './glues.ts';
+import type { Project } from './inspect.ts';
+import { sourceText, type Tree } from './toolchain.ts';
+
+/** Tests and examples often drive a synchronous library with threads and timers. */
+const isAuxiliary = (file: string): boolean =>
+  /(?:^|[/_.-])(?:tests?|spec|examples?|demos?|bench\w*|docs?|scripts)[/_.-]/.test(file);
+
+/** The first match outside comments and Rust's test modules, such as "a.rs:3 has `spawn`". */
+function search(tree: Tree, language: Language, pattern: RegExp): string | undefined {
+  for (const file of tree.files.filter((one) => languages[language].sources.test(one)).sort()) {
+    const [code = ''] = sourceText(tree, file).split(/^#\[cfg\(test\)\]\s*mod \w+ \{/m);
+    for (const [index, line] of code.split('\n').entries()) {
+      const match = /^\s*(?:\/[/*]|\*|#(?!\[))/.test(line) ? null : pattern.exec(line);
+      if (match) return `${file}:${index + 1} has \`${match[0].trim()}\``;
+    }
+  }
+  return undefined;
+}
+
+const consensus = /request_?vote|append_?entries|acceptor|ballot/i;
+const network =
+  /listen|socket|\bbind\b|\bserve(?:\b|_)|_server\(|http|grpc|tcp|udp|zmq|axum|actix|rocket|flask|fastapi/i;
+
+/** The language of a project that has no server: no program, or an algorithm without a network. */
+export function libraryLanguage(project: Project, tree: Tree): Language | undefined {
+  const language = (Object.keys(languages) as Language[]).find((one) =>
+    Object.values(languages[one]).some((pattern) => pattern.test(project.manifest)),
+  );
+  if (language === undefined) return undefined;
+  const hasNoProgram = project.server.source === undefined && !project.isUnknown;
+  const isLibrary =
+    hasNoProgram || (search(tree, language, consensus) && !search(tree, language, network));
+  return isLibrary ? language : undefined;
+}
+
+export const glueNames = [...Object.keys(languages), ...glues.map(({ name }) => name)].join(', ');
+
+/** `wanted` is a language, or the name of a glue, which needs no reason. Throws BadInput. */
+export function chooseGlue(
+  wanted: string,
+  tree: Tree,
+): { readonly glue: Glue; readonly reason?: string } {
+  const library = { ...tree, files: tree.files.filter((file) => !isAuxiliary(file)) };
+  for (const glue of glues) {
+    if (glue.name === wanted) return { glue };
+    if (glue.language !== wanted) continue;
+    const reason = glue.evidence
+      ? search(library, glue.language, glue.evidence)
+      : 'no source shows a need for other glue';
+    if (reason !== undefined) return { glue, reason };
+  }
+  throw new BadInput(`--stepped ${wanted} is not known; allowed: ${glueNames}`);
+}
