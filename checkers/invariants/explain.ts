@@ -109,9 +109,10 @@ export function anomalyOf(
     `${explanation}.`,
     ...[...earlier, ...cited.slice(-1)].map(({ line }) => line),
     ...(basis === undefined ? [] : [`${basis}.`]),
-    ...(rule
-      ? (second.message ? mappingCauses : otherCauses)(conflict, rule, second)
-      : ruleCauses(name, second, disturbances)),
+    ...(conflict.causes ??
+      (rule
+        ? (second.message ? mappingCauses : otherCauses)(conflict, rule, second)
+        : ruleCauses(name, second, disturbances))),
   ];
   return {
     name,

@@ -38,6 +38,8 @@ export interface RuleTally {
   /** Traces of release 0.8.0 also have the causes of excuses here. */
   doubt?: Doubt | 'flexible' | 'undecoded' | 'mapping';
   excuses?: readonly Excuse[];
+  /** Only a membership change could justify some step, which `checked` does not count. */
+  needsReconfiguration?: true;
 }
 
 export interface RuleViolation {
@@ -87,6 +89,8 @@ export interface Matched extends Captured {
   readonly line?: string;
   /** The program prints the line only when its content is durable. */
   readonly isDurable?: boolean;
+  /** Of a snapshot: a stepped node reported it, in order with what it applied. */
+  readonly isEffect?: true;
   /** Another thread's text may have joined its last value. */
   readonly mayBeSpliced?: true;
   /** False if the program may apply entries out of order. */

@@ -5,7 +5,7 @@
  * by enough undisturbed time.
  */
 
-import { type Excuse, excuse } from '#packages/core/excuse';
+import { type Excuse, excuse, sumOfExcuses } from '#packages/core/excuse';
 import { catalogue } from '#packages/core/invariant-catalogue';
 import { pushTo } from '#packages/core/maps';
 import { DecidedSlots } from './decided-slots.ts';
@@ -14,6 +14,7 @@ import { type Fact, factsOf, invariantName, type Rule } from './facts.ts';
 import type { LogEvent, RuleViolation } from './log-event.ts';
 import { Tally } from './observations.ts';
 import { isBelow } from './rank.ts';
+import { Rollbacks } from './rollbacks.ts';
 import { WonTerms } from './won-terms.ts';
 
 export interface Conflict {
@@ -26,6 +27,8 @@ export interface Conflict {
   readonly events: readonly LogEvent[];
   /** Why the earlier line still held after a restart. */
   readonly basis?: string | undefined;
+  /** How a correct system could have caused it, if the usual causes do not apply. */
+  readonly causes?: readonly string[];
 }
 
 type Kept = Fact & { readonly basis?: string };
@@ -100,11 +103,12 @@ export class LogInvariants {
   readonly tallies = new Map<string, Tally>();
   /** By node: the kind of fault after which some of its events were not checked. */
   readonly exempt = new Map<string, string>();
-  /** By rule. */
+  /** By invariant or rule. */
   readonly excuses = new Map<string, Excuse[]>();
   readonly #disturbances: readonly Disturbance[];
   readonly #cluster: Records = new Map();
   readonly #decided = new DecidedSlots();
+  readonly #rollbacks = new Rollbacks();
   readonly #nodes = new Map<string, NodeState>();
 
   constructor(disturbances: readonly Disturbance[]) {
@@ -115,11 +119,17 @@ export class LogInvariants {
     if (event.violation) return this.#violate(event);
     const node = this.#stateOf(event.node);
     if (event.ev === 'started') this.#restart(node, event);
-    if (event.ev === 'started' || event.ev === 'snapshotInstalled') node.applied.clear();
+    if (event.ev === 'started' || event.ev === 'snapshotInstalled') {
+      this.#rollbacks.observe(event, [...node.applied.values()]);
+      node.applied.clear();
+    }
     const erasedBy = this.#erasureBefore(event);
     for (const fact of factsOf(event)) {
       if (fact.rule.per !== 'cluster' && erasedBy) {
         this.exempt.set(event.node, erasedBy.kind);
+        // Only a contradiction needs an excuse.
+        if (fact.rule.per === 'node' && (fact.rank || fact.rule.form === 'unique'))
+          this.#inNode(node, fact);
         continue;
       }
       const name = nameOf(fact);
@@ -152,7 +162,7 @@ export class LogInvariants {
       const erasure = this.#erasureBefore(one);
       if (erasure === undefined) continue;
       this.exempt.set(one.node, erasure.kind);
-      return pushTo(this.excuses, name, excuse('damaged-disk', erasure.kind));
+      return this.#excuse(name, excuse('damaged-disk', erasure.kind));
     }
     if (!this.conflicts.some((known) => known.name === name))
       this.conflicts.push({ name, explanation: `${text}${inGroup(event)}`, events });
@@ -168,7 +178,25 @@ export class LogInvariants {
     const own = { ...fact, key: `${fact.key}\n${event.source}` };
     const isCompared = this.#compareWith(node.applied.get(own.key), own);
     keep(node.applied, own);
+    this.#checkRollback(own);
     return isCompared;
+  }
+
+  #checkRollback(fact: Fact): void {
+    const skipped = this.#rollbacks.skippedBy(fact);
+    if (skipped === undefined) return;
+    const [name, { rule, event }, { applied, snapshot }] = [nameOf(fact), fact, skipped];
+    if (!snapshot.isEffect) return this.#excuse(name, excuse('late-snapshot-line'));
+    if (this.conflicts.some((known) => known.name === name)) return;
+    const explanation = `${event.node} installed a snapshot of index ${snapshot.index} after it applied index ${applied.index}, and then applied index ${event.index} without the entries between`;
+    const causes = [
+      'If the node only took or ignored that snapshot, it must not report it as installed.',
+    ];
+    this.conflicts.push({ name, rule, explanation, events: [applied, event], causes });
+  }
+
+  #excuse(name: string, one: Excuse): void {
+    this.excuses.set(name, sumOfExcuses([...(this.excuses.get(name) ?? []), one]));
   }
 
   #compareWith(earlier: Kept | undefined, fact: Fact): boolean {
@@ -225,7 +253,10 @@ export class LogInvariants {
   #report(earlier: Kept, fact: Fact): void {
     const { rule, event } = fact;
     const name = nameOf(fact);
-    if (this.conflicts.some((known) => known.name === name) || this.#decided.excuses(fact)) return;
+    if (this.conflicts.some((known) => known.name === name)) return;
+    if (this.#decided.excuses(fact)) return this.#excuse(name, excuse('decided-slot'));
+    const erasure = rule.per !== 'cluster' && this.#erasureBefore(event);
+    if (erasure) return this.#excuse(name, excuse('damaged-disk', erasure.kind));
     const explanation = `${rule.explain(earlier.event, event)}${inGroup(event)}`;
     this.conflicts.push({
       name,

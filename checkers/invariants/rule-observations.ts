@@ -32,6 +32,16 @@ function observationOf({ checked, unchecked, doubt, excuses }: RuleTally): Obser
   return observed({ 'messages checked': checked, ...rest }, miss);
 }
 
+/**
+ * Correct systems need this excuse in every hunt with membership changes. So it has a claim of its
+ * own, and that of a rule covers only the steps that were justified without it.
+ */
+function afterReconfiguration(rules: Readonly<Record<string, RuleTally>>): [string, Observation][] {
+  const names = Object.keys(rules).filter((name) => rules[name]?.needsReconfiguration);
+  if (names.length === 0) return [];
+  return [['rules-after-reconfiguration', excused([excuse('reconfigured-node', ...names)])]];
+}
+
 /** By rule. */
 export function ruleObservations(summary: MessageSummary | undefined): Record<string, Observation> {
   const { rules = {}, uncheckedRules = {}, mappings = {} } = summary ?? {};
@@ -43,5 +53,6 @@ export function ruleObservations(summary: MessageSummary | undefined): Record<st
       name,
       missed({ ...one, isOptional: true }),
     ]),
+    ...afterReconfiguration(rules),
   ]);
 }

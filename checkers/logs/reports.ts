@@ -5,6 +5,7 @@ import {
   type FatalKind,
   fatalKindOf,
   isDisconnect,
+  pythonConnectionEnd,
   pythonThreadEnd,
 } from '#packages/core/fatal-lines';
 import { stoppingMark } from '#packages/core/log-marks';
@@ -19,6 +20,8 @@ export interface Report {
   readonly timeMs: number | undefined;
   /** Without colour codes. */
   readonly lines: string[];
+  /** A lost connection ended a task, which seems to have served only that connection. */
+  readonly mayBeHandler?: true;
 }
 
 /** A pattern may take quadratic time in the characters of a line. */
@@ -79,6 +82,7 @@ export class ReportReader {
     if (open === undefined) return;
     const isDeclared = this.#patterns.some((one) => open.lines.some((line) => one.test(line)));
     if (isDeclared || !isDisconnect(open.lines)) this.#onReport(open);
+    else if (!pythonConnectionEnd.test(open.text)) this.#onReport({ ...open, mayBeHandler: true });
   }
 
   #kindOf(line: string): FatalKind | undefined {

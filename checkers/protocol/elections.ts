@@ -133,6 +133,16 @@ export class Elections {
     return size > 0 && size + other > voters ? 'flexible' : 'none';
   }
 
+  /** Whether any of these may have been a quorum. Less than a majority needs an excuse. */
+  hasQuorum(all: Iterable<Sufficiency>): boolean {
+    let isFlexible = false;
+    for (const one of all) {
+      if (one === 'majority') return true;
+      isFlexible ||= one === 'flexible';
+    }
+    return isFlexible && this.#uncertainty.assumes('flexible-quorum');
+  }
+
   /** Whether an unmapped message may have granted this request. */
   #mayBeGranted(request: Step | undefined): boolean {
     if (request === undefined) return false;

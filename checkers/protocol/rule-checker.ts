@@ -1,6 +1,12 @@
 /** Applies the rules to the messages of all groups, and records what each decided or excused. */
 
-import { type ExcuseName, excuse, excuseTable, sumOfExcuses } from '#packages/core/excuse';
+import {
+  type Excuse,
+  type ExcuseName,
+  excuse,
+  excuseTable,
+  sumOfExcuses,
+} from '#packages/core/excuse';
 import type { Matched, RuleTally } from '../invariants/log-event.ts';
 import type { Finding, ProtocolRule, RuleDescription, Violation } from './rule.ts';
 import { describeStep, type MessageKey, type Step } from './step.ts';
@@ -48,6 +54,16 @@ const isViolation = (finding: Finding): finding is Violation => typeof finding =
 const isExcuse = (finding: Finding): finding is ExcuseName =>
   typeof finding === 'string' && finding in excuseTable;
 
+/** Returns false for a finding that needs another check. */
+function count(tally: RuleTally, finding: Finding): boolean {
+  if (finding === 'holds') tally.checked += 1;
+  else if (finding === 'voters' || finding === 'terms') {
+    tally.unchecked += 1;
+    if (tally.doubt !== 'terms') tally.doubt = finding;
+  } else return finding === undefined;
+  return true;
+}
+
 export class RuleChecker {
   /** The violations since the caller last emptied it. */
   readonly found: [node: string, event: Matched][] = [];
@@ -75,13 +91,11 @@ export class RuleChecker {
     this.#kinds.add(step.kind);
     for (const rule of rules) {
       const tally = rule.on.includes(step.kind) && this.#tallies.get(rule.name);
-      const finding = tally && rule.check(step, state);
-      if (!tally || !finding) continue;
-      if (finding === 'holds') tally.checked += 1;
-      else if (finding === 'voters' || finding === 'terms') {
-        tally.unchecked += 1;
-        if (tally.doubt !== 'terms') tally.doubt = finding;
-      } else this.#reconsider(rule, step, state, tally);
+      if (!tally) continue;
+      this.#uncertainty.assumesFixedMembers = true;
+      const finding = rule.check(step, state);
+      this.#uncertainty.assumesFixedMembers = false;
+      if (!count(tally, finding)) this.#reconsider(rule, step, state, tally);
     }
     if (this.#held.length > 0) this.#release(step.timeNs);
   }
@@ -89,32 +103,40 @@ export class RuleChecker {
   /** By rule, at the end of a run. */
   tallies(): Record<string, RuleTally> {
     for (const { rule } of this.#held)
-      this.#excuse(this.#tallies.get(rule.name) as RuleTally, 'unmatched-mapping');
+      this.#excuse(this.#tallies.get(rule.name) as RuleTally, excuse('unmatched-mapping'));
     return Object.fromEntries(this.#tallies);
   }
 
-  /** The mapped messages do not justify the step, but others may. */
+  /** The mapped messages do not justify the step, but a membership change or other messages may. */
   #reconsider<State extends RuleState>(
     rule: ProtocolRule<State>,
     step: Step,
     state: State,
     tally: RuleTally,
   ): void {
-    const types = new Set<string>();
+    const { undecoded, reconfigured } = this.#uncertainty;
+    const afterChange = reconfigured.size > 0 && rule.check(step, state);
+    if (afterChange !== false && !isViolation(afterChange) && !isExcuse(afterChange)) {
+      tally.needsReconfiguration = true;
+      return;
+    }
+    const assumed = new Map<string, Excuse>();
     const found = this.#uncertainty.assuming(() => {
       state.reconsider?.();
       return rule.check(step, state);
-    }, types);
-    const { undecoded } = this.#uncertainty;
-    if (isExcuse(found)) this.#excuse(tally, found);
-    else if (!isViolation(found)) this.#excuse(tally, 'unmapped-message', ...types);
-    else if (undecoded !== undefined) this.#excuse(tally, 'undecoded-message', undecoded);
+    }, assumed);
+    if (isExcuse(found)) this.#excuse(tally, excuse(found));
+    else if (!isViolation(found)) {
+      // The second check also searches what is too costly for every message.
+      if (assumed.size === 0) count(tally, found);
+      else this.#excuse(tally, ...assumed.values());
+    } else if (undecoded !== undefined) this.#excuse(tally, excuse('undecoded-message', undecoded));
     else if (this.#violated.size < this.#violated.add(`${rule.name} ${step.from}`).size)
       this.#held.push({ rule, step, found });
   }
 
-  #excuse(tally: RuleTally, name: ExcuseName, ...subjects: string[]): void {
-    tally.excuses = sumOfExcuses([...(tally.excuses ?? []), excuse(name, ...subjects)]);
+  #excuse(tally: RuleTally, ...more: Excuse[]): void {
+    tally.excuses = sumOfExcuses([...(tally.excuses ?? []), ...more]);
   }
 
   #release(nowNs: number): void {

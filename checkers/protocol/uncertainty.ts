@@ -4,26 +4,44 @@
  * whatever is committed. Rules see such messages only in `assuming`, so each use is on record.
  */
 
+import { type Excuse, type ExcuseName, excuse } from '#packages/core/excuse';
+
 /** The latest unmapped message that has arrived. */
 interface Unmapped {
   readonly number: number;
   readonly type: string;
 }
 
+const nobody: ReadonlySet<string> = new Set();
+
 export class Uncertainty {
   /** If so, no quorum is larger than a majority. */
   readonly toleratesMinority: boolean;
-  /** The nodes that were asked to join, to leave or to change their role. */
-  readonly reconfigured = new Set<string>();
+  /** While it is set, `reconfigured` is empty. */
+  assumesFixedMembers = false;
   /** Why a message of an unknown type was not decoded. It may have been any message. */
   undecoded: string | undefined;
   /** By receiver and sender. The empty sender stands for all. */
   readonly #latest = new Map<string, Map<string, Unmapped>>();
-  /** Within `assuming`: the types that were relied on. */
-  #assumed: Set<string> | undefined;
+  readonly #reconfigured = new Set<string>();
+  /** Within `assuming`: what was relied on. */
+  #assumed: Map<string, Excuse> | undefined;
 
   constructor(toleratesMinority: boolean) {
     this.toleratesMinority = toleratesMinority;
+  }
+
+  /** The nodes that were asked to join, to leave or to change their role. */
+  get reconfigured(): ReadonlySet<string> {
+    return this.assumesFixedMembers ? nobody : this.#reconfigured;
+  }
+
+  get isAssuming(): boolean {
+    return this.#assumed !== undefined;
+  }
+
+  reconfigure(node: string): void {
+    this.#reconfigured.add(node);
   }
 
   /** A refusal is no vote or acknowledgement, but may tell what is chosen. */
@@ -34,10 +52,10 @@ export class Uncertainty {
       if (message.number > (latest.get(sender)?.number ?? 0)) latest.set(sender, message);
   }
 
-  /** Adds the types of the unmapped messages on which `work` relies to `types`. */
-  assuming<T>(work: () => T, types = new Set<string>()): T {
+  /** Adds the excuses on which `work` relies to `assumed`. */
+  assuming<T>(work: () => T, assumed = new Map<string, Excuse>()): T {
     const outer = this.#assumed;
-    this.#assumed = types;
+    this.#assumed = assumed;
     const result = work();
     this.#assumed = outer;
     return result;
@@ -49,7 +67,12 @@ export class Uncertainty {
   mayHaveHeard(node: string, since = Infinity, from = ''): boolean {
     const latest = this.#assumed && this.#latest.get(node)?.get(from);
     if (latest === undefined || latest.number <= since) return false;
-    this.#assumed?.add(latest.type);
-    return true;
+    return this.assumes('unmapped-message', latest.type);
+  }
+
+  /** False outside `assuming`. */
+  assumes(name: ExcuseName, ...subjects: string[]): boolean {
+    this.#assumed?.set(`${name} ${subjects.join()}`, excuse(name, ...subjects));
+    return this.isAssuming;
   }
 }

@@ -23,6 +23,19 @@ export const excuseTable = {
     cause: 'less than a majority sufficed, which is safe only with flexible quorums',
     remedy: 'if the system has none, declare `tolerates: minority` or test with partitions',
   },
+  'reconfigured-node': {
+    cause: 'a smaller quorum or an erased log was justified only by a membership change',
+    remedy: 'this is usual; invariants and checkers still cover those steps',
+  },
+  'decided-slot': {
+    cause: 'an acceptor granted a lower ballot for a slot that it may know to be chosen',
+    remedy: 'exclude the responses that carry the chosen value with `when`',
+  },
+  'late-snapshot-line': {
+    cause:
+      'a node logged a snapshot below its applied index, and did not apply those entries again',
+    remedy: 'let events.snapshot match only a snapshot that replaces the state, as it does so',
+  },
   'loading-snapshot': {
     cause: 'a follower rejected an append that it could accept, perhaps while it loaded a snapshot',
     remedy: 'map `rejected.lastIndex`',
@@ -46,6 +59,14 @@ export const excuseTable = {
   'higher-ballot': {
     cause: 'a voter that had promised a higher ballot than the others did not catch up',
     remedy: 'let an acceptor tell a leader that its ballot is too low',
+  },
+  'skewed-lease': {
+    cause: 'a lock that was granted before the clocks were healed outlasted its lease',
+    remedy: 'time leases with a monotonic clock, or also hunt without clock faults',
+  },
+  'disconnected-task': {
+    cause: 'a lost connection ended a task that may only have served that connection',
+    remedy: 'catch that error, or match it with logs.ignore or logs.fatal',
   },
   'refused-size': {
     cause: 'an even cluster did not start',

@@ -5,15 +5,18 @@
 import assert from 'node:assert/strict';
 import { checkEvents } from '#checkers/invariants/check-events';
 import { logMonitor } from '#checkers/invariants/log-monitor';
+import { logPattern } from '#checkers/log-pattern';
 import { sumOfClaims, withSeed } from '#packages/core/claim';
 import { excuse, excused, excusesOf, excuseTable } from '#packages/core/excuse';
 import { coverageLines } from '#reports/hunt/coverage-lines';
 import { coverageFields } from '#src/batch/formats/hunt-coverage';
 import { refusalIn } from '#src/batch/hunt/situations/refusal';
 import { finalClaims } from '#src/run/rules/claims';
+import { leasesExpire } from '#src/run/rules/leases';
 import { nodesEndAlike } from '#src/run/rules/replication';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { probedVoters } from './support/lagging-voters.ts';
+import { scriptedCluster } from './support/scripted-cluster.ts';
 import { commitOldEntry, paired, raft } from './support/scripted-raft.ts';
 
 /** Such as `['violated commit-quorum']` or `['commit-quorum: unmapped-message (Ack)']`. */
@@ -35,6 +38,45 @@ async function afterCatchingUp(applied, promised = {}): Promise<string[]> {
   const claims = finalClaims(run).map(({ name, observation }) => [name, observation]);
   const lagging = nodesEndAlike.check(run).map(() => nodesEndAlike);
   return outcomeOf({ anomalies: lagging, observations: Object.fromEntries(claims) });
+}
+
+/** n1 applies 1 to 3, and then takes these steps, such as `snapshot 1`. */
+function afterApplying(steps: readonly string[], areEffects = true): string[] {
+  const { recorder, result } = raft(
+    Object({
+      apply: /^apply (?<index>\d+) (?<value>v)/,
+      snapshot: /^snapshot (?<index>\d+)/,
+      reported: areEffects ? ['apply', 'snapshot'] : [],
+    }),
+  );
+  for (const step of ['apply 1', 'apply 2', 'apply 3', ...steps]) {
+    const [key, index] = step.split(' ');
+    if (key === 'restart') recorder.started('n1');
+    else recorder.report('n1', key, { index, value: 'v' }, `${step} v`);
+  }
+  return outcomeOf(Object(result()));
+}
+
+/** A clock fault is healed at 10 s, and a lock with a lease of 1 s is still held at 60 s. */
+function afterGrantAt(seconds: number): string[] {
+  const value = { index: 0, resolved: ['n1'], outcome: { kind: 'installed' } };
+  const [nemesis, acquire] = [{ process: 'nemesis' }, { process: 0, f: 'acquire', key: 'm' }];
+  const history = [
+    ...['invoke', 'info'].map((type) => ({ ...nemesis, time: 0, type, f: 'clock', value })),
+    ...['invoke', 'ok'].map((type) => ({ ...acquire, time: seconds * 1e9, type })),
+    { ...nemesis, time: 10e9, type: 'info', f: 'phase', value: 'final' },
+    { ...acquire, time: 60e9, type: 'invoke' },
+    { ...acquire, time: 60e9, type: 'fail', error: 'precondition: held' },
+  ]
+    .sort((a, b) => a.time - b.time)
+    .map((one, index) => ({ ...one, index }));
+  const lock = { workload: 'lock', workloadOptions: { leaseMs: 1000 }, recoveryTimeoutMs: 3000 };
+  const spec = { ...buildSpec({ system: 'raft' }, 1), system: 'kv', ...lock };
+  const run = Object({ spec, history, probes: [{ kind: 'check', name: 'idle' }] });
+  return outcomeOf({
+    anomalies: leasesExpire.check(run).map(() => leasesExpire),
+    observations: Object.fromEntries(finalClaims(run).map((one) => [one.name, one.observation])),
+  });
 }
 
 const undecoded = (route?: string) => ({ isUndecoded: true, route });
@@ -94,6 +136,59 @@ const rows: Record<
       ),
     'commit-quorum: flexible-quorum ()',
     'commit-quorum',
+  ],
+  'reconfigured-node': [
+    (isBug) =>
+      played(({ n1, elect, recorder }) => {
+        n1('n2', '11', 1)();
+        recorder.reconfigure(isBug ? 'n3' : 'n2');
+        elect('n2', 2, '1', []);
+      }),
+    'rules-after-reconfiguration: reconfigured-node (acknowledged-durable)',
+    'acknowledged-durable',
+  ],
+  'decided-slot': [
+    (isBug) => {
+      const { send, result } = scriptedCluster({
+        messages: {
+          prepare: { type: 'prepare', ballot: 'n', slot: 'slot' },
+          promise: { when: { ok: true } },
+          decide: { type: 'decide', slot: 'slot', value: 'value' },
+        },
+      });
+      send('n1', 'n2', 'prepare', { n: 5, slot: 1 })({ ok: true });
+      send('n1', 'n2', 'decide', { slot: isBug ? 2 : 1, value: 'a' });
+      send('n3', 'n2', 'prepare', { n: 4, slot: 1 })({ ok: true });
+      return outcomeOf(Object(result()));
+    },
+    'I8 monotone-term: decided-slot ()',
+    'I8 monotone-term',
+  ],
+  'late-snapshot-line': [
+    (isBug) => afterApplying(['snapshot 1', 'apply 4'], isBug),
+    'I7 monotone-commit: late-snapshot-line ()',
+    'I7 monotone-commit',
+  ],
+  'skewed-lease': [
+    (isBug) => afterGrantAt(isBug ? 11 : 9),
+    'leases: skewed-lease ()',
+    'leases-expire',
+  ],
+  'disconnected-task': [
+    async (isBug) => {
+      const lines = [
+        'Task exception was never retrieved',
+        `future: <Task finished coro=<${isBug ? 'replicate' : 'echo'}() done>>`,
+        'Traceback (most recent call last):',
+        '  File "/usr/lib/python3.11/asyncio/streams.py", line 6, in drain',
+        'ConnectionResetError: Connection lost',
+      ];
+      const logs = new Map([['n1', (visit) => lines.every((line, i) => visit(line, i + 1))]]);
+      const result = await logPattern().check(Object({ history: [], logs, timeLimitMs: Infinity }));
+      return outcomeOf({ ...Object(result), observations: { 'log-pattern': result.observation } });
+    },
+    'log-pattern: disconnected-task (n1)',
+    'log-pattern',
   ],
   'loading-snapshot': [
     (isBug) =>
@@ -214,6 +309,38 @@ describe('excuses', () => {
     assert.match(lines[1], /^ +commit-quorum: flexible-quorum in seed 3: /);
     assert.match(lines[2], /^ +commit-quorum: unmapped-message in seeds 8, 9: .*\(Ack, Ping\)/);
   });
+});
+
+describe('a quorum after a membership change', () => {
+  it('counts as checked only if it is a majority of all nodes', () => {
+    const outcomes = [['n3', 'n4'], ['n3']].map((voters) => {
+      const { elect, recorder, result } = raft({ size: 5 });
+      for (const node of ['n4', 'n5']) recorder.reconfigure(node);
+      elect('n2', 2, '1', voters)('n3', '1', 1);
+      const found = Object(result());
+      return [
+        found.observations['election-quorum'].counts['messages checked'],
+        ...outcomeOf(found),
+      ];
+    });
+    assert.deepEqual(outcomes, [
+      [2],
+      [1, 'rules-after-reconfiguration: reconfigured-node (election-quorum)'],
+    ]);
+  });
+});
+
+describe('a snapshot below the applied index', () => {
+  it('is allowed if a replay, a later snapshot or a restart follows', () => {
+    for (const repair of ['apply 2', 'snapshot 3', 'restart'])
+      assert.deepEqual(afterApplying(['snapshot 1', repair, 'apply 4']), [], repair);
+    assert.deepEqual(afterApplying(['restart', 'snapshot 1', 'apply 4']), []);
+  });
+
+  it('is not repaired by another old snapshot', () =>
+    assert.deepEqual(afterApplying(['snapshot 1', 'snapshot 2', 'apply 4']), [
+      'violated I7 monotone-commit',
+    ]));
 });
 
 describe('an unmapped message', () => {

@@ -57,6 +57,25 @@ describe('the rule complete-promise', () => {
     );
   }
 
+  contrast(
+    'exempts only a chosen slot after 100 ballots',
+    ({ prepare }, isBug) => {
+      for (let n = 3; n < 110; n += 1) prepare('n1', n, { n3: 0, n4: 0 })('a', ['n2'], true);
+      prepare('n1', 110, { n3: 0, n4: 0 })('a', isBug ? ['n2'] : ['n2', 'n3']);
+      prepare('n5', 200, { n2: 0 });
+    },
+    multi,
+  );
+
+  it('records an excuse if only a flexible quorum could have chosen an omitted slot', () => {
+    const { send, nodes, result } = scriptedCluster({ messages: multi }, 5);
+    for (const peer of nodes.slice(1))
+      send('n1', peer, 'prepare', { ballot: 1 })({ ok: true, votes: [] });
+    send('n1', 'n2', 'accept', { ballot: 1, slot: 1, value: 'a' })({ ok: true });
+    send('n5', 'n2', 'prepare', { ballot: 2 })({ ok: true, votes: [] });
+    assert.match(Object(result()).observations['complete-promise'].cause, /^flexible-quorum/);
+  });
+
   contrast('needs the last acceptance', ({ propose, prepare }, isBug) => {
     propose('a', ['n2']);
     prepare('n5', 3, { n3: 0, n4: 0 })('b', ['n2']);
@@ -148,6 +167,11 @@ describe('the rule highest-value', () => {
       messages,
     );
   }
+
+  contrast('holds after 100 ballots', ({ prepare }, isBug) => {
+    for (let n = 3; n < 110; n += 1) prepare('n1', n, { n3: 0, n4: 0 })('a', ['n2']);
+    prepare('n5', 200, { n2: 109, n3: 0 })(isBug ? 'b' : 'a', ['n3']);
+  });
 
   contrast('allows any quorum of the promises', ({ propose, prepare }, isBug) => {
     propose('a', ['n2']);

@@ -188,6 +188,18 @@ describe('the rule candidate-log', () => {
   });
 });
 
+describe('a previous index that every append omits', () => {
+  it('is blamed on the mapping only once the log has entries', () => {
+    const appendEntries = { ...paired.appendEntries[0], prevIndex: 'before.index ?? -1' };
+    const problems = ['', '1'].map((log) => {
+      const { elect, result } = raft({ messages: { appendEntries }, isFounded: false });
+      elect('n1', 1, '', ['n2'])('n2', log, 0);
+      return Object(result()).messages.mappings['messages.appendEntries'].problems.length;
+    });
+    assert.deepEqual(problems, [0, 1]);
+  });
+});
+
 describe('the rule contiguous-entries', () => {
   const appendEntries = { ...paired.appendEntries[0], entryIndex: 'index' };
   const contrast = contrastFor('contiguous-entries', () =>
@@ -293,6 +305,12 @@ describe('an acknowledgement that is a message of its own', () => {
 
 describe('the rule acknowledged-match', () => {
   const contrast = contrastFor('acknowledged-match', raft);
+
+  contrast('holds however many appends wait for a missing entry', ({ n1 }, isBug) => {
+    const responses = Array.from({ length: 40 }, (_, i) => n1('n2', '1'.repeat(i + 3), i + 2));
+    if (!isBug) n1('n2', '11', 1);
+    for (const respond of responses) respond();
+  });
 
   contrast('allows appends to be handled out of order', ({ n1 }, isBug) => {
     const respond = n1('n2', '111', 2);

@@ -92,6 +92,8 @@ function forbids(
   const { proposals } = state.slot(step.slot);
   const isSource = ({ first }: { first: Step }): boolean =>
     first !== step && (first.value ?? step.value) === step.value && !precedes(first.ballot, ballot);
+  const reported = proposals.get(ballot);
+  if (reported && isSource(reported)) return false;
   return (
     !proposals.values().some(isSource) &&
     // A proposer may crash after its own acceptance, so that no message shows the value.
@@ -115,8 +117,7 @@ export const highestValue: ProtocolRule<PaxosState> = {
     const { elections } = state;
     const election = isNewProposal(step, state) && elections.of(from, ballot, slot);
     if (!election || value === undefined) return undefined;
-    const { proposals, hasTooManyBallots } = state.slot(slot);
-    if (hasTooManyBallots) return undefined;
+    const { proposals } = state.slot(slot);
     const reports: Report[] = [
       ...election.grants
         .values()

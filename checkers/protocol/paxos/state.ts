@@ -25,12 +25,10 @@ export class Slot {
   /** By acceptor: its latest message that has arrived, and that may imply earlier acceptances. */
   readonly lastReport = new Map<string, number>();
   isDecided = false;
-
-  /** Comparing each further ballot with all of these would take quadratic time. */
-  get hasTooManyBallots(): boolean {
-    return this.proposals.size > 100;
-  }
 }
+
+/** Searching more ballots of a slot at every message would take quadratic time. */
+const searchedMax = 100;
 
 export class PaxosState {
   readonly elections: Elections;
@@ -85,15 +83,16 @@ export class PaxosState {
 
   mayBeChosen(slot: string | undefined): boolean {
     if (!slot) return false;
-    const { isDecided, hasTooManyBallots, proposals } = this.slot(slot);
-    return (
-      isDecided ||
-      hasTooManyBallots ||
+    const { isDecided, proposals } = this.slot(slot);
+    if (isDecided) return true;
+    // A step that then seems unjustified gets a second check, with the whole search.
+    if (proposals.size > searchedMax && !this.uncertainty.isAssuming) return false;
+    return this.elections.hasQuorum(
       proposals
         .values()
-        .some((one) =>
-          [one.first.from, ...one.learners].some((node) => this.replication(one, node) !== 'none'),
-        )
+        .flatMap((one) =>
+          [one.first.from, ...one.learners].map((node) => this.replication(one, node)),
+        ),
     );
   }
 
@@ -113,11 +112,12 @@ export class PaxosState {
   mayHaveProposedAfter({ from, slot }: Pick<Step, 'from' | 'slot'>, ballot: string): boolean {
     const { elections } = this;
     const all = this.#prepared.get(`${from} ${slot}`) ?? this.#prepared.get(`${from} `) ?? [];
-    return all
+    const support = all
       .slice(all.findLastIndex(({ first }) => !precedes(ballot, first.ballot)) + 1)
       .filter(({ first }) => !this.slot(slot).proposals.has(first.ballot))
       .map((one) => elections.supporters(from, one).length)
-      .some((size) => elections.sufficiency('election', size, this.voters(from)) !== 'none');
+      .map((size) => elections.sufficiency('election', size, this.voters(from)));
+    return elections.hasQuorum(support);
   }
 
   /** Records a proposal or a decision, before the rules check it. */

@@ -3,7 +3,7 @@
  * reached it, and must have what it has acknowledged. A restart changes neither.
  */
 
-import { getOrCreate } from '#packages/core/maps';
+import { getOrCreate, pushTo } from '#packages/core/maps';
 import type { Elections, Sufficiency } from '../elections.ts';
 import { LeaderLog, type LogChange } from '../leader-log.ts';
 import type { Entry, Step } from '../step.ts';
@@ -27,6 +27,8 @@ class Replica {
   readonly terms = new Map<number, number[]>();
   /** The appends whose previous entry it lacks so far. Its threads may handle them later. */
   readonly waiting: Step[] = [];
+  /** By previous index: the older ones among those, which are not searched at every message. */
+  readonly parked = new Map<number, Step[]>();
   /** By sender and previous index: the first such append. Null if there were several terms. */
   readonly appendsAfter = new Map<string, Step | null>();
   readonly snapshots = new HighWater();
@@ -43,10 +45,19 @@ class Replica {
     const terms = this.terms.get(index);
     if (terms === undefined) this.terms.set(index, [term]);
     else if (!terms.includes(term)) terms.push(term);
+    else return;
+    if (this.parked.size > 0) this.unpark([index]);
+  }
+
+  unpark(indexes: Iterable<number> = this.parked.keys()): void {
+    for (const index of indexes) {
+      for (const step of this.parked.get(index) ?? []) this.waiting.push(step);
+      this.parked.delete(index);
+    }
   }
 }
 
-/** Beyond this, the oldest counts as accepted, which can only excuse more. */
+/** Beyond this, the oldest are parked until their previous index or a snapshot arrives. */
 const waitingMax = 32;
 
 export class RaftState {
@@ -166,7 +177,7 @@ export class RaftState {
 
   mayBeCommitted(index: number): boolean {
     if (index <= Math.max(this.committed, this.initial)) return true;
-    return this.recent.some((one) => this.replication(one, index) !== 'none');
+    return this.elections.hasQuorum(this.recent.map((one) => this.replication(one, index)));
   }
 
   /** Records the entries of an append or a snapshot, before the rules check it. */
@@ -197,12 +208,21 @@ export class RaftState {
 
   /** Accepts the appends whose previous entry the node may have received meanwhile. */
   catchUp(node: string): void {
-    const { waiting } = this.replica(node);
+    const replica = this.replica(node);
+    const { waiting, parked } = replica;
+    if (this.uncertainty.isAssuming) {
+      for (const [index, steps] of parked)
+        if (steps.some((one, i) => one.ballot !== steps[i - 1]?.ballot && this.#fits(one)))
+          replica.unpark([index]);
+    }
     while (waiting.length > 0) {
-      const at = waiting.length > waitingMax ? 0 : waiting.findIndex((one) => this.#fits(one));
-      if (at < 0) return;
+      const at = waiting.findIndex((one) => this.#fits(one));
+      if (at < 0) break;
       for (const step of waiting.splice(at, 1)) this.#accept(step);
     }
+    if (waiting.length <= waitingMax) return;
+    for (const step of waiting.splice(0, waiting.length - waitingMax))
+      pushTo(parked, step.prevIndex ?? 0, step);
   }
 
   reconsider(): void {
@@ -241,6 +261,7 @@ export class RaftState {
     if (lastIndex && lastIndex < progress.received.index) progress.stale = step;
     if (kind === 'installSnapshot') {
       replica.snapshotAt = now;
+      replica.unpark();
       if (lastIndex && step.lastTerm) replica.add(lastIndex, step.lastTerm);
       replica.snapshots.raise(lastIndex ?? Infinity, step);
       progress.received.raise(lastIndex ?? 0, step);

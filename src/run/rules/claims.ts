@@ -7,7 +7,7 @@ import type { FinalCheck } from '../../system-kind/tolerance.ts';
 import { systems } from '../../systems/index.ts';
 import { evidenceIn, type RecordedRun } from './all.ts';
 import { outageChecks } from './fault-tolerance.ts';
-import { expiriesIn, leaseMsOf } from './leases.ts';
+import { expiriesIn, leaseMsOf, overdueLeases } from './leases.ts';
 import { type ProbeRecord, recordsOf, requestsOf } from './probes.ts';
 import type { Evidence } from './rule.ts';
 
@@ -104,13 +104,19 @@ function catchUpClaims({ spec, probes }: Evidence): Claim[] {
 }
 
 function leaseClaims({ spec, history }: Evidence): Claim[] {
-  if (leaseMsOf(spec) === undefined) return [];
+  const leaseMs = leaseMsOf(spec);
+  if (leaseMs === undefined) return [];
+  const isAwaited = leaseMs <= spec.recoveryTimeoutMs;
   const miss: Miss = {
-    cause: 'no abandoned lock was granted again',
-    remedy: 'test for longer, or set --recovery-timeout to at least the lease',
+    cause: isAwaited
+      ? 'no abandoned lock was granted again'
+      : 'the final reads do not await a lease that exceeds the recovery timeout',
+    remedy: isAwaited ? 'test for longer' : 'set --recovery-timeout to at least the lease',
     isOptional: true,
   };
-  return [claimOf('leases', { 'expired leases': expiriesIn(history) }, miss)];
+  const claim = claimOf('leases', { 'expired leases': isAwaited ? expiriesIn(history) : 0 }, miss);
+  const isExcused = overdueLeases({ spec, history }).some(({ mayBeSkewed }) => mayBeSkewed);
+  return [isExcused ? { ...claim, observation: excused([excuse('skewed-lease')]) } : claim];
 }
 
 export function finalClaims(run: RecordedRun): Claim[] {

@@ -9,7 +9,7 @@ import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { algorithmOf } from '../../systems/index.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
 import type { TestSpec } from '../spec/spec.ts';
-import type { Rule, Violation } from './rule.ts';
+import type { Evidence, Rule, Violation } from './rule.ts';
 
 /** Undefined unless the test has locks that must expire. */
 export function leaseMsOf({ system, workload, workloadOptions }: TestSpec): number | undefined {
@@ -53,36 +53,44 @@ function refusalsIn(all: readonly Pair[]) {
   );
 }
 
+/** The refusals of a lock that should have been free by then. */
+export function overdueLeases({ spec, history }: Pick<Evidence, 'spec' | 'history'>) {
+  const leaseMs = leaseMsOf(spec);
+  const healedNs = leaseMs === undefined ? undefined : phaseStartNs(history, 'final');
+  if (leaseMs === undefined || healedNs === undefined) return [];
+  // A deadline that was taken from a skewed clock lasts longer by its offset.
+  const wasSkewed = faultWindowsOf(history).some(
+    ({ kind, outcome }) => kind === 'clock' && outcome.kind !== 'skipped',
+  );
+  return byLock(history)
+    .flatMap(refusalsIn)
+    .map(({ invoke, grantedNs }) => ({
+      invoke,
+      // A new leader may start every lease anew.
+      fromNs: Math.max(grantedNs, healedNs),
+      mayBeSkewed: wasSkewed && grantedNs < healedNs,
+    }))
+    .filter(
+      ({ invoke, fromNs }) => invoke.time - fromNs > (leaseMs + spec.recoveryTimeoutMs) * 1e6,
+    );
+}
+
 export const leasesExpire: Rule = {
   name: 'leases-expire',
   requires:
-    'With `leaseMs`, no lock stays held for its lease plus the recovery limit. After a clock fault, only grants since the heal count.',
+    'With `leaseMs`, no lock stays held for its lease plus the recovery limit. After a clock fault, a grant before the heal is [excused](#excuses).',
   assumes: 'Clients do not renew leases, and a lease lasts no longer than `leaseMs`.',
   otherwise: 'liveness failure',
   limit: { to: 'programs', reason: 'The locks of built-in nodes have no leases.' },
   check({ spec, history }): Violation[] {
-    const leaseMs = leaseMsOf(spec);
-    const healedNs = leaseMs === undefined ? undefined : phaseStartNs(history, 'final');
-    if (leaseMs === undefined || healedNs === undefined) return [];
-    // A deadline that was taken from a skewed clock lasts longer by its offset.
-    const wasSkewed = faultWindowsOf(history).some(
-      ({ kind, outcome }) => kind === 'clock' && outcome.kind !== 'skipped',
-    );
-    const overdue = byLock(history)
-      .flatMap(refusalsIn)
-      .filter(({ grantedNs }) => !wasSkewed || grantedNs >= healedNs)
-      // A new leader may start every lease anew.
-      .map(({ invoke, grantedNs }) => ({ invoke, fromNs: Math.max(grantedNs, healedNs) }))
-      .find(
-        ({ invoke, fromNs }) => invoke.time - fromNs > (leaseMs + spec.recoveryTimeoutMs) * 1e6,
-      );
+    const overdue = overdueLeases({ spec, history }).find(({ mayBeSkewed }) => !mayBeSkewed);
     if (overdue === undefined) return [];
     const { invoke, fromNs } = overdue;
     const seconds = ((invoke.time - fromNs) / 1e9).toFixed(1);
     return [
       {
         explanation: `the lock ${keyName(invoke.key)} stayed held for ${seconds} s without a new grant`,
-        suffix: `, although leaseMs is ${leaseMs}`,
+        suffix: `, although leaseMs is ${leaseMsOf(spec)}`,
         fromNs,
         untilNs: invoke.time,
       },

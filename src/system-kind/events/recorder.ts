@@ -82,7 +82,9 @@ export class EventRecorder {
     this.#options = options;
     this.#ofLines = patterns.filter(({ key }) => !reported.includes(key));
     this.#reported = new Map(
-      patterns.flatMap(({ key, event }) => (reported.includes(key) ? [[key, event]] : [])),
+      patterns
+        .filter(({ key }) => reported.includes(key))
+        .map(({ key, event }) => [key, key === 'snapshot' ? { ...event, isEffect: true } : event]),
     );
     this.logsLeaders = hasPattern(options.patterns, 'leader');
   }

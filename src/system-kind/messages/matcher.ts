@@ -96,6 +96,8 @@ export class Matcher {
   /** A decoder may give one object for all copies of a broadcast. */
   #last: readonly [message: unknown, content: Content | undefined] | undefined;
 
+  #hasSeenEntry = false;
+
   constructor(mapped: Mapped) {
     const { kind, mapping } = mapped;
     this.mapped = mapped;
@@ -178,8 +180,12 @@ export class Matcher {
 
   /** The fields that were looked for, and never found. */
   problems(): Problem[] {
+    const { prevIndex = [], prevTerm = [], commit = [], entries } = this.#fields;
+    // While the log is empty, there is no position that these could state.
+    const positions = entries && !this.#hasSeenEntry ? [...prevIndex, ...prevTerm, ...commit] : [];
     return [...this.#conditions.map(([field]) => field), ...Object.values(this.#fields).flat()]
       .filter(({ wasRead, failure }) => !wasRead && failure !== undefined)
+      .filter((field) => !(field.mayBeOmitted && positions.includes(field)))
       .map(({ place, path, failure }) => [
         [...this.mapped.path, ...place],
         `names the field ${path}, ${failure}`,
@@ -202,6 +208,7 @@ export class Matcher {
     add(before, termBefore);
     for (const entry of this.#read(entries?.[0], message, listOf) ?? []) {
       const previous = last;
+      this.#hasSeenEntry = true;
       if (entryIndex) last = this.#integer(entryIndex, entry);
       else if (last !== undefined) last += 1;
       if (previous !== undefined && last !== undefined && last !== previous + 1)

@@ -17,6 +17,7 @@ export function scriptedCluster(declared, size = 3) {
   const recorder = new EventRecorder({
     patterns: patternsOf(declared),
     mapped: mappedIn(declared),
+    reported: declared.reported,
     skipRules,
     toleratesMinority,
     persistMs: 1000,
