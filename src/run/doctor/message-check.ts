@@ -63,6 +63,28 @@ export function mappingChecks(
   return [...checks, ...unchecked, ...undecodedChecks(summary)];
 }
 
+const unprovenLines = (rules: readonly string[], unproven: ReadonlyMap<string, string>): string[] =>
+  rules
+    .filter((rule) => unproven.has(rule))
+    .map((rule) => `mapped, but not shown to catch a violation: ${rule}; ${unproven.get(rule)}`);
+
+/**
+ * For a written mapping or a preset. A short run may lack what a proof needs, so it never fails.
+ */
+export function proofChecks(
+  { rules = {}, uncheckedRules = {} }: MessageSummary,
+  unproven: ReadonlyMap<string, string>,
+): AdapterCheck[] {
+  const enabled = Object.keys(rules).filter((rule) => !uncheckedRules[rule]);
+  const proven = enabled.filter((rule) => !unproven.has(rule)).join(', ');
+  return [
+    ...(proven ? [{ name: `these rules catch a violation in edited messages: ${proven}` }] : []),
+    ...unprovenLines(enabled, unproven).map(
+      (line): AdapterCheck => ({ name: plain(line), isOpen: true }),
+    ),
+  ];
+}
+
 /** A mapping with more fields gets a line for each. */
 const inlineFieldsMax = 5;
 
@@ -106,9 +128,7 @@ export function proposalChecks(
     ),
     ...omissions.entries().map(([field, cause]) => `omitted ${field}: ${cause}`),
     ...uncheckedLines(summary.uncheckedRules),
-    ...enabled
-      .filter((rule) => unproven.has(rule))
-      .map((rule) => `mapped, but not shown to catch a violation: ${rule}; ${unproven.get(rule)}`),
+    ...unprovenLines(enabled, unproven),
     ...(conflict
       ? [`This run would already fail, through a bug or a wrong guess: ${conflict}.`]
       : []),

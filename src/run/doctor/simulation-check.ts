@@ -2,6 +2,8 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { MessageSummary } from '#checkers/invariants/log-event';
+import type { Mapped } from '../../system-kind/messages/mapping.ts';
 import type { SystemKind } from '../../system-kind/system.ts';
 import { findings } from '../analyze/findings.ts';
 import type { Verdict } from '../analyze/verdict.ts';
@@ -17,7 +19,7 @@ import type { AdapterCheck } from './adapter-check.ts';
 import { deposeTimeouts, eventChecks, invariantChecks, powerLossChecks } from './event-check.ts';
 import { anomalyChecks, commonErrors } from './history-check.ts';
 import { exceptionChecks, logChecks } from './log-check.ts';
-import { mappingChecks, proposalChecks } from './message-check.ts';
+import { mappingChecks, proofChecks, proposalChecks } from './message-check.ts';
 
 /** A restart and, with `deposes`, a pause of the leader. */
 function faultsFor(kind: SystemKind, options: unknown, restarts: boolean, deposes: boolean) {
@@ -87,6 +89,20 @@ async function proposedMappings(
   return proposalChecks(sizeOf(second) >= sizeOf(first) ? second : first);
 }
 
+async function provenMappings(
+  { simulation }: SystemKind,
+  mapped: readonly Mapped[],
+  { captured, invariants }: SimulatedRun,
+): Promise<AdapterCheck[]> {
+  const summary = invariants?.['messages'] as MessageSummary | undefined;
+  if (!summary || !captured || invariants?.valid === false || simulation?.runs !== 'in-worker')
+    return [];
+  const { unprovenRules } = await import('../messages/propose/proof.ts');
+  const { recordingOf } = await import('../messages/propose/recording.ts');
+  const { messages } = recordingOf(captured.writes, await liveFormatOf(simulation));
+  return proofChecks(summary, unprovenRules(mapped, messages));
+}
+
 /**
  * Rejects with Undecided for a system that cannot be simulated or is not deterministic, and with
  * BadInput for one that does not start.
@@ -144,7 +160,9 @@ export async function checkSimulation(
     ...mappingChecks(offer, run.invariants),
     ...invariantChecks(run.invariants),
     ...(writes ? powerLossChecks(kind) : []),
-    ...(offer?.readsMessages ? [] : await proposedMappings(kind, run, deposing)),
+    ...(offer?.readsMessages
+      ? await provenMappings(kind, offer.mapped ?? [], run)
+      : await proposedMappings(kind, run, deposing)),
   ];
   return { checks, workloads };
 }

@@ -13,10 +13,12 @@ import {
 } from './mapping.ts';
 import { messagePresets } from './presets.ts';
 import { matchesOnlySuccess } from './rule-needs.ts';
-import { addendsOf, withoutOffset } from './values.ts';
+import { addendsOf, descending, withoutOffset } from './values.ts';
 
 const isPath = (value: unknown): boolean =>
-  typeof value === 'string' && /^[^.?]+(\.[^.?]+)*\??$/.test(value) && !/ [+-] ?\d+$/.test(value);
+  typeof value === 'string' &&
+  /^[^.?]+(\.[^.?]+)*\??$/.test(value.replace(descending, '')) &&
+  !/ [+-] ?\d+$/.test(value);
 
 const unless = (isValid: unknown, path: Path, value: unknown, allowed: string): Problem[] =>
   isValid ? [] : [[path, `is ${shown(value)}; allowed: ${allowed}`]];

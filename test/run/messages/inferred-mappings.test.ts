@@ -154,6 +154,27 @@ describe('a mapping that is inferred from behaviour', () => {
     assert.match(headline, allRules);
   });
 
+  it('finds a rejection that has a type of its own', () => {
+    const paired = propose(
+      raft({
+        ...withIds('call', 're'),
+        appended: ({ term, ok, id }) => ({ type: ok ? 'Yes' : 'No', term, re: id }),
+      }),
+    );
+    assert.deepEqual([paired.appended.type, paired.rejected.type], ['Yes', 'No']);
+    assert.match(paired.headline, allRules);
+    const separate = propose(
+      raft({
+        appended: ({ term, ok, prev, entries }) =>
+          ok
+            ? { type: 'AppendAck', term, upTo: prev + entries.length }
+            : { type: 'Behind', term, prevIndex: prev },
+      }),
+    );
+    assert.deepEqual(separate.rejected, { type: 'Behind', term: 'term', prevIndex: 'prevIndex' });
+    assert.match(separate.headline, allRules);
+  });
+
   it("reads openraft's log IDs, and its responses without a term", () => {
     const idOf = (index, term) => (index > 0 ? { leader_id: term, index: index - 1 } : null);
     const { requestVote, appendEntries, appended, rejected, headline } = propose(
@@ -270,6 +291,21 @@ describe('a mapping of Multi-Paxos', () => {
       [undefined, undefined, 'accepted'],
     );
     assert.match(headline, paxosRules);
+  });
+
+  it('orders the nodes of one round as the acceptors do', () => {
+    const orderOf = (nodes: readonly number[]) =>
+      propose(
+        nodes.flatMap((node): Sent[] => {
+          const common = { ballot: { round: 1, node }, slot: 1 };
+          return [
+            [`n${node}`, 'n3', { type: 'Prepare', ...common }],
+            ['n3', `n${node}`, { type: 'Promise', ...common }],
+            [`n${node}`, 'n3', { type: 'Accept', ...common, value: 'v' }],
+          ];
+        }),
+      ).accept.ballot[1];
+    assert.deepEqual([orderOf([1, 2]), orderOf([2, 1])], ['ballot.node', 'ballot.node desc']);
   });
 
   it('finds a misspelt phase whose responses have only a status', () => {

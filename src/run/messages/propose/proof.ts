@@ -18,7 +18,7 @@ import {
 import { type Recorded, replay } from './recording.ts';
 
 /** What to do with a matched message. Undefined keeps it. */
-type Edit = (match: Match) => { fields: unknown } | 'lost' | 'omitted' | undefined;
+type Edit = (match: Match) => { label?: string; fields: unknown } | 'lost' | 'omitted' | undefined;
 
 /** Some edits depend on the whole run. */
 type EditsOf = (steps: readonly Step[], all: readonly Mapped[]) => readonly Edit[];
@@ -77,7 +77,7 @@ const skippedEntry: EditsOf = (steps) => {
 const falseRejection: EditsOf = (_, all) =>
   all
     .filter(({ kind }) => kind === 'rejected')
-    .map(({ mapping: { when = {} } }): Edit => {
+    .map(({ mapping: { type, when = {} } }): Edit => {
       let count = 0;
       return ({ step, fields }) => {
         if (step.kind !== 'appended' || ++count % 3 > 0) return undefined;
@@ -85,7 +85,7 @@ const falseRejection: EditsOf = (_, all) =>
           (root, [path, value]) => withValue(root, stepsOf(path), value),
           fields,
         );
-        return { fields: denied };
+        return { label: type ?? step.label, fields: denied };
       };
     });
 
@@ -156,7 +156,9 @@ function excusesUnder(
     const match = matches.get(one);
     const result = hasFired ? 'omitted' : match && edit(match);
     if (result === 'omitted') return undefined;
-    return result === 'lost' ? { isLost: true } : (result ?? {});
+    if (result === 'lost') return { isLost: true };
+    // The fields of a preset's match lack the envelope that named its type.
+    return match && result ? { label: match.step.label, ...result } : {};
   });
   return hasFired ? undefined : (reader.summary([]).rules?.[rule]?.excuses ?? []).map(excuseText);
 }

@@ -14,6 +14,7 @@ import { RequestIds } from '../../../system-kind/messages/request-ids.ts';
 import { messageProblems } from '../../../system-kind/messages/schema.ts';
 import { stepsOf } from '../../../system-kind/messages/values.ts';
 import type { LiveFormat } from '../live.ts';
+import { withBallotOrder } from './ballot-order.ts';
 import { forwardedTypes } from './behaviour.ts';
 import { paxosMappings } from './paxos.ts';
 import { withPaxosNames } from './paxos-flow.ts';
@@ -88,7 +89,11 @@ function guessFor(types: readonly MessageType[], pairing?: TrafficSettings['pair
   const unnamed =
     raft && !raft.appendEntries && !raft.requestVote && paxosMappings(withPaxosNames(types), omit);
   // Without the fields that were not found.
-  const mappings: MessageMappings = JSON.parse(JSON.stringify(unnamed || raft || named));
+  const found = JSON.parse(JSON.stringify(unnamed || raft || named));
+  const mappings = withBallotOrder(
+    found,
+    types.flatMap(({ samples }) => samples),
+  );
   const stateless = forwardedTypes(types, mappedIn({ messages: mappings }));
   const traffic = { ...(pairing && { pairing }), ...(stateless.length > 0 && { stateless }) };
   return { mappings, traffic, omissions };

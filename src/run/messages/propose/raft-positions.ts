@@ -160,7 +160,7 @@ export class Positions {
   }
 
   /** An acknowledgement mostly names the last entry that was sent, and never a later one. */
-  ofAcknowledgement(mapping: MessageMapping): MessageMapping {
+  ofAcknowledgement(mapping: MessageMapping, excludesRejections: boolean): MessageMapping {
     const responses = this.#responses(mapping);
     const isPaired = responses.every(({ sample }) => sample.message.request);
     const index = fieldNamed(
@@ -168,7 +168,7 @@ export class Positions {
       isPaired ? [names.match] : [names.match, names.end],
     );
     const isSuccess = mapping.when !== undefined || names.success.test(mapping.type ?? '');
-    if (!isSuccess) return {};
+    if (!isSuccess && !excludesRejections) return {};
     const exchanges = this.#exchanges(responses);
     const named = index && matchIndexOf([index], exchanges);
     // A paired response needs none, so a guess is not worth its risk.
@@ -205,6 +205,30 @@ export class Positions {
     // Without its request, it must say which append it rejects.
     const prevIndex = this.#rejectedIndex(rejected);
     return prevIndex === undefined ? undefined : { ...rejected, prevIndex };
+  }
+
+  /** Both responses, if this type is a rejection: it mostly makes the leader go back in its log. */
+  rejectionOfType(
+    mapping: MessageMapping,
+    appended: MessageMapping,
+  ): Record<'appended' | 'rejected', MessageMapping> | undefined {
+    const own = this.#responses(mapping);
+    // A later sample adds nothing, and each takes a search.
+    const exchanges = this.#exchanges(own.filter(({ sample }) => !sample.isLost).slice(0, 50));
+    const retreats = exchanges.filter(({ response: { message, order }, append }) => {
+      const next = this.#appends
+        .get(`${message.to} ${append.group} ${append.ballot}`)
+        ?.find(({ sample }) => sample.message.to === message.from && sample.order > order);
+      return (next?.content.prevIndex ?? Infinity) < (append.prevIndex ?? 0);
+    });
+    if (2 * retreats.length <= exchanges.length) return undefined;
+    const rejections = new Set(own.map(({ sample }) => sample));
+    const successes = this.#responses(appended).filter(({ sample }) => !rejections.has(sample));
+    const type = sole([...new Set(successes.map(({ sample }) => sample.message.label))]);
+    const isPaired = own.every(({ sample }) => sample.message.request);
+    const prevIndex = isPaired ? undefined : this.#rejectedIndex(mapping);
+    if (type === undefined || !(isPaired || prevIndex)) return undefined;
+    return { appended: { type, ...appended }, rejected: { ...mapping, prevIndex } };
   }
 
   /** A hint may equal the previous index of a later append, but not always of an earlier one. */

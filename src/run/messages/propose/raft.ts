@@ -185,6 +185,24 @@ function appendMapping(type: MessageType, omit: NoteOmission): MessageMapping {
   return { ...type.selector, group: groupIn(type), term, ...log };
 }
 
+/** A rejection differs from a success by a field, or else by its type. */
+function responsesWithPositions(
+  appended: MessageMapping,
+  types: readonly MessageType[],
+  positions: Positions,
+): MessageMappings {
+  const flagged = positions.rejection(appended);
+  const others = (flagged ? [] : types)
+    .filter((one) => termIn(one) !== undefined)
+    .map((one) => ({ ...one.selector, group: groupIn(one), term: termIn(one) }));
+  const typed = sole(others.flatMap((one) => positions.rejectionOfType(one, appended) ?? []));
+  const success = typed?.appended ?? appended;
+  return {
+    appended: { ...success, ...positions.ofAcknowledgement(success, typed !== undefined) },
+    rejected: flagged ?? typed?.rejected,
+  };
+}
+
 /** Adds what can be checked only against the entries of `appendEntries`. */
 function withPositions(
   mappings: MessageMappings,
@@ -204,8 +222,7 @@ function withPositions(
   return {
     ...mappings,
     requestVote: requestVote && { ...requestVote, ...positions.ofCandidate(requestVote) },
-    appended: appended && { ...appended, ...positions.ofAcknowledgement(appended) },
-    rejected: appended && positions.rejection(appended),
+    ...(appended && responsesWithPositions(appended, types, positions)),
     installSnapshot:
       snapshot &&
       positions.snapshot({
@@ -232,8 +249,12 @@ export function raftMappings(all: readonly MessageType[], omit: NoteOmission): M
     )
     .map((type) => ({ type, mapping: appendMapping(type, omit) }))
     .sort((a, b) => Number(!a.mapping.entries) - Number(!b.mapping.entries))
-    // Some followers send heartbeats too.
-    .filter(({ type, mapping }) => mapping.entries !== undefined || hasOneSenderPerTerm(type));
+    // Some followers send heartbeats too, and a rejection may repeat the previous index.
+    .filter(
+      ({ type, mapping }, _, [first]) =>
+        mapping.entries !== undefined ||
+        hasOneSenderPerTerm(first?.mapping.entries ? [first.type, type] : [type]),
+    );
   const [append] = appends;
   const isCampaign = (one: MessageType): boolean =>
     append !== undefined &&
@@ -256,10 +277,15 @@ export function raftMappings(all: readonly MessageType[], omit: NoteOmission): M
   return withPositions(mappings, types, omit);
 }
 
-function hasOneSenderPerTerm(type: MessageType): boolean {
-  const paths = [termIn(type), groupIn(type)].flat();
-  const terms = Map.groupBy(type.samples, ({ fields }) =>
-    paths.map((path) => valueIn(fields, path)).join(),
-  );
-  return terms.values().every((own) => new Set(own.map(({ message }) => message.from)).size === 1);
+function hasOneSenderPerTerm(types: readonly MessageType[]): boolean {
+  const sent = types.flatMap((type) => {
+    const paths = [termIn(type), groupIn(type)].flat();
+    return type.samples.map(({ fields, message: { from } }) => ({
+      from,
+      term: paths.map((path) => valueIn(fields, path)).join(),
+    }));
+  });
+  return Map.groupBy(sent, ({ term }) => term)
+    .values()
+    .every((own) => new Set(own.map(({ from }) => from)).size === 1);
 }

@@ -46,19 +46,26 @@ export function recordingOf(writes: readonly Write[], format: LiveFormat): Recor
   return { messages, undecoded: decoder.undecoded() };
 }
 
-/** `edited` may change a message's fields, lose it, or omit it. */
+/** `edited` may change a message's type and fields, lose it, or omit it. */
 export function replay(
   messages: Iterable<Recorded>,
   reader: MessageReader,
-  edited: (one: Recorded) => { fields?: unknown; isLost?: true } | undefined = () => ({}),
+  edited: (
+    one: Recorded,
+  ) => { label?: string; fields?: unknown; isLost?: true } | undefined = () => ({}),
 ): void {
   const receipts = new Map<Receipt | undefined, Receipt>();
   for (const one of messages) {
     const edit = edited(one);
     if (edit === undefined) continue;
     const { message, arrival } = one;
-    const { fields = message.fields, isLost } = edit;
-    const receipt = reader.read({ ...message, fields, request: receipts.get(message.request) });
+    const { label = message.label, fields = message.fields, isLost } = edit;
+    const receipt = reader.read({
+      ...message,
+      label,
+      fields,
+      request: receipts.get(message.request),
+    });
     receipts.set(one, receipt);
     if (arrival && !isLost) receipt.arrive(arrival);
   }

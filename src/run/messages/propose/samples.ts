@@ -151,7 +151,9 @@ export function typesOf(samples: readonly Sample[]): MessageType[] {
 
 export const responseWord =
   /repl(y|ied)|resp|res$|result|answer|(?<![bprt])ack|(accept|beat)ack|ok$/;
-export const refusalWord = /reject|nack|refus|denied|deny|fail|error|preempt/;
+const refusalFlag = /reject|nack|refus|denied|deny|fail|error|preempt/;
+/** Of a type. A flag for a conflict would miss the refusals that have another cause. */
+export const refusalWord = new RegExp(`${refusalFlag.source}|conflict|mismatch`);
 
 /** What the transport pairs with these requests, as the types that the responses have. */
 export function pairedWith(requests: MessageType, types: readonly MessageType[]): MessageType[] {
@@ -191,7 +193,7 @@ export function consentIn({ fields }: MessageType): MessageMapping['when'] {
       [field.replace(/\?$/, '')]: value === true || value === 1 ? value : String(scalarText(value)),
     };
   }
-  const refusal = fieldNamed(fields, [refusalWord], isBoolean);
+  const refusal = fieldNamed(fields, [refusalFlag], isBoolean);
   return refusal === undefined ? undefined : { [refusal]: false };
 }
 
