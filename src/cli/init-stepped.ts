@@ -1,19 +1,26 @@
 /** `dissent init` for a library: the glue, a node to fill in, and their adapter. */
 
 import { nodeFolder } from '../adapter/stepped/starter.ts';
-import { type Draft, type Glue, glues } from './draft/glues.ts';
+import { type Glue, glues } from './draft/glues.ts';
 import { chooseGlue } from './draft/library.ts';
 import type { Tree } from './draft/toolchain.ts';
 
 export interface SteppedDraft {
   /** Which glue was chosen, and why. */
   readonly notes: readonly string[];
-  readonly adapter: string;
+  /** A Maelstrom node has none, but a command that hunts it. */
+  readonly adapter?: string;
+  readonly command?: string;
   /** By their path from the adapter's folder. */
   readonly files: ReadonlyMap<string, string>;
 }
 
-const adapterOf = ({ page, evidence }: Glue, { build, program }: Draft, name: string): string =>
+const adapterOf = (
+  { page, evidence }: Glue,
+  name: string,
+  program: string,
+  build?: string,
+): string =>
   [
     `# See docs/${page} in Dissent's manual.`,
     `name: ${JSON.stringify(name)}`,
@@ -39,11 +46,17 @@ function notesOn(glue: Glue, reason: string): readonly string[] {
 /** `wanted` is a value of `--stepped`. Throws BadInput. */
 export function steppedDraft(wanted: string, name: string, tree: Tree): SteppedDraft {
   const { glue, reason } = chooseGlue(wanted, tree);
-  const draft = glue.draft(tree);
-  const files = Object.entries(draft.files);
+  const { build, program, files: own } = glue.draft(tree);
+  const files = new Map(Object.entries(own).map(([path, text]) => [`${nodeFolder}/${path}`, text]));
+  const notes = reason === undefined ? [] : notesOn(glue, reason);
+  if (typeof program === 'string')
+    return { notes, files, adapter: adapterOf(glue, name, program, build) };
   return {
-    notes: reason === undefined ? [] : notesOn(glue, reason),
-    adapter: adapterOf(glue, draft, name),
-    files: new Map(files.map(([path, text]) => [`${nodeFolder}/${path}`, text])),
+    notes: [
+      ...notes,
+      'note: threads cannot be stepped, so it is a Maelstrom node, whose hunts are slower',
+    ],
+    files,
+    command: `${build} && npx dissent hunt maelstrom --bin ${program.bin} --durable --workload lin-kv --events ${nodeFolder}/events.yaml --world sim`,
   };
 }

@@ -27,7 +27,7 @@ import { exampleFile, withPages } from '../batch/example-file.ts';
 import { eventKinds } from '../system-kind/events/events.ts';
 import { newCommand } from './command.ts';
 import { inspectForCommand, inspectProject, type Project, treeAt } from './draft/inspect.ts';
-import { glueNames, libraryLanguage } from './draft/library.ts';
+import { glueNames, libraryIn } from './draft/library.ts';
 import { clusterList, deleteLine, projectLines } from './draft/text.ts';
 import {
   type ClientTemplate,
@@ -294,10 +294,12 @@ function writeAdapter(file: string, text: string, schema: object, name = schemaF
 }
 
 function writeStepped(file: string, language: string, name = usual.name): void {
-  const { notes, adapter, files } = steppedDraft(language, name, treeAt(dirname(file)));
+  const { notes, adapter, command, files } = steppedDraft(language, name, treeAt(dirname(file)));
   const located = [...files].map(([path, text]) => [join(dirname(file), path), text] as const);
-  checkAdapterFile(file);
-  steppedSystem(parse(adapter), file);
+  if (adapter) {
+    checkAdapterFile(file);
+    steppedSystem(parse(adapter), file);
+  }
   for (const [path] of located) refuseToReplace(path, 'edit it, or remove it');
   for (const note of notes) printLine(plain(note));
   for (const [path, text] of located) {
@@ -305,17 +307,26 @@ function writeStepped(file: string, language: string, name = usual.name): void {
     writeFileSync(path, text);
     printLine(`wrote ${path}`);
   }
-  writeAdapter(file, adapter, adapterJsonSchema(steppedSchema), 'dissent-stepped.schema.json');
+  if (adapter)
+    writeAdapter(file, adapter, adapterJsonSchema(steppedSchema), 'dissent-stepped.schema.json');
+  const enter = dirname(file) === '.' ? '' : `cd ${shellWord(dirname(file))} && `;
   const node = located.at(-1)?.[0];
   printLine(
-    `next: edit the lines marked TODO in ${node}, then run: ${checkCommand(file, undefined)}`,
+    `next: edit the lines marked TODO in ${node}, then run: ${command ? enter + command : checkCommand(file, undefined)}`,
   );
 }
 
 /** Returns whether the project is a library. Every flag but `--name` describes a server. */
 function writeIfLibrary(project: Project, { name = project.name, ...others }: Flags): boolean {
-  const language = Object.keys(others).length === 0 && libraryLanguage(project, treeAt('.'));
-  if (!language) return false;
+  const library = Object.keys(others).length === 0 && libraryIn(project, treeAt('.'));
+  if (!library) return false;
+  const { language, hasServer } = library;
+  if (hasServer) {
+    printLine(
+      `note: for much faster tests of the algorithm alone, use \`init node.yaml --stepped ${language}\``,
+    );
+    return false;
+  }
   printLine(
     plain(`found ${project.manifest} and no server; if there is one, use \`init ${projectFile}\``),
   );

@@ -33,9 +33,9 @@ class IO:
         """A write that also deletes all earlier records, atomically."""
         self._emit("write", record=record, replace=True)
 
-    def write_async(self, record) -> None:
+    def write_async(self, record, replace: bool = False) -> None:
         """Delays nothing. synced() is called once for each such record, in order."""
-        self._emit("write", record=record, **{"async": True})
+        self._emit("write", record=record, replace=replace, **{"async": True})
 
     def respond(self, request_id: int, value=None) -> None:
         """Does nothing unless this node has received the request."""

@@ -2,13 +2,13 @@
 
 import { spawn } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
 import type { NodeConfig } from '../../builtin/node/config.ts';
 import { RunningNode } from '../../builtin/node/node.ts';
 import { ContractError } from './contract-error.ts';
 import { eventLine } from './events.ts';
 import { Exchange } from './exchange.ts';
 import { lineHandlerOf } from './module.ts';
+import { importModule } from './module-loader.ts';
 import { SteppedReplica } from './replica.ts';
 import type { Program } from './system.ts';
 
@@ -40,7 +40,7 @@ function exit(reason: string): never {
 async function startProgram(): Promise<(line: string) => void> {
   const read = (text: string): void => exchange.read(text);
   if ('module' in program) {
-    const handle = lineHandlerOf(await import(pathToFileURL(program.module).href));
+    const handle = lineHandlerOf(await importModule(program.module));
     return (line) => void handle(line).then(read);
   }
   const [file = '', ...args] = program.words;

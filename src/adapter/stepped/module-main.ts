@@ -3,9 +3,9 @@
 import { writeSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
-import { pathToFileURL } from 'node:url';
 import { ContractError, problemField } from './contract-error.ts';
 import { lineHandlerOf } from './module.ts';
+import { importModule } from './module-loader.ts';
 
 const respond = process.stdout.write.bind(process.stdout);
 process.stdout.write = process.stderr.write.bind(process.stderr);
@@ -17,7 +17,7 @@ process.on('uncaughtException', (error) => {
   process.exit(1);
 });
 
-const handle = lineHandlerOf(await import(pathToFileURL(process.argv[2] ?? '').href), true);
+const handle = lineHandlerOf(await importModule(process.argv[2] ?? ''), true);
 // The cache is otherwise written at exit, and this process is killed.
 flushCompileCache();
 for await (const line of createInterface({ input: process.stdin })) respond(await handle(line));

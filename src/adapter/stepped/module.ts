@@ -35,14 +35,18 @@ function lineOf(effects: unknown): string {
 /** Calls it for one node at a time, while `Math.random` follows the `seed` of that node. */
 function withSeededRandom(step: Step): Step {
   const generators = new Map<string, () => number>();
+  // Simulated processes share the object, but each has its own global variable.
+  const original = Math;
+  const seeded: Math = Object.create(original);
   return async (inputs) => {
-    const [original, effects] = [Math.random, [] as unknown[]];
+    const effects: unknown[] = [];
     for (const [node, own] of Map.groupBy(inputs, (input) => input.node)) {
       const [first] = own;
       let drawn = 0;
       if (first?.type === 'start') generators.set(node, () => unit(mix(first.seed, ++drawn)));
-      Math.random = generators.get(node) ?? original;
-      const result = await Promise.try(step, own).finally(() => (Math.random = original));
+      seeded.random = generators.get(node) ?? original.random;
+      globalThis.Math = seeded;
+      const result = await Promise.try(step, own).finally(() => (globalThis.Math = original));
       if (!Array.isArray(result)) return result;
       for (const effect of result) effects.push(effect);
     }

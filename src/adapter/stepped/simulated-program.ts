@@ -18,6 +18,7 @@ import { steppedMachine } from '../../system-kind/simulated-system.ts';
 import { ContractError } from './contract-error.ts';
 import type { Exchange } from './exchange.ts';
 import { lineHandlerOf } from './module.ts';
+import { projectOf } from './module-loader.ts';
 import { ProgramEnd, type ProgramHooks, type RunningProgram } from './program.ts';
 import type { SteppedSystem } from './system.ts';
 import { UnshimmedProcess } from './unshimmed.ts';
@@ -88,7 +89,10 @@ export class SimulatedProgram implements RunningProgram {
     let handler: Promise<ReturnType<typeof lineHandlerOf>> | undefined;
     return (line) => {
       handler ??= modulesOf(process)
-        .import(id)
+        .importWith(
+          id,
+          outside(() => projectOf(file)),
+        )
         .then((exports) => lineHandlerOf(exports, seedsRandom));
       handler
         .then((handle) => handle(line))

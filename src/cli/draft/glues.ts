@@ -16,8 +16,8 @@ export type Language = keyof typeof languages;
 
 export interface Draft {
   readonly build?: string;
-  /** The field of `stepped` that names the program. */
-  readonly program: string;
+  /** The field of `stepped` that names the program, or the binary of a durable Maelstrom node. */
+  readonly program: string | { readonly bin: string };
   /** Their contents, by their path within the folder. The last is the node to fill in. */
   readonly files: Readonly<Record<string, string>>;
 }
@@ -57,6 +57,13 @@ function cargoManifest(tree: Tree, dependencies: readonly string[] = []): string
 const cargoBuild = `cargo build --manifest-path ${folder}/Cargo.toml --target-dir ${folder}/target`;
 const cargoBinary = `${folder}/target/debug/${folder}`;
 
+const rustSources = (starter: string, ...modules: readonly string[]): Draft['files'] => ({
+  ...Object.fromEntries(
+    ['dissent', ...modules].map((name) => [`src/${name}.rs`, example(`rust/src/${name}.rs`)]),
+  ),
+  'src/main.rs': example(`starters/${starter}/main.rs`),
+});
+
 function pythonProgram(tree: Tree): string {
   const python = ['.venv/bin/python', 'venv/bin/python'].find((one) => has(tree, one)) ?? 'python3';
   return `command: env PYTHONPATH=${has(tree, 'src') ? '.:src' : '.'} ${python} ${folder}/node.py`;
@@ -67,6 +74,7 @@ const esModule = (path: string): string =>
   example(path).replace(/'\.[./a-z]*\/(dissent[\w-]*)\.ts'/g, "'./$1.mts'");
 
 const stepped = { purpose: 'a stepped node', page: 'stepped-nodes.md' };
+const asyncPage = 'async-nodes.md';
 
 /** Within a language, the first that fits is chosen. */
 export const glues: readonly Glue[] = [
@@ -78,6 +86,21 @@ export const glues: readonly Glue[] = [
       build: `go build -o ${folder}/node ${folder}/*.go`,
       program: `command: ${folder}/node`,
       files: { 'dissent.go': example('go/dissent.go'), 'main.go': example('starters/go/main.go') },
+    }),
+  },
+  {
+    name: 'python-async',
+    language: 'python',
+    purpose: 'an async node on asyncio',
+    page: asyncPage,
+    evidence: /\b(?:import|from) asyncio\b|\basync def\b/,
+    draft: (tree) => ({
+      program: pythonProgram(tree),
+      files: {
+        'dissent.py': example('python/dissent.py'),
+        'dissent_async.py': example('python/dissent_async.py'),
+        'node.py': example('starters/python-async/node.py'),
+      },
     }),
   },
   {
@@ -93,16 +116,62 @@ export const glues: readonly Glue[] = [
     }),
   },
   {
+    name: 'rust-tokio',
+    language: 'rust',
+    purpose: 'an async node on tokio',
+    page: asyncPage,
+    evidence: /\btokio::\w*|\basync fn\b/,
+    draft: (tree) => ({
+      build: `RUSTFLAGS="$RUSTFLAGS --cfg tokio_unstable" ${cargoBuild}`,
+      program: `command: ${cargoBinary}`,
+      files: {
+        'Cargo.toml': cargoManifest(tree, [
+          'libc = "0.2"',
+          'tokio = { version = "1", features = ["rt", "sync", "test-util", "time"] }',
+        ]),
+        ...rustSources('rust-tokio', 'dissent_calls', 'dissent_libc', 'dissent_tokio'),
+      },
+    }),
+  },
+  {
+    name: 'rust-threads',
+    language: 'rust',
+    purpose: 'a node with threads and channels',
+    page: asyncPage,
+    evidence: /\bthread::(?:spawn|sleep|scope|Builder)\b|\.recv(?:_timeout)?\(/,
+    draft: (tree) => ({
+      build: cargoBuild,
+      program: { bin: cargoBinary },
+      files: {
+        'Cargo.toml': cargoManifest(tree, ['crc32fast = "1"', 'libc = "0.2"']),
+        'events.yaml': example('starters/rust-threads/events.yaml'),
+        ...rustSources('rust-threads', 'dissent_calls', 'dissent_threads'),
+      },
+    }),
+  },
+  {
     ...stepped,
     name: 'rust-sync',
     language: 'rust',
     draft: (tree) => ({
       build: cargoBuild,
       program: `command: ${cargoBinary}`,
+      files: { 'Cargo.toml': cargoManifest(tree), ...rustSources('rust') },
+    }),
+  },
+  {
+    name: 'typescript-async',
+    language: 'typescript',
+    purpose: 'an async node with promises and timers',
+    page: asyncPage,
+    evidence: /\b(?:setTimeout|setInterval|await|new Promise)\b/,
+    draft: () => ({
+      program: `module: ${folder}/node.mts`,
       files: {
-        'Cargo.toml': cargoManifest(tree),
-        'src/dissent.rs': example('rust/src/dissent.rs'),
-        'src/main.rs': example('starters/rust/main.rs'),
+        'dissent.mts': esModule('typescript/dissent.ts'),
+        'dissent-async.mts': esModule('typescript/dissent-async.ts'),
+        'dissent-runtime.mts': esModule('typescript/dissent-runtime.ts'),
+        'node.mts': esModule('starters/typescript-async/node.ts'),
       },
     }),
   },

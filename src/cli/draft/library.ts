@@ -21,20 +21,23 @@ function search(tree: Tree, language: Language, pattern: RegExp): string | undef
   return undefined;
 }
 
-const consensus = /request_?vote|append_?entries|acceptor|ballot/i;
+const consensus = /request_?vote|append_?entries|acceptor|ballot|(?:\.|::)candidate\b/i;
 const network =
   /listen|socket|\bbind\b|\bserve(?:\b|_)|_server\(|http|grpc|tcp|udp|zmq|axum|actix|rocket|flask|fastapi/i;
 
-/** The language of a project that has no server: no program, or an algorithm without a network. */
-export function libraryLanguage(project: Project, tree: Tree): Language | undefined {
+/** Defined for a project without a program, and for one that implements a consensus algorithm. */
+export function libraryIn(
+  project: Project,
+  tree: Tree,
+): { readonly language: Language; readonly hasServer: boolean } | undefined {
   const language = (Object.keys(languages) as Language[]).find((one) =>
     Object.values(languages[one]).some((pattern) => pattern.test(project.manifest)),
   );
   if (language === undefined) return undefined;
   const hasNoProgram = project.server.source === undefined && !project.isUnknown;
-  const isLibrary =
-    hasNoProgram || (search(tree, language, consensus) && !search(tree, language, network));
-  return isLibrary ? language : undefined;
+  if (hasNoProgram) return { language, hasServer: false };
+  if (search(tree, language, consensus) === undefined) return undefined;
+  return { language, hasServer: search(tree, language, network) !== undefined };
 }
 
 export const glueNames = [...Object.keys(languages), ...glues.map(({ name }) => name)].join(', ');

@@ -108,15 +108,15 @@ describe('the package', () => {
     assert.ok(files.size > 100 && bytes < 9_000_000, `${files.size} files, ${bytes} bytes`);
     const unwanted = /(^|\/)(test|tests|bench|node_modules|tools)\/|\.test\.|(?<!\.d)\.ts$/;
     // The manual links to the page of measurements, and users copy the stepped nodes.
-    assert.deepEqual(
-      [...files.keys()].filter((file) => unwanted.test(file)),
-      [
-        'bench/README.md',
-        'examples/libraries/starters/typescript/node.ts',
-        'examples/libraries/typescript/dissent.ts',
-        'examples/libraries/typescript/raft.ts',
-      ],
-    );
+    assert.deepEqual([...files.keys()].filter((file) => unwanted.test(file)).sort(), [
+      'bench/README.md',
+      'examples/libraries/starters/typescript-async/node.ts',
+      'examples/libraries/starters/typescript/node.ts',
+      'examples/libraries/typescript/dissent-async.ts',
+      'examples/libraries/typescript/dissent-runtime.ts',
+      'examples/libraries/typescript/dissent.ts',
+      'examples/libraries/typescript/raft.ts',
+    ]);
   });
 
   it('needs no install script, nor do its dependencies', () => {

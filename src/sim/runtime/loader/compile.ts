@@ -4,15 +4,13 @@
  * every instance in memory forever.
  */
 
-import { readFileSync } from 'node:fs';
-import module from 'node:module';
 import { dirname, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import type { TransformFailure, TransformOptions } from 'esbuild';
 import { refuse } from '../kernel/escapes.ts';
 import { outside } from '../kernel/running.ts';
-import { readText } from './sources.ts';
+import { declaredType, readText } from './sources.ts';
 import { registerFile } from './stacks.ts';
 import { transformCached } from './transform-cache.ts';
 import type { TsxProject } from './tsconfig.ts';
@@ -30,15 +28,6 @@ export interface Compiled {
 
 const commonNames = ['exports', 'require', 'module', '__filename', '__dirname', '__import'];
 const moduleNames = ['require', 'module', '__meta', '__import', '__async'];
-
-/** The type that the extension or the nearest package.json declares. */
-function declaredType(file: string): unknown {
-  if (/\.m[jt]s$/.test(file)) return 'module';
-  if (/\.c[jt]s$/.test(file)) return 'commonjs';
-  const manifest = module.findPackageJSON(pathToFileURL(file));
-  if (manifest === undefined || !manifest.endsWith('package.json')) return undefined;
-  return JSON.parse(readFileSync(manifest, 'utf8').replace(/^\ufeff/, '')).type;
-}
 
 /**
  * What esbuild makes of `import(`. The replacement has the same length, which keeps the source map
@@ -173,13 +162,13 @@ function compileFile(file: string, tsx: TsxProject | undefined): Compiled {
     ? { tsconfigRaw: { compilerOptions: tsx.compilerOptions }, keepNames: true }
     : {};
   if (type === 'module') return compileModule(file, source, dialect as TransformOptions);
-  if (tsx !== undefined) return compileToCommon(file, source, dialect as TransformOptions);
   try {
+    if (tsx !== undefined) return compileToCommon(file, source, dialect as TransformOptions);
     return compileCommon(file, source);
   } catch (error) {
     // As in Node, a file of no declared type is an ES module if it is not valid CommonJS.
-    if (type === 'commonjs') throw error;
-    return compileModule(file, source, {});
+    if (type === 'commonjs' || (tsx && !tsx.isLenient)) throw error;
+    return compileModule(file, source, dialect as TransformOptions);
   }
 }
 

@@ -77,6 +77,11 @@ class Modules {
     return this.#namespace(id);
   }
 
+  importWith(id: string, tsx: TsxProject): Promise<Exports> {
+    this.#tsx = tsx;
+    return this.import(id);
+  }
+
   /** Runs a CommonJS entry point at once, so that ticks precede promises as they do in Node. */
   async start({ file, cwd, preloads = [], tsx }: Program): Promise<void> {
     this.main = file;
@@ -108,7 +113,8 @@ class Modules {
 
   #namespace(id: string): Exports {
     const exports = this.#load(id);
-    if (this.#isModule(id)) return exports as Exports;
+    const wasModule = this.#tsx?.isLenient && id.endsWith('ts') && Object(exports).__esModule;
+    if (wasModule || this.#isModule(id)) return exports as Exports;
     const namespace = namespaceOf(exports);
     if (isSource(id)) Reflect.set(namespace, interopExport, exports);
     return namespace;

@@ -41,17 +41,27 @@ function tsxFile(path: string): string | undefined {
   return found && realpathSync(found);
 }
 
+const isPath = (specifier: string): boolean => /^(\.\.?(\/|$)|\/)/.test(specifier);
+
+/** The file that a path or an alias names in the project's own sources. */
+export function ownFile(specifier: string, parent: string, tsx: TsxProject): string | undefined {
+  if (parent.includes('/node_modules/') || isBuiltin(specifier)) return undefined;
+  const paths = isPath(specifier)
+    ? [resolve(dirname(parent), specifier)]
+    : aliasesOf(tsx, specifier);
+  return paths.map(tsxFile).find(Boolean);
+}
+
 function findAsTsx(specifier: string, parent: string, style: Style, tsx: TsxProject): string {
-  const isPath = /^(\.\.?(\/|$)|\/)/.test(specifier);
-  const isOwn = !parent.includes('/node_modules/') && !isBuiltin(specifier);
-  const paths = isPath ? [resolve(dirname(parent), specifier)] : aliasesOf(tsx, specifier);
-  const found = isOwn ? paths.map(tsxFile).find(Boolean) : undefined;
+  const found = ownFile(specifier, parent, tsx);
   if (found !== undefined) return found;
   try {
     return find(specifier, parent, style);
   } catch (error) {
     // A file URL, or an entry of `imports` or `exports`, may name the compiled file too.
-    const url = isPath ? pathToFileURL(paths[0] ?? '') : urlOf(specifier, parent);
+    const url = isPath(specifier)
+      ? pathToFileURL(resolve(dirname(parent), specifier))
+      : urlOf(specifier, parent);
     const source = url?.protocol === 'file:' ? tsxFile(fileURLToPath(url)) : undefined;
     if (source === undefined) throw error;
     return source;

@@ -1,7 +1,9 @@
 /** The files of simulated programs that this process has loaded, and keeps for later runs. */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
+import module from 'node:module';
 import { dirname, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
 const stamps = new Map<string, string>();
 
@@ -20,6 +22,15 @@ export const readText = (file: string): string =>
   readSource(file)
     .toString()
     .replace(/^\ufeff/, '');
+
+/** The type that the extension or the nearest package.json declares. */
+export function declaredType(file: string): unknown {
+  if (/\.m[jt]s$/.test(file)) return 'module';
+  if (/\.c[jt]s$/.test(file)) return 'commonjs';
+  const manifest = module.findPackageJSON(pathToFileURL(file));
+  if (manifest === undefined || !manifest.endsWith('package.json')) return undefined;
+  return JSON.parse(readFileSync(manifest, 'utf8').replace(/^\ufeff/, '')).type;
+}
 
 /** The place of the first match in the loaded files, as `file:line`. */
 export function findInSources(pattern: RegExp): string | undefined {

@@ -12,6 +12,8 @@ export type Runner = 'tsx' | 'ts-node';
 export interface TsxProject {
   /** For ts-node: the main file of the project's TypeScript. */
   readonly compiler?: string;
+  /** TypeScript keeps its default export and top-level `await` where it becomes CommonJS. */
+  readonly isLenient?: true;
   /** Identifies it in caches. */
   readonly key: string;
   /** `baseUrl` is absolute. */

@@ -1,0 +1,29 @@
+name: openraft
+build: cargo build
+stepped:
+  command: target/debug/openraft-node
+  operations: [read, write, cas, delete, add, append, membership, learners]
+electionTimeoutMs: 1000
+options: { batch: 300, snapshotEvery: 1000 }
+hunt:
+  faults: [power-loss, clock]
+  options: { batch: [4, 300], snapshotEvery: [4, 16, 1000] }
+events:
+  messages:
+    requestVote:
+      type: Vote
+      term: request.vote.leader_id.term
+      lastIndex: request.last_log_id.index
+      lastTerm: request.last_log_id.leader_id
+    vote: { when: { response.Ok.vote_granted: true } }
+    appendEntries:
+      type: Append
+      term: request.vote.leader_id.term
+      prevIndex: request.prev_log_id.index ?? -1
+      prevTerm: request.prev_log_id.leader_id?
+      commit: request.leader_commit.index?
+      entries: request.entries
+      entryTerm: log_id.leader_id
+      entryValue: payload
+    appended: { when: { response.Ok: Success } }
+    rejected: { when: { response.Ok: Conflict } }

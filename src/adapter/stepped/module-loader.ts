@@ -1,0 +1,111 @@
+/**
+ * Loads a stepped module in an ordinary process as tsx would, and as the simulated runtime does.
+ * Node alone rejects enums, parameter properties and imports without an extension.
+ */
+
+import { readFileSync } from 'node:fs';
+import Module from 'node:module';
+import { dirname } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { TransformOptions } from 'esbuild';
+import { BadInput } from '#packages/core/errors';
+import { ownFile } from '../../sim/runtime/loader/resolve.ts';
+import { declaredType } from '../../sim/runtime/loader/sources.ts';
+import { transformCached } from '../../sim/runtime/loader/transform-cache.ts';
+import { type TsxProject, tsxProject } from '../../sim/runtime/loader/tsconfig.ts';
+
+export function projectOf(module: string): TsxProject {
+  try {
+    const project = tsxProject('tsx', dirname(module), undefined);
+    return { ...project, key: `stepped ${project.key}`, isLenient: true };
+  } catch (error) {
+    if (!(error instanceof BadInput)) throw error;
+    // Most modules need no setting, so a base that is not installed must not stop them.
+    return { key: 'stepped', compilerOptions: {}, isLenient: true };
+  }
+}
+
+interface Compiled {
+  readonly format: 'module' | 'commonjs';
+  readonly source: string;
+}
+
+function compile(file: string, { compilerOptions }: TsxProject): Compiled {
+  const transform = (options: TransformOptions): string =>
+    transformCached(file, readFileSync(file, 'utf8'), {
+      loader: 'ts',
+      platform: 'node',
+      target: `node${process.versions.node}`,
+      sourcefile: file,
+      sourcemap: 'inline',
+      sourcesContent: false,
+      tsconfigRaw: JSON.stringify({ compilerOptions }),
+      ...options,
+    }).code;
+  const type = declaredType(file);
+  const meta = { url: pathToFileURL(file).href, filename: file, dirname: dirname(file) };
+  const define = { 'import.meta': JSON.stringify(meta) };
+  try {
+    if (type !== 'module')
+      return { format: 'commonjs', source: transform({ format: 'cjs', define }) };
+  } catch (error) {
+    // Otherwise it may have a top-level `await`.
+    if (type === 'commonjs') throw error;
+  }
+  return { format: 'module', source: transform({ format: 'esm' }) };
+}
+
+const isTypeScript = (file: string): boolean => /\.[cm]?ts$/.test(file);
+
+/** From esbuild's annotation. Node would look for those of `export *` in the uncompiled file. */
+function exportsOf(file: string, project: TsxProject, seen = new Set<string>()): string[] {
+  if (seen.has(file) || !isTypeScript(file)) return [];
+  seen.add(file);
+  const [, list = ''] =
+    /^0 && \(module\.exports = \{([^}]*)/m.exec(compile(file, project).source) ?? [];
+  return [...list.matchAll(/^ *(?:\.\.\.require\("(.*)"\)|([\w$]+))/gm)].flatMap(
+    ([, from = '', name]) => name ?? exportsOf(ownFile(from, file, project) ?? '', project, seen),
+  );
+}
+
+const facadeSuffix = '?exports';
+
+/** An ES module with the exports of TypeScript that becomes CommonJS. */
+const facadeOf = (file: string, names: readonly string[]): string =>
+  [
+    "import { createRequire } from 'node:module';",
+    `const all = createRequire(import.meta.url)(${JSON.stringify(file)});`,
+    'export default all.default;',
+    ...[...new Set(names)].map(
+      (name, i) => `const _${i} = all.${name}; export { _${i} as ${name} };`,
+    ),
+  ].join('\n');
+
+const pathOf = (url = ''): string => (url.startsWith('file:') ? fileURLToPath(url) : '');
+
+/** The hooks stay for the life of the process. */
+export function importModule(module: string): Promise<unknown> {
+  const project = projectOf(module);
+  process.setSourceMapsEnabled(true);
+  Module.registerHooks({
+    resolve(specifier, context, next) {
+      const own = ownFile(specifier, pathOf(context.parentURL), project);
+      const found = own ? { url: pathToFileURL(own).href } : next(specifier, context);
+      const file = pathOf(found.url);
+      const needsFacade =
+        isTypeScript(file) &&
+        [...context.conditions].includes('import') &&
+        declaredType(file) !== 'module' &&
+        compile(file, project).source.includes('__toCommonJS(');
+      return { ...found, url: found.url + (needsFacade ? facadeSuffix : ''), shortCircuit: true };
+    },
+    load(url, context, next) {
+      const file = pathOf(url);
+      if (!isTypeScript(file)) return next(url, context);
+      if (!url.endsWith(facadeSuffix)) return { ...compile(file, project), shortCircuit: true };
+      const source = facadeOf(file, exportsOf(file, project));
+      return { format: 'module', source, shortCircuit: true };
+    },
+  });
+  return import(pathToFileURL(module).href);
+}
