@@ -1,6 +1,6 @@
 /**
- * A node may install a snapshot below its applied index, if it then applies the later entries again.
- * Otherwise its state has lost them.
+ * A node may install a snapshot below its applied index, if it then applies the later entries
+ * again. Otherwise its state has lost them.
  */
 
 import type { Fact } from './facts.ts';

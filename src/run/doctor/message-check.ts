@@ -114,7 +114,7 @@ export function proposalChecks(
     const name = plain(
       `the messages were not recognized as Raft or Paxos: ${summary.types.join(', ')}`,
     );
-    const details = ['next: if they are, map them as in docs/message-invariants.md'];
+    const details = ['next: if they are, map them as in docs/protocol-rules.md'];
     return [...undecodedChecks(summary), { name, details, isOpen: true }];
   }
   const names = new Set(

@@ -40,7 +40,7 @@ export const checkedRules = (all: readonly Mapped[], skipped: readonly string[] 
 export function unplacedRules(): Record<string, Miss> {
   const miss = {
     cause: 'no `appended` had an index, or was paired with its request',
-    remedy: 'map `appended.index`, or declare events.pairing (docs/message-invariants.md)',
+    remedy: 'map `appended.index`, or declare events.pairing (docs/protocol-rules.md)',
   };
   const blind = raftRules.filter(({ needs }) => needs.includes('appended.when'));
   return Object.fromEntries(blind.map(({ name }) => [name, miss]));
@@ -55,7 +55,7 @@ export function uncheckedRules(
     if (skipped.includes(rule.name))
       return [[rule.name, { cause: 'events.skipRules lists it', remedy: 'remove it from there' }]];
     const fields = lacking(rule.needs, all).join(', ').replaceAll('|', ' or ');
-    const remedy = 'extend the mapping (docs/message-invariants.md)';
+    const remedy = 'extend the mapping (docs/protocol-rules.md)';
     return fields ? [[rule.name, { cause: `events.messages lacks ${fields}`, remedy }]] : [];
   });
   return Object.fromEntries(misses);
