@@ -24,10 +24,13 @@ export function forgetBuild(file: string): void {
   builds().delete(resolve(file));
 }
 
-async function run(line: string, file: string): Promise<void> {
+async function run(line: string, file: string, isStepped: boolean): Promise<void> {
   const { execa } = await import('execa');
   const { stderr, signal: interruption } = invocation();
   stderr.write(`Building: ${plainLines(line)}\n`);
+  const warn = (text: string): void => void stderr.write(`warning: ${plainLines(text)}\n`);
+  const go = isStepped ? await import('./stepped/go/build.ts') : undefined;
+  const env = (await go?.asyncGoVariables(dirname(file), warn)) ?? {};
   // The build has its own process group, so that stopping it also stops the compilers.
   const stopped = new AbortController();
   const stop = (): void => stopped.abort();
@@ -42,6 +45,7 @@ async function run(line: string, file: string): Promise<void> {
   // -e: a script ends at a failed command. Stdout is reserved for `--json`.
   const build = execa('/bin/sh', ['-ec', line], {
     cwd: dirname(file),
+    env,
     stdio: ['ignore', output, output],
     cancelSignal: stopped.signal,
     killDescendants: true,
@@ -58,11 +62,11 @@ async function run(line: string, file: string): Promise<void> {
 }
 
 /** The build's output goes to stderr. Rejects with BuildFailure or Interrupted. */
-export async function buildOnce({ build }: System, file: string): Promise<void> {
+export async function buildOnce({ build }: System, file: string, isStepped = false): Promise<void> {
   if (build === undefined || settings().isSkipping) return;
   const line =
     typeof build === 'string' ? build.trim() : build.map(String).map(shellWord).join(' ');
-  const building = builds().get(resolve(file)) ?? run(line, file);
+  const building = builds().get(resolve(file)) ?? run(line, file, isStepped);
   builds().set(resolve(file), building);
   await building;
 }

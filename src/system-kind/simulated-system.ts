@@ -1,5 +1,6 @@
 /** What the harness passes to a simulated cluster of a user's program, and what it gets back. */
 
+import type { NodeThreads } from '#reports/threads/types';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import type { NodeEnd } from '../sim/process.ts';
 import type { Simulation } from '../sim/runtime/kernel/simulation.ts';
@@ -74,6 +75,8 @@ export type SimulatedNode = Readonly<
 >;
 
 export interface SimulatedSystem extends Omit<RunningSystem, 'proxy'> {
+  /** Of nodes that report their stacks themselves. */
+  threads?(): readonly NodeThreads[];
   readonly nodes: readonly SimulatedNode[];
   /** Ends the network's background loss, duplication and reordering. */
   calm?(): void;

@@ -24,7 +24,7 @@ import { type GoPackage, listPackages } from './packages.ts';
 import { cgoStubs, needsCgo, notBuilt, refusal } from './refusals.ts';
 import { describeSource, type GoSource } from './source.ts';
 import {
-  cachedLink,
+  overlayableRoot,
   cachePath,
   digest,
   type GoEnvironment,
@@ -94,7 +94,7 @@ function simulatedToolchain(environment: GoEnvironment, native: Invocation) {
   const files = standardOverlay(GOVERSION, (path) =>
     readFileSync(join(GOROOT, 'src', path), 'utf8'),
   );
-  const root = isDownloaded(GOROOT, environment) ? cachedLink(GOROOT, digest(GOROOT)) : GOROOT;
+  const root = overlayableRoot(environment);
   const target = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
   const env = { ...native.env, ...target, GOROOT: root, GOTOOLCHAIN: 'local' };
   return {

@@ -131,3 +131,9 @@ export async function hostTarget(invocation: Invocation): Promise<Record<string,
 
 export const isDownloaded = (path: string, { GOMODCACHE }: GoEnvironment): boolean =>
   path.startsWith(GOMODCACHE + sep);
+
+/** A GOROOT in which Go accepts an overlay. */
+export function overlayableRoot(environment: GoEnvironment): string {
+  const { GOROOT } = environment;
+  return isDownloaded(GOROOT, environment) ? cachedLink(GOROOT, digest(GOROOT)) : GOROOT;
+}

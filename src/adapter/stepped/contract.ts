@@ -1,8 +1,9 @@
 /** The inputs and effects of a stepped node, as docs/stepped-nodes.md defines them. */
 
 import { show } from '#reports/kit/text';
-import { parseJson } from '#reports/trace/message-text';
+import { isRecord, parseJson } from '#reports/trace/message-text';
 import { ContractError, problemField } from './contract-error.ts';
+import type { StackCounts } from './go/stacks.ts';
 import { Payload, payloadTexts, textOf } from './payload.ts';
 import { UnsupportedUse, unsupportedUses } from './unsupported.ts';
 
@@ -50,6 +51,7 @@ export type Effect = { readonly node: string } & (
   | { readonly type: 'apply'; readonly index: number; readonly value: string }
   | { readonly type: 'snapshot'; readonly index: number }
   | { readonly type: 'members'; readonly members: readonly string[] }
+  | { readonly type: 'stacks'; readonly stacks: StackCounts }
   | { readonly type: 'log'; readonly text: string }
   | { readonly type: 'panic'; readonly text: string }
 );
@@ -84,6 +86,7 @@ const fieldsByType = new Map(
         (value, nodes) => Array.isArray(value) && value.every((one) => nodes.includes(one)),
       ],
     },
+    stacks: { stacks: ['an object of counts', (value) => isRecord(value) && Object.values(value).every(Number.isInteger)] },
     log: { text },
     panic: { text },
     unsupported: {

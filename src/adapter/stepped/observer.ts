@@ -14,6 +14,8 @@ import type { EventRecorder } from '../../system-kind/events/recorder.ts';
 import { type MessageSink, type Receipt, unbatched } from '../../system-kind/messages/message.ts';
 import { opened } from '../../system-kind/messages/values.ts';
 import { type EventEffect, eventLine, recordEffect } from './events.ts';
+import type { NodeThreads } from '#reports/threads/types';
+import { type StackCounts, threadsOf } from './go/stacks.ts';
 import type { Payload } from './payload.ts';
 import type { ReplicaParts } from './replica.ts';
 
@@ -37,6 +39,7 @@ export class NodeObserver {
   readonly #parts: ObserverParts;
   readonly #logs = new Map<string, SimLog>();
   readonly #applied = new Map<string, number>();
+  readonly #stacks = new Map<string, StackCounts>();
   #highestApplied = 0;
 
   constructor(parts: ObserverParts) {
@@ -51,6 +54,11 @@ export class NodeObserver {
     return this.#applied;
   }
 
+  /** The latest stacks of the running nodes that report them. */
+  threads(): NodeThreads[] {
+    return [...this.#stacks].map(([node, stacks]) => threadsOf(node, stacks));
+  }
+
   logOf(node: string): SimLog {
     const log = this.#logs.get(node) ?? new SimLog(() => noLine);
     this.#logs.set(node, log);
@@ -58,7 +66,7 @@ export class NodeObserver {
   }
 
   /** Returns what the new incarnation reports to. */
-  started(node: string): Required<Pick<ReplicaParts, 'log' | 'onEvent' | 'onReplace' | 'onSend'>> {
+  started(node: string): Required<Omit<ReplicaParts, 'exchange' | 'wake'>> {
     const { recorder, printsEvents, onNodeEvent, onActivity } = this.#parts;
     this.logOf(node).startProcess();
     recorder.started(node);
@@ -77,6 +85,7 @@ export class NodeObserver {
         recordEffect(recorder, effect, line);
       },
       onReplace: () => onActivity?.(node, 'the effect "write" with `replace`'),
+      onStacks: (stacks) => this.#stacks.set(node, stacks),
       onSend: (to, body) => this.#onSend(node, to, body),
     };
   }
@@ -91,6 +100,7 @@ export class NodeObserver {
       onNodeEvent({ node, source: 'disk', text: kind });
     } else if (kind === 'crash') {
       const { unsynced, discarded } = event;
+      this.#stacks.delete(node);
       record?.(node, 'process', unsynced === 'kept' ? 'killed' : `lost power (${unsynced})`);
       if (discarded) record?.(node, 'discarded', discarded);
     } else record?.(node, 'process', kind === 'ended' ? 'exited' : kind);

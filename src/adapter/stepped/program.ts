@@ -2,9 +2,13 @@
 
 import { GlueFailure, Untestable } from '#packages/core/errors';
 import { causeIn } from '../../sim/runtime/exit-reason.ts';
+import { crashIn } from '../../sim/runtime/go/traces.ts';
 import { ContractError } from './contract-error.ts';
 import { Exchange, type ExchangeParts } from './exchange.ts';
 import { UnsupportedUse } from './unsupported.ts';
+
+/** Go ends the process if a channel or timer of one async node is used outside that node. */
+const sharedInGo = /^fatal error: .*synctest.*bubble.*/m;
 
 const keptCharacters = 1_000_000;
 const tailCharacters = 8000;
@@ -81,6 +85,11 @@ export class ProgramEnd {
   /** `describe` gives the reason if the output shows no panic. */
   exited(describe: (output: string) => string): void {
     const [recent, { output, onError }] = [this.#recentOutput, this.#hooks];
+    const shared = sharedInGo.exec(output.text);
+    if (shared) {
+      const text = crashIn(shared.input.slice(shared.index)) ?? shared[0];
+      return onError(new UnsupportedUse({ node: 'a node', what: 'thread', text }));
+    }
     const reason = causeIn(recent) ?? describe(recent);
     if (output.hasResponded) return this.exchange.crash(`${reason}\n${recent}`.trim());
     const tail = output.text.slice(-tailCharacters / 4).trimEnd();

@@ -16,6 +16,7 @@ import type {
 import { contractVersion, type Effect, type Request } from './contract.ts';
 import type { EventEffect } from './events.ts';
 import type { Exchange, Receiver } from './exchange.ts';
+import type { StackCounts } from './go/stacks.ts';
 import type { Payload } from './payload.ts';
 
 /** JSON omits the function, and a simulated link passes it on. */
@@ -31,6 +32,7 @@ export interface ReplicaParts {
   onEvent(event: EventEffect): void;
   /** Before the write is durable, because a crash may keep it all the same. */
   onReplace?(): void;
+  onStacks?(stacks: StackCounts): void;
   /** The result is called whenever the message arrives. */
   onSend?(to: string, body: Payload): Envelope['onArrival'];
 }
@@ -39,7 +41,7 @@ type Setup = Pick<ReplicaSetup, 'options' | 'durable' | 'random' | 'nowMs'> & {
   readonly config: Pick<ReplicaSetup['config'], 'self' | 'members' | 'timing'>;
 };
 
-type Output = Exclude<Effect, { type: 'write' | 'log' | 'panic' }>;
+type Output = Exclude<Effect, { type: 'write' | 'log' | 'panic' | 'stacks' }>;
 
 /** A node gets the ticks that it missed in a pause or a clock jump, for this many timeouts. */
 const missedTimeoutsMax = 2;
@@ -157,7 +159,8 @@ export class SteppedReplica implements Replica, Receiver {
     } else if (effect.type === 'log' || effect.type === 'panic') {
       for (const line of effect.text.trimEnd().split(/\r?\n/)) this.#parts.log(line);
       if (effect.type === 'panic') throw new Panic(effect.text);
-    } else if (this.#lastBlockingWrite <= this.#durable) this.#release(effect, effects);
+    } else if (effect.type === 'stacks') this.#parts.onStacks?.(effect.stacks);
+ else if (this.#lastBlockingWrite <= this.#durable) this.#release(effect, effects);
     else this.#held.push({ after: this.#lastBlockingWrite, output: effect });
   }
 

@@ -126,7 +126,7 @@ export class SimulatedProgram implements RunningProgram {
   #read(text: string): void {
     const simulation = this.#simulation;
     // A stack trace has paths, which differ between machines.
-    simulation.note(this.#process.key, text.includes('"panic"') ? '' : text);
+    simulation.note(this.#process.key, /"panic"|"type":"stacks"/.test(text) ? '' : text);
     simulation.timeline.push(0, { fire: () => this.#end.read(text) });
   }
 

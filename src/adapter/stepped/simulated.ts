@@ -110,6 +110,7 @@ export async function startStepped(
     nodes: [...stepped.nodes.values()],
     hasLog: false,
     statuses: () => statusesOf(stepped),
+    threads: () => observer.threads(),
     appliedIndices: () => observer.applied,
     loggedProgress: () => new Map(events.recorder.progress),
     linkTraffic: () => cluster.linkTraffic(),

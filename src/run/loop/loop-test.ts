@@ -1,5 +1,6 @@
 /** One test in the step loop: the usual interpreter, workload and schedule, on its timeline. */
 
+import { simulatedDumps } from '../threads/simulated.ts';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import type { World } from '#nemesis/world/world';
 import { BadInput, SeedFailure } from '#packages/core/errors';
@@ -149,6 +150,7 @@ export class LoopTest {
         return world.nodes;
       },
       watchEvents: this.#triggers.watchEvents,
+      dumpThreads: this.#job.files && simulatedDumps(this.#job.files.folder, system),
       outlastsScript: true,
       isWaitingCostly: true,
       isBrief: sim?.shortFinalPhase === true && finalChecks === undefined,

@@ -7,11 +7,12 @@ import type { DumpThreads } from '../../system-kind/stage.ts';
 import { writeThreads } from './file.ts';
 
 export const simulatedDumps =
-  (folder: string, system: SimulatedSystem): DumpThreads =>
+  (folder: string, system: Partial<Pick<SimulatedSystem, 'nodes' | 'threads'>>): DumpThreads =>
   (phase, timeNs) => {
     outside(() => {
-      const nodes = system.nodes.filter(({ machine }) => machine.starts > 0).map(simulatedThreads);
-      writeThreads(folder, { timeMs: timeNs / 1e6, phase, nodes });
+      const started = system.nodes?.filter(({ machine }) => machine.starts > 0) ?? [];
+const nodes = system.threads?.() ?? started.map(simulatedThreads);
+      if (nodes.length > 0) writeThreads(folder, { timeMs: timeNs / 1e6, phase, nodes });
     });
     return undefined;
   };

@@ -322,6 +322,7 @@ export class StepLoopCluster implements LoopCluster {
           const status = isResponsive ? replica?.status() : undefined;
           return status ? { node, role: status.role, term: status.term } : [];
         }),
+      threads: () => this.#observer.threads(),
       appliedIndices: () => this.#observer.applied,
       loggedProgress: () => new Map(recorder.progress),
       linkTraffic: async () => ({ unit: 'message', sent: this.#network.sentMessages() }),

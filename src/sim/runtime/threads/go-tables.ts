@@ -39,7 +39,7 @@ export function findModule(memory: TargetMemory, from: number, size: number): nu
 const standardPackage =
   /^(?:bufio|bytes|compress|container|context|crypto|database|encoding|errors|fmt|hash|internal|io|iter|log|maps|math|mime|net|os|path|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|text|time|unique|vendor)[./]/;
 
-function frameOf(name: string, file: string, line: number): StackFrame {
+export function frameOf(name: string, file: string, line: number): StackFrame {
   const isRuntime = standardPackage.test(name) || /\.gowrap\d+$|-fm$/.test(name);
   const isLibrary = /[@_]v\d+\.\d+\.\d+[^/]*\/|\/vendor\/|\.pb\.go$|^</.test(file);
   return {

@@ -1,10 +1,10 @@
 /**
  * The changes to Go's standard library under which a program runs in the simulator. They are
- * applied to copies of the toolchain's files and passed to `go build -overlay`. No edit of a Go
- * file adds a line, so stack traces stay right.
+ * applied to copies of the toolchain's files and passed to `go build -overlay`.
  */
 
 import { Undecided } from '#packages/core/errors';
+import { atStartOf, type Edit, type Edits, editedFiles } from './edits.ts';
 import { netSource } from './net.ts';
 import { parkSource, resumeSource, runtimeSource, syncSource } from './runtime.ts';
 import { awaitSigterm, setAction, sigtermActions, wakeReceiver } from './signals.ts';
@@ -13,13 +13,6 @@ import { syscallSource } from './syscall.ts';
 
 /** The releases that the overlay is tested with. */
 export const goReleases: readonly string[] = ['1.26', '1.27'];
-
-type Edit = readonly [from: RegExp, to: string | ((match: string) => string)];
-
-const atStartOf = (name: string, code: string): Edit => [
-  new RegExp(`^func ${name.replace(/[()*]/g, '\\$&')}\\(.*\\{$`, 'm'),
-  `$& ${code};`,
-];
 
 const rename = (name: string, to: string): Edit => [
   new RegExp(`^func ${name}\\(`, 'm'),
@@ -45,7 +38,7 @@ const added: Readonly<Record<string, string>> = {
   'net/dissent_options_wasip1.go': netOptionsSource,
 };
 
-const edits: Readonly<Record<string, readonly Edit[]>> = {
+const edits: Edits = {
   'runtime/rt0_wasip1_wasm.s': [[/^TEXT _rt0_wasm_wasip1\(.*$/m, (line) => line + resumeSource]],
   'runtime/os_wasip1.go': [rename('poll_oneoff', 'simPoll')],
   'runtime/sigqueue.go': [
@@ -120,16 +113,5 @@ export function standardOverlay(
   if (!goReleases.includes(/^go(\d+\.\d+)/.exec(version)?.[1] ?? '')) {
     throw refusal('this release is not supported');
   }
-  const apply = (path: string, text: string, [from, to]: Edit): string => {
-    if (text.search(from) < 0) throw refusal(`its file ${path} does not contain ${from}`);
-    return typeof to === 'string' ? text.replace(from, to) : text.replace(from, to);
-  };
-  const files = new Map(Object.entries(added));
-  for (const [path, list] of Object.entries(edits)) {
-    files.set(
-      path,
-      list.reduce((text, edit) => apply(path, text, edit), read(path)),
-    );
-  }
-  return files;
+  return new Map([...Object.entries(added), ...editedFiles(edits, read, refusal)]);
 }

@@ -1,0 +1,93 @@
+/** Makes the `go` commands in the `build` of an async node apply its overlay. */
+
+// A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
+import fs, { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, delimiter, dirname, join } from 'node:path';
+import { BadInput, Undecided } from '#packages/core/errors';
+import { type Edit, editedFiles } from '../../../sim/runtime/go/overlay/edits.ts';
+import { goReleases } from '../../../sim/runtime/go/overlay/standard-library.ts';
+import { overlayFlag } from '../../go/overlay.ts';
+import { goEnvironment, overlayableRoot } from '../../go/toolchain.ts';
+import { runtimeEdits, runtimeSource } from './runtime.ts';
+
+type File = readonly [path: string, text: string];
+
+/** The first with `testing/synctest`, which the glue uses without the overlay. */
+const oldestMinor = 25;
+
+const labNetwork: Edit[] = [
+  [/^type ClientEnd struct \{/m, '$& Dissent func(string, interface{}, interface{}) bool;'],
+  [
+    /^func \((\w+) \*ClientEnd\) Call\((\w+) string, (\w+)[^,]*, (\w+) .*bool \{/m,
+    '$& if $1.Dissent != nil { return $1.Dissent($2, $3, $4) };',
+  ],
+];
+
+const labDisk: Edit[] = [
+  [/^type Persister struct \{/m, '$& Dissent func();'],
+  [/^func \((\w+) \*Persister\) Save\w*\(.*\{/gm, '$& if $1.Dissent != nil { defer $1.Dissent() };'],
+];
+
+/** Hooks for dissent_lab.go in the course's network and disk, which has moved in 2025. */
+function labFiles(root: string): File[] {
+  const refusal = (reason: string): BadInput =>
+    new BadInput(
+      `${root} is not a known layout of MIT's lab: ${reason}.\nnext: restore the course's labrpc.go and persister.go; see docs/async-go.md`,
+    );
+  const read = (path: string): string => {
+    if (!existsSync(join(root, path))) throw refusal(`it has no ${path}`);
+    return readFileSync(join(root, path), 'utf8');
+  };
+  const disk = `${existsSync(join(root, 'tester1')) ? 'tester1' : 'raft'}/persister.go`;
+  const files = editedFiles({ 'labrpc/labrpc.go': labNetwork, [disk]: labDisk }, read, refusal);
+  return files.map(([path, text]) => [join(root, path), text]);
+}
+
+/** None, with a warning, for a toolchain that the edits do not fit. Throws BadInput for an old one. */
+export function runtimeFiles(version: string, root: string, warn: (text: string) => void): File[] {
+  const minor = Number(/go1\.(\d+)/.exec(version)?.[1]);
+  const next = `next: install Go ${goReleases.join(' or ')}, or set GOTOOLCHAIN=go${goReleases[0]}.0`;
+  if (minor < oldestMinor) throw new BadInput(`${version} is too old for an async node.\n${next}`);
+  const pathOf = (path: string): string => join(root, 'src', path);
+  try {
+    if (!goReleases.includes(`1.${minor}`)) throw new Undecided('it is for other releases');
+    const read = (path: string): string => readFileSync(pathOf(path), 'utf8');
+    const edited = editedFiles(runtimeEdits, read, (reason) => new Undecided(reason));
+    const files: File[] = [...edited, ['runtime/dissent.go', runtimeSource]];
+    return files.map(([path, text]) => [pathOf(path), text]);
+  } catch (error) {
+    if (!(error instanceof Undecided)) throw error;
+    warn(
+      `Dissent's runtime overlay does not fit ${version}: ${error.message}. The node runs on Go's own scheduler, so hunts are slower and find less (docs/async-go.md).\n${next}`,
+    );
+    return [];
+  }
+}
+
+/** Empty unless the glue of an async node is in `folder`, or up to three levels below. */
+export async function asyncGoVariables(
+  folder: string,
+  warn: (text: string) => void,
+): Promise<Record<string, string>> {
+  const [glue] = fs.globSync('{.,*,*/*,*/*/*}/dissent_async.go', {
+    cwd: folder,
+    exclude: (path) => basename(path) === 'node_modules',
+  });
+  if (glue === undefined) return {};
+  // Go compares the paths of an overlay as text.
+  const PWD = realpathSync(folder);
+  const cwd = join(PWD, dirname(glue));
+  const environment = await goEnvironment({ cwd });
+  const GOROOT = overlayableRoot(environment);
+  const files = [
+    ...runtimeFiles(environment.GOVERSION, GOROOT, warn),
+    ...(existsSync(join(cwd, 'dissent_lab.go')) ? labFiles(dirname(cwd)) : []),
+  ];
+  return {
+    PWD,
+    GOROOT,
+    GOTOOLCHAIN: 'local',
+    GOFLAGS: `${environment.GOFLAGS} "${overlayFlag(new Map(files))}"`,
+    PATH: [join(GOROOT, 'bin'), process.env['PATH']].join(delimiter),
+  };
+}

@@ -1,0 +1,267 @@
+/**
+ * The changes to Go's standard library for async nodes. Each incarnation of a node is a `synctest`
+ * bubble with its own run queue. Other programs that the same build produces behave as usual,
+ * except that their runtime's random numbers have a fixed seed.
+ */
+
+import { atStartOf, type Edit, type Edits } from '../../../sim/runtime/go/overlay/edits.ts';
+
+const importRuntime: Edit = [/^package \w+/m, '$&; import stepped "runtime"'];
+const ownRandom: Edit[] = [importRuntime, [/(?<!func )runtime_rand\(\)/g, 'stepped.StepRandom()']];
+const polls = (name: string, lock: string): Edit[] => [
+  importRuntime,
+  atStartOf(name, `stepped.StepLock(${lock})`),
+];
+
+export const runtimeEdits: Edits = {
+  'runtime/rand.go': [
+    // It determines the hash functions of maps.
+    [/globalRand\.state\.Init\(\*seed\)/, 'globalRand.state.Init([32]byte{1})'],
+    atStartOf('rand', 'if n := stepNodeOf(getg()); n != nil { return n.maps }'),
+  ],
+  'runtime/select.go': [
+    [/cheaprandn\(uint32\(norder \+ 1\)\)/, 'stepChoice() % uint32(norder+1)'],
+    atStartOf('selectgo', 'if !block { stepPoll() }'),
+  ],
+  'runtime/chan.go': [atStartOf('selectnbrecv', 'stepPoll()')],
+  'runtime/time.go': [[/t\.rand = cheaprand\(\)/, 't.rand = stepChoice()']],
+  'runtime/sema.go': [
+    atStartOf('internal_sync_nanotime', 'if n := stepNodeOf(getg()); n != nil { return n.now }'),
+  ],
+  'runtime/proc.go': [
+    atStartOf('retake', 'if stepDriver != nil { return 0 }'),
+    atStartOf('ready', 'stepCheckWaker(gp)'),
+    atStartOf('runqput', 'if n := stepNodeOf(gp); n != nil { n.queue.pushBack(gp); return }; next = next && gp != stepDriver'),
+    atStartOf('runqget', 'if stepHasWork() { return stepCurrent.pick(), true }'),
+    atStartOf('runqempty', 'if stepHasWork() { return false }'),
+    atStartOf('Gosched', 'if stepOnGosched != nil && stepOnGosched(sys.GetCallerPC()) { return }'),
+    atStartOf('os_beforeExit', 'StepFail("exit", exitCode)'),
+  ],
+  'runtime/panic.go': [
+    [/^\tpreprintpanics\(&p\)/m, 'stepPanic(e); $&'],
+    [/^func (?:internal_)?sync_fatal\(s string\) \{/gm, '$& StepFail("fatal", s);'],
+  ],
+  'math/rand/rand.go': ownRandom,
+  'math/rand/v2/rand.go': ownRandom,
+  'sync/mutex.go': polls('(m *Mutex) Lock', 'm'),
+  'sync/rwmutex.go': polls('(rw *RWMutex) RLock', 'rw'),
+  'net/sock_posix.go': [importRuntime, atStartOf('socket', 'stepped.StepFail("socket", net)')],
+  'os/file.go': [
+    importRuntime,
+    atStartOf('OpenFile', 'if flag&(O_WRONLY|O_RDWR) != 0 && name[:min(5, len(name))] != "/dev/" { stepped.StepFail("file", name) }'),
+  ],
+};
+
+export const runtimeSource = `package runtime
+
+import "unsafe"
+
+type stepNode struct {
+	synctestBubble
+	queue gQueue
+	// Maps draw nothing, because caches that a process fills once would shift the sequence.
+	order, random, maps uint64
+	isShared bool
+	polls int
+	fail func(kind string, detail any)
+}
+
+var (
+	stepDriver *g // The glue's main goroutine, which is the root of every bubble.
+	stepCurrent *stepNode
+	stepOnGosched func(caller uintptr) bool // Indirect, because some callers forbid write barriers.
+)
+
+// DissentNode is a method so that the glue can test for it, and also compiles without it.
+func (*Frames) DissentNode(seed uint64, fail func(string, any)) any {
+	stepDriver, stepOnGosched = getg(), stepYield
+	for _, reason := range [...]waitReason{
+		waitReasonSyncMutexLock, waitReasonSyncRWMutexLock, waitReasonSyncRWMutexRLock,
+		waitReasonSyncWaitGroupWait, waitReasonChanReceive, waitReasonChanSend, waitReasonSelect,
+	} {
+		isIdleInSynctest[reason] = true
+	}
+	n := &stepNode{order: stepNext(&seed), random: stepNext(&seed), fail: fail}
+	n.id, n.root, n.total, n.running, n.active = bubbleGen.Add(1), stepDriver, 1, 1, 1
+	return n
+}
+
+//go:nosplit
+func stepNodeOf(gp *g) *stepNode {
+	if gp.bubble == nil || gp.bubble.root != stepDriver || gp == stepDriver {
+		return nil
+	}
+	return (*stepNode)(unsafe.Pointer(gp.bubble))
+}
+
+// SplitMix64.
+func stepNext(state *uint64) uint64 {
+	*state += 0x9e3779b97f4a7c15
+	x := *state
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return x ^ x>>31
+}
+
+func stepChoice() uint32 {
+	if n := stepNodeOf(getg()); n != nil {
+		return uint32(stepNext(&n.order))
+	}
+	return cheaprand()
+}
+
+func StepRandom() uint64 {
+	if n := stepNodeOf(getg()); n != nil {
+		return stepNext(&n.random)
+	}
+	return rand()
+}
+
+//go:nosplit
+func stepHasWork() bool { return stepCurrent != nil && !stepCurrent.queue.empty() }
+
+func (n *stepNode) pick() *g {
+	for skipped := stepNext(&n.order) % uint64(min(n.queue.size, 32)); skipped > 0; skipped-- {
+		n.queue.pushBack(n.queue.pop())
+	}
+	n.polls = 0
+	return n.queue.pop()
+}
+
+func (n *stepNode) Jump(now int64) { n.now = now }
+
+// Run fires the timers up to a time, starts f there, and returns when all goroutines are blocked.
+// It reports whether one of them has woken a goroutine outside the node, or the reverse.
+func (n *stepNode) Run(until int64, f func()) bool {
+	gp := getg()
+	gp.bubble, stepCurrent, n.maps = &n.synctestBubble, n, stepNext(&n.order)
+	for {
+		next := n.timers.wakeTime()
+		if next != 0 && next <= until {
+			n.now = max(n.now, next)
+			systemstack(func() {
+				gp.m.curg = nil
+				n.timers.check(n.now, gp.bubble)
+				gp.m.curg = gp
+			})
+		} else if n.now = until; f != nil {
+			go f()
+			f = nil
+		} else if n.running == 1 {
+			break
+		}
+		gopark(synctestidle_c, nil, waitReasonSynctestRun, traceBlockSynctest, 0)
+	}
+	gp.bubble, stepCurrent = nil, nil
+	return n.isShared
+}
+
+func stepCheckWaker(gp *g) {
+	waker := getg().m.curg
+	if waker == nil || waker.bubble == gp.bubble || gp == stepDriver || !gp.waitreason.isIdleInSynctest() {
+		return
+	}
+	for _, n := range [...]*stepNode{stepNodeOf(gp), stepNodeOf(waker)} {
+		if n != nil && !isSystemGoroutine(gp, false) && !isSystemGoroutine(waker, false) {
+			n.isShared = true
+		}
+	}
+}
+
+// A goroutine that polls without blocking would stop the clock, so it sleeps now and then.
+func stepPoll() {
+	if n := stepNodeOf(getg()); n != nil && stepCanBlock() {
+		if n.polls++; n.polls > 2000 {
+			timeSleep(10e6)
+		}
+	}
+}
+
+// Global locks guard the caches of the process, so their number of uses differs between runs.
+func StepLock(lock any) {
+	if at := uintptr(efaceOf(&lock).data); at < firstmoduledata.noptrdata || at >= firstmoduledata.end {
+		stepPoll()
+	}
+}
+
+// The runtime's own calls of Gosched wait for the collector.
+func stepYield(caller uintptr) bool {
+	if stepNodeOf(getg()) == nil || !stepCanBlock() || funcpkgpath(findfunc(caller)) == "runtime" {
+		return false
+	}
+	timeSleep(1e6)
+	return true
+}
+
+func stepCanBlock() bool {
+	gp := getg()
+	return gp == gp.m.curg && gp.m.locks == 0
+}
+
+// StepFail does not return to a node's goroutine.
+func StepFail(kind string, detail any) {
+	if n := stepNodeOf(getg()); n != nil && stepCanBlock() {
+		n.fail(kind, detail)
+		block()
+	}
+}
+
+func stepPanic(reason any) {
+	if stepNodeOf(getg()) != nil {
+		runningPanicDefers.Add(-1)
+		StepFail("panic", reason)
+	}
+}
+
+// Stacks counts the goroutines with each stack.
+func (n *stepNode) Stacks() map[[24]uintptr]int {
+	counts := map[[24]uintptr]int{}
+	for _, gp := range allgs {
+		if stepNodeOf(gp) == n && readgstatus(gp) == _Gwaiting && gcphase == _GCoff {
+			var stack [24]uintptr
+			gcallers(gp, 0, stack[:])
+			counts[stack]++
+		}
+	}
+	return counts
+}
+
+// Kill frees the goroutines, without running their deferred calls.
+func (n *stepNode) Kill() {
+	systemstack(func() {
+		pp := getg().m.p.ptr()
+		for _, gp := range allgs {
+			if stepNodeOf(gp) != n || gcphase != _GCoff || !stepDetach(gp) {
+				continue
+			}
+			gp.bubble = nil
+			casgstatus(gp, _Gwaiting, _Gdead)
+			gcController.addScannableStack(pp, -int64(gp.stack.hi-gp.stack.lo))
+			gp._defer, gp._panic, gp.param, gp.labels, gp.timer, gp.waiting = nil, nil, nil, nil, nil, nil
+			gp.waitreason, gp.activeStackChans, gp.sched.ctxt = waitReasonZero, false, nil
+			gp.selectDone.Store(0)
+			gfput(pp, gp)
+		}
+	})
+}
+
+// stepDetach reports whether nothing outside the node can wake the goroutine any more.
+func stepDetach(gp *g) bool {
+	if readgstatus(gp) != _Gwaiting || gp.lockedm != 0 {
+		return false
+	}
+	switch gp.waitreason {
+	case waitReasonChanReceive, waitReasonChanSend, waitReasonSelect, waitReasonCoroutine:
+		return false
+	case waitReasonSyncMutexLock, waitReasonSyncRWMutexLock, waitReasonSyncRWMutexRLock,
+		waitReasonSyncWaitGroupWait, waitReasonSynctestWaitGroupWait:
+		for gp.waiting != nil {
+			address := (*uint32)(gp.waiting.elem.get())
+			root := semtable.rootFor(address)
+			root.dequeue(address)
+			root.nwait.Add(-1)
+		}
+	}
+	return true
+}
+`;

@@ -1,0 +1,27 @@
+/** The `stacks` effect of an async node in Go, as a thread dump. */
+
+import { byRelevance } from '#reports/threads/groups';
+import type { NodeThreads, StackFrame } from '#reports/threads/types';
+import { framesIn } from '../../../sim/runtime/go/traces.ts';
+import { frameOf } from '../../../sim/runtime/threads/go-tables.ts';
+
+/** The number of goroutines by their stack, which has the format of Go's traces. */
+export type StackCounts = Readonly<Record<string, number>>;
+
+/** The library is what is tested, even if it is a dependency. */
+function framesOf(trace: string): StackFrame[] {
+  return framesIn(trace).map(({ name, place }) => {
+    const at = place.lastIndexOf(':');
+    const frame = frameOf(name, place.slice(0, at), Number(place.slice(at + 1)));
+    if (frame.origin === 'runtime') return frame;
+    return { ...frame, origin: /^dissent(_\w+)?\.go/.test(frame.place) ? 'library' : 'application' };
+  });
+}
+
+export const threadsOf = (node: string, stacks: StackCounts): NodeThreads => ({
+  node,
+  groups: Object.entries(stacks)
+    .map(([trace, count]) => ({ kind: 'goroutine' as const, frames: framesOf(trace), count }))
+    .sort(byRelevance),
+  notes: [],
+});
