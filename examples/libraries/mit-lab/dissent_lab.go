@@ -10,6 +10,7 @@ import (
 	"log"
 	"reflect"
 	"slices"
+	"strings"
 )
 
 type labRaft interface {
@@ -28,6 +29,7 @@ type labNode struct {
 	methods       map[string]reflect.Value
 	state         labState
 	snapshotEvery int
+	isCandidate   bool // GetState does not tell, so it is inferred from the RPCs.
 }
 
 // labState is the state machine, and as JSON its snapshot.
@@ -42,7 +44,10 @@ func ServeLab[End, Persister, Message any, Raft labRaft](makeRaft func([]*End, i
 	// Gob numbers types in the order of their first use, which must not depend on earlier tests.
 	Check(gob.NewEncoder(&bytes.Buffer{}).Encode([]any{}))
 	ServeAsync(func(a *Async, s Start) AsyncNode {
-		every, _ := s.Options["snapshotEvery"].(float64)
+		every, isGiven := s.Options["snapshotEvery"].(float64)
+		if !isGiven {
+			every = []float64{3, 10, 100}[a.Rand.IntN(3)]
+		}
 		n := &labNode{Async: a, snapshotEvery: int(every), methods: map[string]reflect.Value{}}
 		peers, disk, applied := make([]*End, len(s.Nodes)), new(Persister), make(chan Message)
 		for i, name := range s.Nodes {
@@ -99,6 +104,7 @@ func (n *labNode) recover(disk labPersister, records []json.RawMessage) func() {
 }
 
 func (n *labNode) call(to, method string, args, reply any) bool {
+	n.isCandidate = n.isCandidate || strings.HasSuffix(method, ".RequestVote")
 	return n.Call(to, method, encodeLab(args), &labReply{reply}) == nil
 }
 
@@ -114,6 +120,7 @@ func (n *labNode) Handle(from, name string, body json.RawMessage) any {
 	if !ok {
 		panic("unknown RPC method " + name)
 	}
+	n.isCandidate = false
 	args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
 	decodeLab(body, args.Interface())
 	method.Call([]reflect.Value{args.Elem(), reply})
@@ -128,7 +135,10 @@ func (n *labNode) Request(r Request) {
 
 func (n *labNode) Report() {
 	if term, isLeader := n.raft.GetState(); isLeader {
+		n.isCandidate = false
 		n.Role("leader", uint64(term))
+	} else if n.isCandidate {
+		n.Role("candidate", uint64(term))
 	} else {
 		n.Role("follower", uint64(max(0, term)))
 	}

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'smol-toml';
 import { nodeFolder as folder } from '../../adapter/stepped/starter.ts';
+import { labMain } from './mit-lab.ts';
 import { has, type Tree, tableAt, tableIn } from './toolchain.ts';
 
 export const languages = {
@@ -32,6 +33,8 @@ export interface Glue {
   readonly page: string;
   /** Selects it, if a line of the library's code matches. Omitted for the language's default. */
   readonly evidence?: RegExp;
+  /** If its libraries have a usual one. */
+  readonly electionTimeoutMs?: number;
   draft(tree: Tree): Draft;
 }
 
@@ -40,6 +43,15 @@ const example = (path: string): string =>
     new URL(`examples/libraries/${path}`, import.meta.resolve('dissent/package.json')),
     'utf8',
   );
+
+const goDraft = (files: Draft['files']): Draft => ({
+  build: `go build -o ${folder}/node ${folder}/*.go`,
+  program: `command: ${folder}/node`,
+  files: { 'dissent.go': example('go/dissent.go'), ...files },
+});
+
+const asyncGoDraft = (files: Draft['files']): Draft =>
+  goDraft({ 'dissent_async.go': example('hashicorp/dissent_async.go'), ...files });
 
 function cargoManifest(tree: Tree, dependencies: readonly string[] = []): string {
   const { name } = tableAt(tableIn(tree, 'Cargo.toml', parse), 'package');
@@ -79,14 +91,27 @@ const asyncPage = 'async-nodes.md';
 /** Within a language, the first that fits is chosen. */
 export const glues: readonly Glue[] = [
   {
+    name: 'go-mit-lab',
+    language: 'go',
+    purpose: "MIT's Raft lab",
+    page: 'async-go.md',
+    evidence: /\[\]\*labrpc\.ClientEnd/,
+    electionTimeoutMs: 300,
+    draft: (tree) => asyncGoDraft({ 'dissent_lab.go': example('mit-lab/dissent_lab.go'), 'main.go': labMain(tree) }),
+  },
+  {
+    name: 'go-async',
+    language: 'go',
+    purpose: 'goroutines and timers',
+    page: 'async-go.md',
+    evidence: /^\s*go [\w.]+(?=\()|\btime\.(?:After|AfterFunc|NewTicker|NewTimer|Sleep|Tick)\b/,
+    draft: () => asyncGoDraft({ 'main.go': example('starters/go-async/main.go') }),
+  },
+  {
     ...stepped,
     name: 'go-sync',
     language: 'go',
-    draft: () => ({
-      build: `go build -o ${folder}/node ${folder}/*.go`,
-      program: `command: ${folder}/node`,
-      files: { 'dissent.go': example('go/dissent.go'), 'main.go': example('starters/go/main.go') },
-    }),
+    draft: () => goDraft({ 'main.go': example('starters/go/main.go') }),
   },
   {
     name: 'python-async',

@@ -1,6 +1,6 @@
 /** The `stacks` effect of an async node in Go, as a thread dump. */
 
-import { byRelevance } from '#reports/threads/groups';
+import { groupStacks } from '#reports/threads/groups';
 import type { NodeThreads, StackFrame } from '#reports/threads/types';
 import { framesIn } from '../../../sim/runtime/go/traces.ts';
 import { frameOf } from '../../../sim/runtime/threads/go-tables.ts';
@@ -18,10 +18,7 @@ function framesOf(trace: string): StackFrame[] {
   });
 }
 
-export const threadsOf = (node: string, stacks: StackCounts): NodeThreads => ({
-  node,
-  groups: Object.entries(stacks)
-    .map(([trace, count]) => ({ kind: 'goroutine' as const, frames: framesOf(trace), count }))
-    .sort(byRelevance),
-  notes: [],
-});
+export function threadsOf(node: string, counts: StackCounts): NodeThreads {
+  const stacks = Object.entries(counts).map(([trace, count]) => ({ kind: 'goroutine' as const, frames: framesOf(trace), count }));
+  return { node, groups: groupStacks(stacks), notes: [] };
+}
