@@ -51,9 +51,14 @@ export const byRelevance = (a: ThreadGroup, b: ThreadGroup): number =>
   Number(isApplication(b)) - Number(isApplication(a)) ||
   b.count - a.count;
 
-export const groupStacks = (stacks: readonly (Stack & { readonly count?: number })[]): ThreadGroup[] =>
+export const groupStacks = (
+  stacks: readonly (Stack & { readonly count?: number })[],
+): ThreadGroup[] =>
   [...Map.groupBy(stacks, keyOf).values()]
-    .map((same) => ({ ...(same[0] as Stack), count: same.reduce((sum, { count = 1 }) => sum + count, 0) }))
+    .map((same) => ({
+      ...(same[0] as Stack),
+      count: same.reduce((sum, { count = 1 }) => sum + count, 0),
+    }))
     .sort(byRelevance);
 
 /** Why a node has no stacks although nothing went wrong in reading them. */

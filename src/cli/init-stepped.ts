@@ -16,7 +16,7 @@ export interface SteppedDraft {
 }
 
 const adapterOf = (
-  { page, evidence }: Glue,
+  { page, evidence, electionTimeoutMs = 1000 }: Glue,
   name: string,
   program: string,
   build?: string,
@@ -29,7 +29,7 @@ const adapterOf = (
     'stepped:',
     `  ${program}`,
     "  operations: [read, write, cas, delete, add, append]     # those of the glue's Store",
-    `electionTimeoutMs: 1000     # ${evidence ? "set it to the library's shortest election timeout" : 'ten ticks'}`,
+    `electionTimeoutMs: ${electionTimeoutMs}     # ${evidence ? "set it to the library's shortest election timeout" : 'ten ticks'}`,
     'hunt: { faults: [power-loss, clock] }     # remove clock if safety depends on leases',
     '# excludeFaults: [kill]     # if the node writes nothing',
     '',

@@ -1,7 +1,7 @@
 /** What the harness passes to a simulated cluster of a user's program, and what it gets back. */
 
-import type { NodeThreads } from '#reports/threads/types';
 import type { LogEvent } from '#checkers/invariants/log-event';
+import type { NodeThreads } from '#reports/threads/types';
 import type { NodeEnd } from '../sim/process.ts';
 import type { Simulation } from '../sim/runtime/kernel/simulation.ts';
 import type { ProgramNode } from '../sim/runtime/node.ts';

@@ -24,7 +24,6 @@ import { type GoPackage, listPackages } from './packages.ts';
 import { cgoStubs, needsCgo, notBuilt, refusal } from './refusals.ts';
 import { describeSource, type GoSource } from './source.ts';
 import {
-  overlayableRoot,
   cachePath,
   digest,
   type GoEnvironment,
@@ -34,6 +33,7 @@ import {
   hostTarget,
   type Invocation,
   isDownloaded,
+  overlayableRoot,
   temporaryName,
   writeAtomically,
 } from './toolchain.ts';

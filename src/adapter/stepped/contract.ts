@@ -86,7 +86,12 @@ const fieldsByType = new Map(
         (value, nodes) => Array.isArray(value) && value.every((one) => nodes.includes(one)),
       ],
     },
-    stacks: { stacks: ['an object of counts', (value) => isRecord(value) && Object.values(value).every(Number.isInteger)] },
+    stacks: {
+      stacks: [
+        'an object of counts',
+        (value) => isRecord(value) && Object.values(value).every(Number.isInteger),
+      ],
+    },
     log: { text },
     panic: { text },
     unsupported: {

@@ -4,6 +4,7 @@
  */
 
 import { shorten } from '#reports/kit/text';
+import type { NodeThreads } from '#reports/threads/types';
 import { namedMessage } from '#reports/trace/message-text';
 import type { SimEvent } from '../../sim/events.ts';
 import type { RecordEvent } from '../../sim/runtime/kernel/event-logger.ts';
@@ -14,7 +15,6 @@ import type { EventRecorder } from '../../system-kind/events/recorder.ts';
 import { type MessageSink, type Receipt, unbatched } from '../../system-kind/messages/message.ts';
 import { opened } from '../../system-kind/messages/values.ts';
 import { type EventEffect, eventLine, recordEffect } from './events.ts';
-import type { NodeThreads } from '#reports/threads/types';
 import { type StackCounts, threadsOf } from './go/stacks.ts';
 import type { Payload } from './payload.ts';
 import type { ReplicaParts } from './replica.ts';

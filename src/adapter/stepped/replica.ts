@@ -160,7 +160,7 @@ export class SteppedReplica implements Replica, Receiver {
       for (const line of effect.text.trimEnd().split(/\r?\n/)) this.#parts.log(line);
       if (effect.type === 'panic') throw new Panic(effect.text);
     } else if (effect.type === 'stacks') this.#parts.onStacks?.(effect.stacks);
- else if (this.#lastBlockingWrite <= this.#durable) this.#release(effect, effects);
+    else if (this.#lastBlockingWrite <= this.#durable) this.#release(effect, effects);
     else this.#held.push({ after: this.#lastBlockingWrite, output: effect });
   }
 

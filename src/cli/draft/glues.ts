@@ -97,7 +97,11 @@ export const glues: readonly Glue[] = [
     page: 'async-go.md',
     evidence: /\[\]\*labrpc\.ClientEnd/,
     electionTimeoutMs: 300,
-    draft: (tree) => asyncGoDraft({ 'dissent_lab.go': example('mit-lab/dissent_lab.go'), 'main.go': labMain(tree) }),
+    draft: (tree) =>
+      asyncGoDraft({
+        'dissent_lab.go': example('mit-lab/dissent_lab.go'),
+        'main.go': labMain(tree),
+      }),
   },
   {
     name: 'go-async',

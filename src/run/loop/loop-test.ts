@@ -1,6 +1,5 @@
 /** One test in the step loop: the usual interpreter, workload and schedule, on its timeline. */
 
-import { simulatedDumps } from '../threads/simulated.ts';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import type { World } from '#nemesis/world/world';
 import { BadInput, SeedFailure } from '#packages/core/errors';
@@ -26,6 +25,7 @@ import { programEvents } from '../programs/triggers.ts';
 import { writeWorkerFiles } from '../programs/worker-files.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { spareNames } from '../spec/spares.ts';
+import { simulatedDumps } from '../threads/simulated.ts';
 import { PointObserver } from '../triggers/observer.ts';
 
 export interface LoopHost {

@@ -11,7 +11,7 @@ export const simulatedDumps =
   (phase, timeNs) => {
     outside(() => {
       const started = system.nodes?.filter(({ machine }) => machine.starts > 0) ?? [];
-const nodes = system.threads?.() ?? started.map(simulatedThreads);
+      const nodes = system.threads?.() ?? started.map(simulatedThreads);
       if (nodes.length > 0) writeThreads(folder, { timeMs: timeNs / 1e6, phase, nodes });
     });
     return undefined;

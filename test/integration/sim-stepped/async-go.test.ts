@@ -15,8 +15,54 @@ const start = (seed = 1, node = 'n1') => ({ type: 'start', node, version: 1, see
 const tick = (now) => ({ type: 'tick', now });
 const delivery = ({ body }) => ({ type: 'message', from: 'n1', body });
 let lastId = 0;
-const request = (key, value = '', node = 'n1') => ({ type: 'request', node, body: { id: ++lastId, key, value } });
+const request = (key, value = '', node = 'n1') => ({
+  type: 'request',
+  node,
+  body: { id: ++lastId, key, value },
+});
 const outline = (effects) => effects.map(({ type, value }) => value ?? type);
+
+/** Returns a function that exchanges one line with the fixture, in which n1 has started. */
+function useFixture(hasOverlay: boolean) {
+  const project = useProjects();
+  let cwd: string;
+  let program: UnshimmedProcess;
+  function step(...inputs) {
+    const line = JSON.stringify(inputs.map((one) => ({ node: 'n1', now: 0, ...one })));
+    const { stdout, stderr, failure } = program.exchange(`${line}\n`);
+    assert.equal(failure, undefined, stderr);
+    return JSON.parse(stdout);
+  }
+  before(async () => {
+    const created = project();
+    await created.dissent('init --stepped go-async');
+    cwd = join(created.cwd, 'dissent-node');
+    cpSync('test/fixtures/async-go/node', cwd, { recursive: true });
+    const env = hasOverlay ? await asyncGoVariables(cwd, assert.fail) : {};
+    await execa('go build -ldflags=-s -o node *.go', { cwd, env, shell: true });
+  });
+  beforeEach(() => {
+    program = new UnshimmedProcess(['./node'], cwd, {});
+    step(start());
+  });
+  afterEach(() => program.close());
+
+  it('pair a call with its response, handle it once, and let it time out', () => {
+    for (const body of [{ Type: 7 }, [1], {}, { _value: 1 }, 'bad']) {
+      const [call] = step(request('call', JSON.stringify(body)));
+      const [response, ...others] = step(delivery(call), delivery(call));
+      assert.deepEqual([response.body.in_reply_to, others], [Number(call.body.msg_id), []]);
+      assert.deepEqual(outline(step(delivery(response))), [body === 'bad' ? 'bad call' : body]);
+    }
+    step(start(2));
+    const [late] = step(delivery(step(request('call', '1'))[0]));
+    step(start(3));
+    step(request('call', '2'));
+    assert.deepEqual(step(delivery(late), tick(999)), []);
+    assert.deepEqual(outline(step(tick(1000))), ['the call timed out']);
+  });
+  return step;
+}
 
 describe('async nodes in Go', () => {
   const project = useProjects();
@@ -24,54 +70,16 @@ describe('async nodes in Go', () => {
     needGo(this);
   });
 
-  /** Returns a function that exchanges one line with the fixture, in which n1 has started. */
-  function useFixture(hasOverlay: boolean) {
-    let cwd: string;
-    let program: UnshimmedProcess;
-    function step(...inputs) {
-      const line = JSON.stringify(inputs.map((one) => ({ node: 'n1', now: 0, ...one })));
-      const { stdout, stderr, failure } = program.exchange(`${line}\n`);
-      assert.equal(failure, undefined, stderr);
-      return JSON.parse(stdout);
-    }
-    before(async () => {
-      const created = project();
-      await created.dissent('init --stepped go-async');
-      cwd = join(created.cwd, 'dissent-node');
-      cpSync('test/fixtures/async-go/node', cwd, { recursive: true });
-      const env = hasOverlay ? await asyncGoVariables(cwd, assert.fail) : {};
-      await execa('go build -ldflags=-s -o node *.go', { cwd, env, shell: true });
-    });
-    beforeEach(() => {
-      program = new UnshimmedProcess(['./node'], cwd, {});
-      step(start());
-    });
-    afterEach(() => program.close());
-
-    it('pair a call with its response, handle it once, and let it time out', () => {
-      for (const body of [{ Type: 7 }, [1], {}, { _value: 1 }, 'bad']) {
-        const [call] = step(request('call', JSON.stringify(body)));
-        const [response, ...others] = step(delivery(call), delivery(call));
-        assert.deepEqual([response.body.in_reply_to, others], [Number(call.body.msg_id), []]);
-        assert.deepEqual(outline(step(delivery(response))), [body === 'bad' ? 'bad call' : body]);
-      }
-      step(start(2));
-      const [late] = step(delivery(step(request('call', '1'))[0]));
-      step(start(3));
-      step(request('call', '2'));
-      assert.deepEqual(step(delivery(late), tick(999)), []);
-      assert.deepEqual(outline(step(tick(1000))), ['the call timed out']);
-    });
-    return step;
-  }
-
   describe('with the overlay', () => {
     const step = useFixture(true);
 
     it('block only the caller of a write, and whoever needs its mutex', () => {
       const [write, ...others] = step(request('write'), request('write'), request('other'));
       assert.deepEqual([write.async, outline(others)], [true, ['other']]);
-      assert.deepEqual(step({ type: 'synced' }).map(({ type }) => type), ['respond', 'write']);
+      assert.deepEqual(
+        step({ type: 'synced' }).map(({ type }) => type),
+        ['respond', 'write'],
+      );
     });
 
     it('take the order of goroutines, select, maps and math/rand from the seed', () => {
@@ -96,7 +104,13 @@ describe('async nodes in Go', () => {
 
     it('free the goroutines of a crashed node', () => {
       const before = outline(step(request('goroutines')));
-      step(request('write'), request('write'), request('write'), request('tick'), request('call', '1'));
+      step(
+        request('write'),
+        request('write'),
+        request('write'),
+        request('tick'),
+        request('call', '1'),
+      );
       step(start());
       assert.deepEqual(outline(step(request('goroutines'))), before);
     });
@@ -107,7 +121,10 @@ describe('async nodes in Go', () => {
         const effects = step(request(key, '', 'n2'), request('alive'));
         const { node, text } = effects.find(({ type }) => type === 'panic');
         assert.deepEqual([node, effects.at(-1).value], ['n2', 'alive']);
-        assert.match(summaryOf(text), /^panic: (boom|sync: unlock.*) at main\.\S+act.*main\.go:\d+/);
+        assert.match(
+          summaryOf(text),
+          /^panic: (boom|sync: unlock.*) at main\.\S+act.*main\.go:\d+/,
+        );
       }
     });
 
@@ -125,7 +142,10 @@ describe('async nodes in Go', () => {
     const step = useFixture(false);
 
     it('are not blamed for what needs it', () => {
-      assert.deepEqual(step(request('write')).map(({ type, async }) => async ?? type), ['write', 'respond']);
+      assert.deepEqual(
+        step(request('write')).map(({ type, async }) => async ?? type),
+        ['write', 'respond'],
+      );
       const [{ type, text }] = step(request('thread'));
       assert.match(`${type}: ${text}`, /^unsupported: .*overlay/);
     });
@@ -137,7 +157,10 @@ describe('async nodes in Go', () => {
     writeFileSync(join(cwd, 'src', Object.keys(runtimeEdits)[0]), '');
     const warnings = [];
     for (const version of ['go1.99.0', 'go1.26.0'])
-      assert.deepEqual(runtimeFiles(version, cwd, (text) => warnings.push(text)), []);
+      assert.deepEqual(
+        runtimeFiles(version, cwd, (text) => warnings.push(text)),
+        [],
+      );
     assert.match(warnings.join(), /go1\.99\.0.*other releases.*go1\.26\.0.*does not contain/s);
     assert.throws(() => runtimeFiles('go1.24.1', cwd, assert.fail), /too old/);
   });
@@ -147,7 +170,10 @@ describe('async nodes in Go', () => {
     writeFileSync(join(cwd, 'a.go'), 'package a\n\nfunc f() {\n\tgo f()\n}\n');
     assert.match(await dissent('init --stepped go'), /a\.go:4 has `go f`/);
     edit('dissent-node/main.go', 'n.Write(request)', '$&; if request.ID > 9 { n.mutex.Lock() }');
-    assert.match(await dissent(test, 3), / s +n1 \(\d+ goroutines\) waiting for a lock.*\n.*n1 \(1 goroutine\) waiting for a lock at .*main\.go:39/);
+    assert.match(
+      await dissent(test, 3),
+      / s +n1 \(\d+ goroutines\) waiting for a lock.*\n.*n1 \(1 goroutine\) waiting for a lock at .*main\.go:39/,
+    );
   });
 
   it("connect MIT's lab without an edit, and recover what it saves", async () => {
@@ -155,6 +181,9 @@ describe('async nodes in Go', () => {
     cpSync('test/fixtures/async-go/lab', cwd, { recursive: true });
     assert.match(await dissent('init'), /MIT's Raft lab/);
     schedule({ at: 1000, for: 10, target: 'all', fault: { kind: 'power-loss' } });
-    assert.match(await dissent(`${test} --workload counter --schedule s.json`), /power-loss +tested/);
+    assert.match(
+      await dissent(`${test} --workload counter --schedule s.json`),
+      /power-loss +tested/,
+    );
   });
 });

@@ -25,7 +25,10 @@ const labNetwork: Edit[] = [
 
 const labDisk: Edit[] = [
   [/^type Persister struct \{/m, '$& Dissent func();'],
-  [/^func \((\w+) \*Persister\) Save\w*\(.*\{/gm, '$& if $1.Dissent != nil { defer $1.Dissent() };'],
+  [
+    /^func \((\w+) \*Persister\) Save\w*\(.*\{/gm,
+    '$& if $1.Dissent != nil { defer $1.Dissent() };',
+  ],
 ];
 
 /** Hooks for dissent_lab.go in the course's network and disk, which has moved in 2025. */
@@ -43,7 +46,9 @@ function labFiles(root: string): File[] {
   return files.map(([path, text]) => [join(root, path), text]);
 }
 
-/** None, with a warning, for a toolchain that the edits do not fit. Throws BadInput for an old one. */
+/**
+ * None, with a warning, for a toolchain that the edits do not fit. Throws BadInput for an old one.
+ */
 export function runtimeFiles(version: string, root: string, warn: (text: string) => void): File[] {
   const minor = Number(/go1\.(\d+)/.exec(version)?.[1]);
   const next = `next: install Go ${goReleases.join(' or ')}, or set GOTOOLCHAIN=go${goReleases[0]}.0`;

@@ -31,7 +31,10 @@ export const runtimeEdits: Edits = {
   'runtime/proc.go': [
     atStartOf('retake', 'if stepDriver != nil { return 0 }'),
     atStartOf('ready', 'stepCheckWaker(gp)'),
-    atStartOf('runqput', 'if n := stepNodeOf(gp); n != nil { n.queue.pushBack(gp); return }; next = next && gp != stepDriver'),
+    atStartOf(
+      'runqput',
+      'if n := stepNodeOf(gp); n != nil { n.queue.pushBack(gp); return }; next = next && gp != stepDriver',
+    ),
     atStartOf('runqget', 'if stepHasWork() { return stepCurrent.pick(), true }'),
     atStartOf('runqempty', 'if stepHasWork() { return false }'),
     atStartOf('Gosched', 'if stepOnGosched != nil && stepOnGosched(sys.GetCallerPC()) { return }'),
@@ -48,7 +51,10 @@ export const runtimeEdits: Edits = {
   'net/sock_posix.go': [importRuntime, atStartOf('socket', 'stepped.StepFail("socket", net)')],
   'os/file.go': [
     importRuntime,
-    atStartOf('OpenFile', 'if flag&(O_WRONLY|O_RDWR) != 0 && name[:min(5, len(name))] != "/dev/" { stepped.StepFail("file", name) }'),
+    atStartOf(
+      'OpenFile',
+      'if flag&(O_WRONLY|O_RDWR) != 0 && name[:min(5, len(name))] != "/dev/" { stepped.StepFail("file", name) }',
+    ),
   ],
 };
 

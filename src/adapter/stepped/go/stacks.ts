@@ -14,11 +14,18 @@ function framesOf(trace: string): StackFrame[] {
     const at = place.lastIndexOf(':');
     const frame = frameOf(name, place.slice(0, at), Number(place.slice(at + 1)));
     if (frame.origin === 'runtime') return frame;
-    return { ...frame, origin: /^dissent(_\w+)?\.go/.test(frame.place) ? 'library' : 'application' };
+    return {
+      ...frame,
+      origin: /^dissent(_\w+)?\.go/.test(frame.place) ? 'library' : 'application',
+    };
   });
 }
 
 export function threadsOf(node: string, counts: StackCounts): NodeThreads {
-  const stacks = Object.entries(counts).map(([trace, count]) => ({ kind: 'goroutine' as const, frames: framesOf(trace), count }));
+  const stacks = Object.entries(counts).map(([trace, count]) => ({
+    kind: 'goroutine' as const,
+    frames: framesOf(trace),
+    count,
+  }));
   return { node, groups: groupStacks(stacks), notes: [] };
 }
