@@ -310,9 +310,12 @@ function writeStepped(file: string, language: string, name = usual.name): void {
   if (adapter)
     writeAdapter(file, adapter, adapterJsonSchema(steppedSchema), 'dissent-stepped.schema.json');
   const enter = dirname(file) === '.' ? '' : `cd ${shellWord(dirname(file))} && `;
-  const node = located.at(-1)?.[0];
+  const [node, source] = located.at(-1) ?? [];
+  const edit = source?.includes('TODO')
+    ? `edit the lines marked TODO in ${node}`
+    : `check electionTimeoutMs in ${file}`;
   printLine(
-    `next: edit the lines marked TODO in ${node}, then run: ${command ? enter + command : checkCommand(file, undefined)}`,
+    `next: ${edit}, then run: ${command ? enter + command : checkCommand(file, undefined)}`,
   );
 }
 
