@@ -37,6 +37,8 @@ function mappingCauses({ events }: Conflict, rule: Rule, later: LogEvent): strin
 
 /** How a correct system could have printed these lines. */
 function otherCauses({ name }: Conflict, rule: Rule, later: LogEvent): string[] {
+  // Dissent prints these for the effects of a stepped node, whose user has written no patterns.
+  if (later.line?.startsWith('event: ')) return [];
   const isCompound = rule.form === 'monotonic' && ranksOf(later[rule.value] ?? '').length > 1;
   return [
     isCompound &&

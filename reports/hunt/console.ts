@@ -1,15 +1,14 @@
 /** The summary of a hunt for a terminal. */
 
-import { shellWord } from '#packages/core/shell-word';
-import { duration, grouped, plain, plural, shorten } from '../kit/text.ts';
-import { failureTitle } from '../verdict/failure-title.ts';
+import { duration, grouped, plain, plural } from '../kit/text.ts';
 import { missingEvidence } from './coverage.ts';
-import { coverageLines } from './coverage-lines.ts';
-import { entryLines, entryOf, isRule, simplestFirst } from './entries.ts';
+import { coverageLines, excusedLines, listed } from './coverage-lines.ts';
+import { simplestFirst } from './entries.ts';
+import { failureLines } from './failure-lines.ts';
 import { sourceLines } from './source.ts';
-import type { FailureRow as Failure, HuntSummary } from './types.ts';
+import type { HuntSummary } from './types.ts';
 
-/** Slow hunts are shown in seeds per minute. */
+/** Slow hunts are shown in tests per minute. */
 export const rateText = (perSecond: number): string =>
   perSecond >= 1 || perSecond === 0
     ? `${perSecond.toFixed(1)}/s`
@@ -18,22 +17,22 @@ export const rateText = (perSecond: number): string =>
 export function huntHeadline(result: HuntSummary): string {
   const { runs, seconds, seedsPerSecond, virtualSeconds } = result;
   const virtual = virtualSeconds > 0 ? `, ${duration(virtualSeconds * 1000)} of virtual time` : '';
-  return `${plural(runs, 'seed')} in ${duration(seconds * 1000)} (${rateText(seedsPerSecond)})${virtual}: ${verdict(result)}`;
+  return `${plural(runs, 'test')} in ${duration(seconds * 1000)} (${rateText(seedsPerSecond)})${virtual}: ${verdict(result)}`;
 }
 
-const section = (heading: string, lines: readonly string[]): string[] =>
-  lines.length === 0 ? [] : [heading, ...lines];
-
-function signatureLines({ signatures = [] }: HuntSummary): string[] {
-  const lines = (isKnown: boolean): string[] =>
-    signatures
-      .filter(({ known }) => (known !== undefined) === isKnown)
-      .flatMap(entryLines)
-      .map((line) => `  ${line}`);
-  return [
-    ...section('new signatures (to mute one, copy its line to the file of --known):', lines(false)),
-    ...section('known signatures:', lines(true)),
-  ];
+/** The signatures that no listed failure has as its own. */
+function signatureLines({ signatures = [], failures }: HuntSummary): string[] {
+  const others = signatures.filter(
+    ({ signature, known }) =>
+      known === undefined && failures.every((one) => one.signatures?.[0] !== signature),
+  );
+  const muted = signatures.filter(({ known }) => known !== undefined);
+  return Object.entries({ 'other symptoms': others, 'known failures': muted }).flatMap(
+    ([title, rows]) => {
+      const texts = rows.map(({ signature, tests }) => `${signature} (${plural(tests, 'test')})`);
+      return rows.length === 0 ? [] : `${title}: ${listed(texts)}`;
+    },
+  );
 }
 
 /** A hunt whose last quarter adds a smaller share of its states has levelled off. */
@@ -93,20 +92,17 @@ const hasKnown = ({ signatures = [] }: Pick<HuntSummary, 'signatures'>): boolean
   signatures.some(({ known }) => known !== undefined);
 
 /** Caveats to a hunt's verdict. */
-export function huntNotes(result: HuntSummary): string[] {
-  const { undecided } = result;
+function caveats(result: HuntSummary, seedsMax: number): string[] {
   const cutShort = hasKnown(result) ? ', or a known failure came before the final reads' : '';
   const hasMinimum = result.claims?.some(({ name }) => name === 'min-successes');
   const tooFew = hasMinimum ? 'too few operations' : 'no write';
   return [
     ...(result.valid === 'unknown' ? missingEvidence(result).map(plain) : []),
-    ...guidanceLines(result),
     ...fallbackLines(result),
     ...(result.harnessFailure === undefined
       ? []
       : [`the hunt stopped early because the harness failed: ${plain(result.harnessFailure)}`]),
-    ...(undecided > 0 ? [`${plural(undecided, 'history', 'histories')} inconclusive`] : []),
-    ...undecidedLines(result),
+    ...undecidedLines(result, seedsMax),
     ...(result.idle > 0
       ? [
           `in ${plural(result.idle, 'test')} ${tooFew} succeeded, or no response could have revealed an anomaly${cutShort}`,
@@ -115,18 +111,22 @@ export function huntNotes(result: HuntSummary): string[] {
   ];
 }
 
-/** The command adds its first line and the path of the report. */
-const summaryLinesMax = 22;
+export const huntNotes = (result: HuntSummary): string[] => [
+  ...caveats(result, undecidedLinesMax),
+  ...guidanceLines(result),
+];
 
+/** A failure ends most tests early, so their coverage would say little. */
 export function huntSummary(result: HuntSummary): string[] {
-  const head = [huntHeadline(result), ...huntNotes(result)];
-  const signatures = signatureLines(result);
+  const { failures, valid, source } = result;
   return [
-    ...head,
-    ...simplestFirst(result.failures).flatMap(failureLines),
-    ...signatures,
-    ...coverageLines(result, summaryLinesMax - head.length - signatures.length),
-    ...(result.source ? sourceLines(result.source) : []),
+    ...simplestFirst(failures).flatMap((one) => [...failureLines(one), '']),
+    huntHeadline(result),
+    ...caveats(result, valid === 'unknown' ? undecidedLinesMax : 1),
+    ...signatureLines(result),
+    ...excusedLines(result),
+    ...(failures.length === 0 ? coverageLines(result) : []),
+    ...(source ? sourceLines(source) : []),
   ];
 }
 
@@ -156,75 +156,13 @@ function verdict({ valid, failures, ...result }: HuntSummary): string {
 /** The most inconclusive seeds that are listed. */
 const undecidedLinesMax = 5;
 
-function undecidedLines({ undecided, undecidedSeeds = [] }: HuntSummary): string[] {
-  const listed = undecidedSeeds.slice(0, undecidedLinesMax);
-  const lines = listed.map(({ seed, reason }) => `  seed ${seed}: ${plain(reason)}`);
-  return undecided > listed.length && listed.length > 0
-    ? [...lines, `  and ${undecided - listed.length} more`]
-    : lines;
+function undecidedLines({ undecided, undecidedSeeds = [] }: HuntSummary, most: number): string[] {
+  if (!undecided) return [];
+  const count = `${plural(undecided, 'test')} inconclusive`;
+  const seeds = undecidedSeeds
+    .slice(0, most)
+    .map((one) => `seed ${one.seed}: ${plain(one.reason)}`);
+  const head = seeds.length < undecided ? `${count}, such as` : `${count}:`;
+  if (seeds.length === 0) return [count];
+  return seeds.length === 1 ? [`${head} ${seeds[0]}`] : [head, ...seeds.map((one) => `  ${one}`)];
 }
-
-/** The title of a crash is the first line of its explanation. */
-function titleLines({ seed, by, invariant: name, explanation }: Failure): string[] {
-  const title = failureTitle({ by, name, explanation });
-  const lines = explanation.split('\n').map(plain);
-  const rest = title.endsWith(`: ${lines[0]}`) ? lines.slice(1) : lines;
-  return [`seed ${seed}: ${title}`, ...rest.map((line) => `  ${line}`)];
-}
-
-/** How large the repro is. */
-export function reproSize({ unshrunk, amplified, faults, operations }: Failure): string {
-  const size = `${plural(faults, 'fault')} and ${plural(operations, 'operation')}`;
-  if (amplified === true) return `amplified to ${size} by repeating the faults before the failure`;
-  return unshrunk === true ? `nothing was removed from its ${size}` : `shrunk to ${size}`;
-}
-
-export const reproductionText = ({ runs, failed }: NonNullable<Failure['again']>): string =>
-  `reproduced in ${failed} of ${plural(runs, 'run')}`;
-
-export const replayLine = ({ repro }: Failure): string => `npx dissent replay ${shellWord(repro)}`;
-
-/** Nothing if shrinking was skipped. */
-const timeText = ({ unshrunk, shrinkSeconds }: Failure): string =>
-  unshrunk === true && shrinkSeconds < 0.1 ? '' : ` in ${duration(shrinkSeconds * 1000)}`;
-
-const evidenceLines = ({
-  liveness = [],
-  logged = [],
-  advice = [],
-  signatures = [],
-  faultKinds,
-}: Failure): string[] =>
-  [
-    ...liveness,
-    ...logged,
-    ...advice,
-    ...signatures.flatMap((one, i) => [
-      ...(i === 1 && isRule(signatures[0]) ? ['other symptoms in the same test:'] : []),
-      `${i > 0 && isRule(signatures[0]) ? '  ' : ''}signature: ${entryOf(one, faultKinds)}`,
-    ]),
-  ].map((line) => `  ${plain(line)}`);
-
-/** For the moment at which a failure is found, before it is shrunk. */
-export const foundLines = (failure: Failure): string[] => [
-  `new failure in seed ${failure.seed}: ${shorten(plain(failure.headline ?? failure.explanation.replace(/\n.*/s, '')), 300)}`,
-  ...evidenceLines(failure),
-  `  ${plain(failure.trouble ?? `saved: ${failure.repro}`)}`,
-];
-
-const failureLines = (failure: Failure): string[] => [
-  ...(failure.headline === undefined ? [] : [`✗ ${plain(failure.headline)}`]),
-  ...titleLines(failure),
-  ...evidenceLines(failure),
-  ...(failure.repro === '' ? [] : [`  ${reproSize(failure)}${timeText(failure)}`]),
-  ...(failure.again === undefined ? [] : [`  ${reproductionText(failure.again)}`]),
-  ...(failure.stallSites === undefined
-    ? []
-    : [`  the scheduler stalls at ${plain(failure.stallSites)}`]),
-  ...(failure.trouble === undefined ? [] : [`  ${plain(failure.trouble)}`]),
-  ...(failure.repro === '' ? [] : [`  replay: ${replayLine(failure)}`]),
-  ...(failure.page === undefined ? [] : [`  report: ${failure.page}`]),
-  ...(failure.repro === '' || failure.again !== undefined
-    ? []
-    : [`  before you fix it, calibrate the repro: npx dissent shrink ${shellWord(failure.repro)}`]),
-];

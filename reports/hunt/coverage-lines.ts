@@ -1,18 +1,17 @@
-/** What a hunt has not tested and how to reach it, and then briefly what it has. */
+/** What a hunt has excused, not tested and tested, in a few lines for a terminal. */
 
-import { type Claim, isExcused, isMissed } from '#packages/core/claim';
-import { excusesOf, excuseTable, excuseText } from '#packages/core/excuse';
-import { claimTitle, evidenceText } from '../kit/claim-text.ts';
-import { plain, shorten } from '../kit/text.ts';
-import { coveredText, dimensionsOf, omittedTexts, situationsTitle } from './coverage.ts';
-import { electionTexts, invariantTexts } from './depth.ts';
+import { isMissed } from '#packages/core/claim';
+import { excusesOf, excuseTable, excuseText, sumOfExcuses } from '#packages/core/excuse';
+import { plain, plural, shorten } from '../kit/text.ts';
+import { coveredText, dimensionsOf } from './coverage.ts';
 import type { HuntSummary } from './types.ts';
+import { untestedTexts } from './untested.ts';
 
 /** The report has the whole lists. */
 const listLengthMax = 130;
-const untestedLinesMin = 4;
+const shownMax = 3;
 
-function listed(values: readonly string[]): string {
+export function listed(values: readonly string[]): string {
   let length = 0;
   const shown = values
     .map((value) => shorten(plain(value), listLengthMax))
@@ -25,67 +24,43 @@ function listed(values: readonly string[]): string {
   return shown.join(separator) + more;
 }
 
-/** One line for each remedy. The cause of a missed situation is its title. */
-function missedTexts(claims: readonly Claim[]): string[] {
-  const rows = claims
-    .filter(isMissed)
-    .filter((one) => !isExcused(one))
-    .map((one) =>
-      one.kind === 'scenario'
-        ? { what: one.observation.cause, how: one.observation.remedy }
-        : { what: claimTitle(one), how: evidenceText(one) },
-    );
-  return [...Map.groupBy(rows, ({ how }) => how)].map(
-    ([how, same]) => `${listed(same.map(({ what }) => what))}: ${how}`,
-  );
+const excusesMax = 3;
+
+/** Each may hide a bug, so all are named. */
+export function excusedLines({ claims = [] }: HuntSummary): string[] {
+  const excuses = sumOfExcuses(claims.flatMap(({ observation }) => excusesOf(observation)));
+  const rest = excuses.splice(excuses.length > excusesMax ? excusesMax - 1 : excusesMax);
+  const lines = excuses.map((one) => {
+    const names = claims
+      .filter(({ observation }) => excusesOf(observation).some(({ name }) => name === one.name))
+      .map(({ name }) => name);
+    return `excused ${listed(names)}: ${excuseText(one)}; ${excuseTable[one.name].remedy}`;
+  });
+  if (rest.length > 0) lines.push(`more excuses: ${rest.map(({ name }) => name).join(', ')}`);
+  return lines.map(plain);
 }
 
-/** Each may hide a bug, so none is cut for room. */
-function excusedTexts(claims: readonly Claim[]): string[] {
-  const rows = claims.flatMap(({ name, observation }) =>
-    excusesOf(observation).map((one) => ({
-      name,
-      why: `${excuseText(one)}; ${excuseTable[one.name].remedy}`,
-    })),
+function testedText(result: HuntSummary): string {
+  const properties = (result.claims ?? []).filter(
+    (one) => ['checker', 'invariant'].includes(one.kind) && !isMissed(one),
   );
-  return [...Map.groupBy(rows, ({ why }) => why)].map(
-    ([why, same]) => `${same.map(({ name }) => name).join(', ')}: ${why}`,
-  );
-}
-
-const untestedTexts = (result: HuntSummary): string[] => [
-  ...omittedTexts(result).map((text) => `faults ${text}`),
-  ...invariantTexts(result),
-  ...missedTexts(result.claims ?? []),
-  ...dimensionsOf(result)
-    .filter(({ title, untested }) => title !== situationsTitle && untested.length > 0)
-    .map(({ title, untested }) => `${title} that need more tests: ${listed(untested)}`),
-];
-
-function testedTexts(result: HuntSummary): string[] {
-  const properties = (result.claims ?? [])
-    .filter((one) => ['checker', 'invariant'].includes(one.kind) && !isMissed(one))
-    .toSorted((a, b) => b.tests - a.tests)
-    .map(({ name }) => name);
-  const shares = dimensionsOf(result).map((one) => `${coveredText(one)} ${one.title}`);
   return [
-    shares.join(', '),
-    properties.length > 0 ? `properties: ${listed(properties)}` : '',
-    electionTexts(result).join('; '),
-  ].filter(Boolean);
+    ...(properties.length > 0 ? [plural(properties.length, 'property', 'properties')] : []),
+    ...dimensionsOf(result)
+      .slice(0, shownMax)
+      .map((one) => `${coveredText(one)} ${one.title}`),
+  ].join(', ');
 }
 
-const section = (heading: string, texts: readonly string[]): string[] =>
-  texts.length === 0 ? [] : [heading, ...texts.map((text) => `  ${plain(text)}`)];
-
-export function coverageLines(result: HuntSummary, linesMax: number): string[] {
-  const tested = section('tested:', testedTexts(result));
-  const excused = section('excused, and so not tested:', excusedTexts(result.claims ?? []));
-  // What more tests cannot reach comes first.
-  const rank = (text: string): number => Number(text.includes(' more tests'));
-  const untested = untestedTexts(result).sort((a, b) => rank(a) - rank(b));
-  const room = Math.max(untestedLinesMin, linesMax - excused.length - tested.length - 1);
-  if (untested.length > room)
-    untested.splice(room - 1, Infinity, `and ${untested.length - room + 1} more in the report`);
-  return [...excused, ...section('not tested:', untested), ...tested];
+export function coverageLines(result: HuntSummary): string[] {
+  const untested = untestedTexts(result, listed);
+  const more = untested.length - shownMax;
+  const tested = testedText(result);
+  return [
+    ...(untested.length > 0
+      ? [`not tested${more > 0 ? ` (${more} more in the report)` : ''}:`]
+      : []),
+    ...untested.slice(0, shownMax).map((text) => `  ${plain(text)}`),
+    ...(tested === '' ? [] : [`tested: ${tested}`]),
+  ];
 }

@@ -10,11 +10,11 @@ import {
   coveredText,
   crashPointsTitle,
   dimensionsOf,
-  omittedTexts,
 } from './coverage.ts';
-import { electionTexts, invariantTexts } from './depth.ts';
+import { electionTexts } from './depth.ts';
 import { fileRows, sourceTotals, unreachedFunctions } from './source.ts';
 import type { HuntReportData, SeedRow } from './types.ts';
+import { untestedTexts } from './untested.ts';
 
 const missing = (texts: readonly string[]): Cell => texts.map((text) => ({ text, look: 'unsure' }));
 
@@ -68,12 +68,20 @@ export function coverageSections(data: HuntReportData): Section[] {
   const counters = countersOf(data)
     .toSorted(([, a], [, b]) => a - b)
     .map(([name, count]) => ({ name, counts: { [system]: count } }));
-  const notes = [
-    'Only conclusive tests count, and only faults that took effect.',
-    ...omittedTexts(data).map((text) => `Not used: ${text}.`),
-  ];
-  const depth = [...electionTexts(data), ...invariantTexts(data)];
+  const notes = ['Only conclusive tests count, and only faults that took effect.'];
+  const depth = electionTexts(data);
+  const untested = untestedTexts(data);
   return [
+    ...(untested.length > 0
+      ? [
+          {
+            id: 'untested',
+            title: 'Not tested',
+            findings: untested,
+            isDetail: data.failures.length > 0,
+          },
+        ]
+      : []),
     ...tableSection(
       { id: 'tested', title: 'Coverage', notes },
       ['dimension', 'covered', 'not tested', 'tested, with the number of tests'],

@@ -1,4 +1,4 @@
-/** The coverage of a hunt by dimension, for its progress line, its summary and its report. */
+/** The coverage of a hunt by dimension, for its summary and its report. */
 
 import { gapsOfHunt, isMissed } from '#packages/core/claim';
 import { gapTexts } from '../kit/claim-text.ts';
@@ -87,9 +87,3 @@ export function missingEvidence({
 
 export const coveredText = ({ covered, untested }: Dimension): string =>
   `${covered.length} of ${covered.length + untested.length}`;
-
-/** The fault kinds that the hunt does not use, one line for each reason. */
-export function omittedTexts({ omittedFaults = {} }: HuntSummary): string[] {
-  const byReason = Map.groupBy(Object.keys(omittedFaults), (kind) => omittedFaults[kind]);
-  return [...byReason].map(([reason, kinds]) => `${kinds.join(', ')}: ${reason}`);
-}

@@ -2,7 +2,7 @@
 
 import { type Claim, gapsOfHunt } from '#packages/core/claim';
 import { sheetHtml } from '../curves/render.ts';
-import { type Card, code, type Section, tableSection } from '../curves/sheet.ts';
+import { type Card, code, type Section, type Sheet, tableSection } from '../curves/sheet.ts';
 import {
   claimHeads,
   claimsCaption,
@@ -13,10 +13,11 @@ import {
 import { grouped } from '../kit/text.ts';
 import { explanationSummary } from '../verdict/evidence.ts';
 import { failureTitle } from '../verdict/failure-title.ts';
-import { huntHeadline, huntNotes, replayLine, reproductionText, reproSize } from './console.ts';
+import { huntHeadline, huntNotes } from './console.ts';
 import { coveredText, dimensionsOf } from './coverage.ts';
 import { coverageSections, seedSections, sourceSections } from './coverage-sections.ts';
 import { entriesOf, entryOf, seedsText, simplestFirst } from './entries.ts';
+import { replayLine, reproductionText, reproSize } from './failure-lines.ts';
 import type { FailureRow, HuntReportData } from './types.ts';
 
 type LinkTo = (page: string) => string;
@@ -87,25 +88,24 @@ function claimSections({ claims = [] }: HuntReportData): Section[] {
 }
 
 /** `linkTo` makes the path of a failure's page relative to this report. */
+export const huntSheet = (data: HuntReportData, linkTo: LinkTo): Sheet => ({
+  valid: data.valid,
+  setup: `hunt of ${data.system}, ${worlds[data.world ?? 'sim']}`,
+  word: words[`${data.valid}`],
+  headline: huntHeadline(data),
+  warnings: [],
+  findings: huntNotes(data),
+  figures: dimensionsOf(data).map((one) => [coveredText(one), one.title]),
+  sections: [
+    ...failureSections(data, linkTo),
+    ...coverageSections(data),
+    ...sourceSections(data),
+    ...claimSections(data),
+    ...seedSections(data),
+  ],
+  notes: [],
+  command: undefined,
+});
+
 export const renderHunt = (data: HuntReportData, linkTo: LinkTo): string =>
-  sheetHtml({
-    elsewhere: 'results.json',
-    sheet: {
-      valid: data.valid,
-      setup: `hunt of ${data.system}, ${worlds[data.world ?? 'sim']}`,
-      word: words[`${data.valid}`],
-      headline: huntHeadline(data),
-      warnings: [],
-      findings: huntNotes(data),
-      figures: dimensionsOf(data).map((one) => [coveredText(one), one.title]),
-      sections: [
-        ...failureSections(data, linkTo),
-        ...coverageSections(data),
-        ...sourceSections(data),
-        ...claimSections(data),
-        ...seedSections(data),
-      ],
-      notes: [],
-      command: undefined,
-    },
-  });
+  sheetHtml({ elsewhere: 'results.json', sheet: huntSheet(data, linkTo) });

@@ -4,12 +4,14 @@
 
 import { styleText } from 'node:util';
 import type { StatusStream } from '../kit/status-line.ts';
-import { duration, grouped, plural, shorten } from '../kit/text.ts';
+import { duration, plural, shorten } from '../kit/text.ts';
 import { rateText } from './console.ts';
 
 export interface HuntProgress {
   readonly runs: number;
   readonly seconds: number;
+  /** Until the time budget ends or, at the rate so far, the seeds do. */
+  readonly leftSeconds?: number | undefined;
   readonly virtualSeconds: number;
   readonly undecided: number;
   readonly failures: number;
@@ -43,20 +45,19 @@ const plainFirstMs = 1000;
 const clearLine = '\r\u001b[2K';
 
 function describe(progress: HuntProgress): string {
-  const { runs, seconds, virtualSeconds, undecided, failures, shrinking, tried } = progress;
-  const { known = 0, covered = [] } = progress;
+  const { runs, seconds, undecided, failures, shrinking, tried } = progress;
+  const { known = 0, leftSeconds = 0 } = progress;
   const failure = known > 0 ? 'new failure' : 'failure';
   return [
-    runs === 1 ? '1 seed' : `${grouped(runs)} seeds`,
+    plural(runs, 'test'),
     rateText(seconds > 0 ? runs / seconds : 0),
-    // Real hunts have no virtual time.
-    ...(virtualSeconds > 0 ? [`${duration(virtualSeconds * 1000)} of virtual time`] : []),
-    ...(progress.features ? [plural(progress.features, 'state')] : []),
     failures === 0 ? `no ${failure}` : plural(failures, failure),
     ...(known > 0 ? [`${known} known`] : []),
     ...(shrinking > 0 ? [`shrinking ${shrinking}${triedText(tried)}`] : []),
     ...(undecided > 0 ? [`${undecided} inconclusive`] : []),
-    ...covered,
+    ...(leftSeconds > 0 && shrinking === 0
+      ? [`${duration(1000 * Math.ceil(leftSeconds))} left`]
+      : []),
   ].join(' · ');
 }
 

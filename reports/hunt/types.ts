@@ -106,6 +106,7 @@ export interface HuntSummary {
     readonly logged?: readonly string[] | undefined;
     readonly advice?: readonly string[] | undefined;
     readonly headline?: string | undefined;
+    readonly evidence?: readonly string[] | undefined;
     readonly liveness?: readonly string[] | undefined;
     readonly stallSites?: string | undefined;
     readonly faults: number;

@@ -72,6 +72,7 @@ export interface EvidenceStep {
   readonly kind:
     | 'operation'
     | 'fault'
+    | 'network'
     | 'leader'
     | 'disk'
     | 'process'

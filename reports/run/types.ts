@@ -109,6 +109,8 @@ export interface RunEvent {
   readonly text: string;
   /** Replaces the text in a lane. */
   readonly label?: string;
+  /** A message's own type, if its label is the name of its mapping. */
+  readonly type?: string;
   /** The receiver of a message. */
   readonly to?: string;
   /** When an operation completed or a message arrived, if it did. */
@@ -161,6 +163,8 @@ export interface ReportAnomaly {
   readonly checker: string;
   readonly name: string;
   readonly explanation: string;
+  /** A possible cause other than the system under test. */
+  readonly cause?: string;
   /** In invocation order. May be limited to those nearest to the impossible one. */
   readonly operations: readonly EvidenceOperation[];
   /** Operations of the anomaly that are not listed. */

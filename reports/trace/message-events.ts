@@ -49,7 +49,9 @@ function textOf({ label, fields, path }: DecodedMessage): string {
 }
 
 /** Returns a function that takes the messages in order of time. */
-export function messageReader(): (event: LoggedEvent) => RunEvent[] {
+export function messageReader(
+  nameOf = ({ label }: DecodedMessage): string => label,
+): (event: LoggedEvent) => RunEvent[] {
   const heartbeats = new Heartbeats();
   return (event) => {
     const { timeNs, node, to = '', latencyNs, text, decoded, connection } = event;
@@ -73,8 +75,10 @@ export function messageReader(): (event: LoggedEvent) => RunEvent[] {
       // Unlike other statuses, it acknowledges only the delivery.
       if (label === 'HTTP 202' && fields === '') return { ...shown(label, label), isRoutine: true };
       const isHeartbeat = heartbeats.isHeartbeat(node, to, message, connection);
+      const name = nameOf(message);
       return {
-        ...shown(label, textOf(message)),
+        ...shown(name, textOf({ ...message, label: name })),
+        ...(name !== label && { type: printable(label, labelMax) }),
         ...(isLost && { endMs: undefined }),
         ...(isRaw && { isRaw }),
         ...(isHeartbeat && { isHeartbeat, isRoutine: true }),

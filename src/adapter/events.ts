@@ -33,12 +33,19 @@ function offerIn(system: System, world?: string): EventOffer {
   return { ...offer, pollsLeaders: hasLeads(system) && !offer.logsLeaders };
 }
 
+const applicable = (offer: EventOffer, { leaderless }: System): EventOffer => ({
+  ...offer,
+  missing: offer.missing.filter(
+    ({ key }) => !leaderless || !['leader', 'candidate', 'vote'].includes(key),
+  ),
+});
+
 /** Generating one test asks many times. */
 const offers = new WeakMap<System, Map<string | undefined, EventOffer>>();
 
 export function eventOfferOf(system: System, world?: string): EventOffer {
   const byWorld = offers.get(system) ?? new Map<string | undefined, EventOffer>();
-  const offer = byWorld.get(world) ?? offerIn(system, world);
+  const offer = byWorld.get(world) ?? applicable(offerIn(system, world), system);
   offers.set(system, byWorld.set(world, offer));
   return offer;
 }

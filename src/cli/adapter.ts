@@ -164,7 +164,7 @@ async function run(
     throw withNextStep(error);
   } finally {
     const logs = join(folder, 'nodes');
-    if (keepsLogs && existsSync(logs)) shell.line(`The logs of the nodes are in ${logs}`);
+    if (keepsLogs && existsSync(logs)) shell.line(`The logs of the first run are in ${logs}`);
     else rmSync(folder, { recursive: true, force: true });
   }
 }

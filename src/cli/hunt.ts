@@ -9,7 +9,8 @@ import type { Command } from 'commander';
 import { BadInput } from '#packages/core/errors';
 import { pickFields, withoutUndefined } from '#packages/core/fields';
 import { shortPath } from '#packages/core/short-path';
-import { foundLines, huntSummary } from '#reports/hunt/console';
+import { huntSummary } from '#reports/hunt/console';
+import { foundLine } from '#reports/hunt/failure-lines';
 import { huntStatus } from '#reports/hunt/status';
 import { huntExitCode } from '../batch/formats/hunt-result.ts';
 import { huntDefaults, huntIn, refuseUnavailableFaults } from '../batch/hunt/hunt.ts';
@@ -145,7 +146,7 @@ async function run(
       folder = created;
     },
     onTrouble: print,
-    onFailure: (failure) => print(foundLines(failure).join('\n')),
+    onFailure: (failure) => print(foundLine(failure)),
     signal: shell.signal,
     onProgress: (progress) => status.progress(progress),
   }).finally(() => status.end());

@@ -44,9 +44,7 @@ export function keepRepro(system: string, repro: string, print: (line: string) =
   const declared = adapterOf(system)?.repros;
   if (declared === undefined || repro === '') return repro;
   try {
-    const copy = copyInto(besideAdapter(system, declared), repro);
-    print(`saved: ${copy}`);
-    return copy;
+    return copyInto(besideAdapter(system, declared), repro);
   } catch (error) {
     print(`warning: cannot copy ${repro} to ${declared}: ${messageOf(error)}`);
     return repro;

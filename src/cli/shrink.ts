@@ -5,7 +5,7 @@ import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { BadInput, exitCodes } from '#packages/core/errors';
-import { reproductionText } from '#reports/hunt/console';
+import { reproductionText } from '#reports/hunt/failure-lines';
 import { statusLine } from '#reports/kit/status-line';
 import { plural } from '#reports/kit/text';
 import { budgetClock } from '../batch/budget-clock.ts';

@@ -2,7 +2,7 @@
 
 import { maskOptions } from '#packages/core/credentials';
 import { shellWord } from '#packages/core/shell-word';
-import { reproductionText } from '#reports/hunt/console';
+import { reproductionText } from '#reports/hunt/failure-lines';
 import { faultInWords, subjectOf } from '#reports/kit/fault-sentence';
 import { duration, plural, printableLines, seconds } from '#reports/kit/text';
 import { fenced, md } from '#reports/run/markdown';

@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { independentStream } from '#packages/core/random/random';
-import { huntSummary } from '#reports/hunt/console';
 import { huntResultSchema, merge } from '#src/batch/formats/hunt-result';
 import { electionTimeoutFor, isUnsafe } from '#src/batch/hunt/election-timeout';
 import { place } from '#src/batch/hunt/generate/compose';
@@ -20,6 +19,7 @@ import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { refuseUnobservable } from '#src/run/triggers/observable';
 import { addSystem } from '#src/systems/index';
+import { huntReportText } from '#test/support/hunt-report';
 import { useWarmWorker } from '#test/support/warm-worker';
 
 const testsOf = (subject, world = 'sim', count = 120) =>
@@ -270,10 +270,10 @@ describe('election tests', () => {
       file: `${index}`,
       result: huntResultSchema.parse({ ...result, shard: { index, of: 2 } }),
     }));
-    const summary = huntSummary(merge(parts).merged).join('\n');
+    const summary = huntReportText(merge(parts).merged);
     assert.match(summary, new RegExp(`elections: ${elections}.0 per test.* of 2 tests`));
     assert.match(summary, /election timeout: 300 ms, as declared/);
-    assert.match(summary, /properties: .*election-safety/);
+    assert.match(summary, /^invariant election-safety\ntested$/m);
     assert.match(summary, /NOT checked: state-machine-safety.*; add to events +apply: '/);
   });
 });

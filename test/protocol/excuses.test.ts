@@ -8,7 +8,7 @@ import { logMonitor } from '#checkers/invariants/log-monitor';
 import { logPattern } from '#checkers/log-pattern';
 import { sumOfClaims, withSeed } from '#packages/core/claim';
 import { excuse, excused, excusesOf, excuseTable } from '#packages/core/excuse';
-import { coverageLines } from '#reports/hunt/coverage-lines';
+import { excusedLines } from '#reports/hunt/coverage-lines';
 import { coverageFields } from '#src/batch/formats/hunt-coverage';
 import { refusalIn } from '#src/batch/hunt/situations/refusal';
 import { finalClaims } from '#src/run/rules/claims';
@@ -304,10 +304,13 @@ describe('excuses', () => {
       JSON.parse(JSON.stringify(sumOfClaims(all.slice(2)))),
     );
     assert.deepEqual(sumOfClaims([...stored, ...all.slice(0, 2)]), claims);
-    const lines = coverageLines(Object({ claims, coverage: {} }), 0);
-    assert.equal(lines.length, 3);
-    assert.match(lines[1], /^ +commit-quorum: flexible-quorum in seed 3: /);
-    assert.match(lines[2], /^ +commit-quorum: unmapped-message in seeds 8, 9: .*\(Ack, Ping\)/);
+    const lines = excusedLines(Object({ claims }));
+    assert.equal(lines.length, 2);
+    assert.match(lines[0], /^excused commit-quorum: flexible-quorum in seed 3: /);
+    assert.match(
+      lines[1],
+      /^excused commit-quorum: unmapped-message in seeds 8, 9: .*\(Ack, Ping\)/,
+    );
   });
 });
 

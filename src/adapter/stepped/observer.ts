@@ -3,6 +3,7 @@
  * that those of any simulated program have.
  */
 
+import { nothingDiscarded } from '#nemesis/world/discarded';
 import { shorten } from '#reports/kit/text';
 import type { NodeThreads } from '#reports/threads/types';
 import { namedMessage } from '#reports/trace/message-text';
@@ -102,7 +103,8 @@ export class NodeObserver {
       const { unsynced, discarded } = event;
       this.#stacks.delete(node);
       record?.(node, 'process', unsynced === 'kept' ? 'killed' : `lost power (${unsynced})`);
-      if (discarded) record?.(node, 'discarded', discarded);
+      if (discarded)
+        record?.(node, discarded === nothingDiscarded ? 'disk' : 'discarded', discarded);
     } else record?.(node, 'process', kind === 'ended' ? 'exited' : kind);
   }
 

@@ -5,7 +5,7 @@
 
 import { join, relative } from 'node:path';
 import { withoutUndefined } from '#packages/core/fields';
-import { foundLines } from '#reports/hunt/console';
+import { foundLine } from '#reports/hunt/failure-lines';
 import { algorithmOf } from '../../systems/index.ts';
 import type { CampaignHunt } from '../formats/campaign.ts';
 import { noCounts, resultOf } from '../formats/hunt-result.ts';
@@ -49,7 +49,7 @@ export async function huntCell(
     folder: join(out, system),
     signal,
     onTrouble: onLine,
-    onFailure: (failure) => onLine?.(foundLines(failure).join('\n')),
+    onFailure: (failure) => onLine?.(foundLine(failure)),
     onProgress: onHunt,
   });
   onHuntEnd?.();

@@ -14,8 +14,8 @@ import type {
   Outcome,
   RunRow,
 } from '#reports/campaign/types';
-import { reproSize } from '#reports/hunt/console';
 import { missingEvidence } from '#reports/hunt/coverage';
+import { reproSize } from '#reports/hunt/failure-lines';
 import { titled } from '#reports/kit/fault-sentence';
 import { failureText } from '#reports/verdict/failure-title';
 import { groupNames, isOverlapping } from '../chaos/fault-groups.ts';

@@ -29,10 +29,12 @@ export const failureSchema = z.strictObject({
   faultKinds: z.array(z.string()).optional(),
   /** What nodes logged and disks lost before the failure, one sentence each. */
   logged: z.array(z.string()).optional(),
-  /** The consistency model to try after a stale read. */
+  /** What to rule out before blaming the system. */
   advice: z.array(z.string()).optional(),
   /** The first line of its report. */
   headline: z.string().optional(),
+  /** What went wrong and the steps that prove it, as the terminal shows them. */
+  evidence: z.array(z.string()).optional(),
   /** The evidence of a liveness failure, one sentence each. */
   liveness: z.array(z.string()).optional(),
   /** Where the goroutines of a Go server stall in the repro. */

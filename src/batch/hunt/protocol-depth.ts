@@ -2,6 +2,7 @@
 
 import type { Outcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
+import { worldKindOf } from '../../run/spec/worlds.ts';
 import { systems } from '../../systems/index.ts';
 import type { ProtocolDepth } from '../formats/hunt-coverage.ts';
 import { electionTimeoutFor, type HistoryOf } from './election-timeout.ts';
@@ -17,14 +18,18 @@ export const showsElections = (spec: TestSpec): boolean =>
 
 /** By invariant: the line that would declare it. */
 function invariantNeeds(spec: TestSpec): Record<string, string> {
-  const { missing = [] } = offerFor(spec) ?? {};
+  const { missing = [], readsMessages } = offerFor(spec) ?? {};
   // Users cannot edit a shipped adapter, and a single node has no protocol.
   const canAdd = spec.nodes > 1 && (spec.systemFile !== undefined || spec.system === 'maelstrom');
-  return Object.fromEntries(
-    (canAdd ? missing : []).flatMap(({ invariants, line }) =>
+  if (!canAdd) return {};
+  const canMap =
+    readsMessages === false && !worldKindOf(spec).hasHosts && spec.systemFile !== undefined;
+  return Object.fromEntries([
+    ...(canMap ? [['the rules of Raft or Paxos', 'run `dissent adapter --save-mapping`']] : []),
+    ...missing.flatMap(({ invariants, line }) =>
       invariants.map((name) => [name, `add to events  ${line}`]),
     ),
-  );
+  ]);
 }
 
 /**

@@ -319,12 +319,21 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     return sumOf(counts, found);
   }
 
+  #leftSeconds(): number | undefined {
+    const { timeBudgetSeconds = Infinity, runs = Infinity, shard } = this.#options;
+    const { seconds } = this.watch;
+    const forAllRuns = (seconds * runs) / (shard?.of ?? 1) / this.#counts.runs;
+    const left = Math.min(timeBudgetSeconds, forAllRuns) - seconds;
+    return Number.isFinite(left) && !this.#triage.isFull ? Math.max(0, left) : undefined;
+  }
+
   #reportProgress(tried?: number): void {
     const { runs, virtualSeconds, undecided, coverage, signatures = [] } = this.#counts;
     const counters = Object.values(coverage);
     this.#options.onProgress?.({
       runs,
       seconds: this.#preparedSeconds + this.watch.seconds,
+      leftSeconds: this.#leftSeconds(),
       virtualSeconds,
       undecided,
       failures: this.#triage.found,

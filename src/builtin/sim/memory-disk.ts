@@ -214,6 +214,14 @@ export class MemoryDisk {
     return { changes: this.batches.length - durable, bytes: this.batches.bytesAfter(durable) };
   }
 
+  /** The same without the empty batches with which the log marks a sync: they lose no data. */
+  get unsyncedRecords(): MemoryDisk['unsynced'] {
+    const batches = this.batches
+      .slice(this.batches.length - this.unsynced.changes)
+      .filter(({ items }) => items.length > 0);
+    return { changes: batches.length, bytes: batches.reduce((sum, { size }) => sum + size, 0) };
+  }
+
   /** Whether a fault has corrupted its files. */
   get isDamaged(): boolean {
     return this.damaged;

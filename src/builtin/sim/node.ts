@@ -303,7 +303,7 @@ export class SimNode implements SimProcess {
   }
 
   #describeLoss(how: 'lost' | 'torn'): string {
-    const log = { path: walFileName, ...this.disk.unsynced };
+    const log = { path: walFileName, ...this.disk.unsyncedRecords };
     return describeDiscarded(log.changes === 0 ? [] : [log], this.#folder.unsynced, how);
   }
 

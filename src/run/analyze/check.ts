@@ -8,14 +8,14 @@ import { asOptional, type Claim, sumOfClaims } from '#packages/core/claim';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import type { FaultFigures } from '#packages/core/metrics/types';
-import { hasOwnIo, systems } from '../../systems/index.ts';
+import { systems } from '../../systems/index.ts';
 import type { Circumstances } from '../folder/folder.ts';
 import { workloadOf } from '../folder/recorded.ts';
 import { finalClaims } from '../rules/claims.ts';
 import { minSuccesses } from '../rules/min-successes.ts';
 import type { ProbeRecord } from '../rules/probes.ts';
 import type { TestSpec } from '../spec/spec.ts';
-import { checkerClaims, faultClaims, withoutOwnIo } from './claims.ts';
+import { checkerClaims, claimsOfSystem, faultClaims } from './claims.ts';
 import { commandCheck } from './command-check.ts';
 import { type Finding, findings } from './findings.ts';
 import { readBackCheckers } from './read-back.ts';
@@ -119,7 +119,7 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
   return {
     verdict,
     ...kept,
-    claims: sumOfClaims(hasOwnIo(run.spec.system) ? claims : withoutOwnIo(claims)),
+    claims: sumOfClaims(claimsOfSystem(claims, run.spec, checkers['invariants'])),
   };
 }
 

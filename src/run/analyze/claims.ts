@@ -2,7 +2,7 @@
 
 import type { Checker, CheckResult } from '#checkers/checker';
 import { observationOf } from '#checkers/observe';
-import { type Claim, combined, gapsOfRun, isMissed } from '#packages/core/claim';
+import { type Claim, combined, gapsOfRun, isExcused, isMissed } from '#packages/core/claim';
 import { fieldOf } from '#packages/core/fields';
 import type { History } from '#packages/core/history/operation';
 import { withoutInvariantId } from '#packages/core/invariant-catalogue';
@@ -10,6 +10,7 @@ import type { FaultWindow } from '#packages/core/metrics/faults';
 import { missed, type Observation } from '#packages/core/observation';
 import { gapTexts } from '#reports/kit/claim-text';
 import type { FoundBy } from '#reports/run/results';
+import { hasOwnIo, systems } from '../../systems/index.ts';
 import { rules } from '../rules/all.ts';
 import type { TestSpec } from '../spec/spec.ts';
 
@@ -115,34 +116,40 @@ export function whyUnchecked(
 }
 
 const ownIo = missed({
-  cause: "your own I/O, because stepped nodes run on Dissent's network, disk and clock",
+  cause: "your own I/O, because these nodes run on Dissent's network, disk and clock",
   remedy: 'test your server too, once there is one',
   isOptional: true,
 });
 
-/** By the cause that a server would be given. */
-const inContractTerms: Readonly<Record<string, { cause: string; remedy: string }>> = {
-  'no line matched events.apply': {
-    cause: 'no node returned an `apply` effect',
-    remedy: 'return one for each entry that a node applies',
-  },
-  'the nodes logged nothing': {
-    cause: 'the nodes wrote nothing to stderr',
-    remedy: 'write errors there, unless they end the process',
-  },
-};
+/** The invariants that lack evidence because no node reported an applied entry. */
+function lackingApply({ system, systemOptions, world }: TestSpec, invariants?: CheckResult) {
+  const { declared = [] } = systems.get(system)?.events?.(systemOptions, world) ?? {};
+  const apply = declared.find(({ key }) => key === 'apply');
+  return apply && !fieldOf(invariants?.['eventCounts'], apply.event) ? apply.invariants : [];
+}
 
 /**
- * A pass of a stepped node says nothing about the server that will run it. Its user has written no
- * log patterns, so advice on them would mislead.
+ * Gives the claims the remedies of their kind of system. A node without I/O of its own need not
+ * log, and its pass says nothing about the server that will run it.
  */
-export function withoutOwnIo(claims: readonly Claim[]): Claim[] {
-  const reworded = claims.map(({ observation, ...claim }) => ({
-    ...claim,
-    observation:
-      observation.kind === 'missed'
-        ? { ...observation, ...inContractTerms[observation.cause] }
-        : observation,
-  }));
-  return [...reworded, { kind: 'scenario', name: 'own-io', observation: ownIo, tests: 1 }];
+export function claimsOfSystem(
+  claims: readonly Claim[],
+  spec: TestSpec,
+  invariants: CheckResult | undefined,
+): Claim[] {
+  const remedy = systems.get(spec.system)?.remedies?.progress;
+  const lacking = remedy === undefined ? [] : lackingApply(spec, invariants);
+  const own = claims.map((claim) => {
+    const isLacking = lacking.includes(claim.name) && !isExcused(claim);
+    if (!remedy || !isLacking || !isMissed(claim) || !claim.observation.isOptional) return claim;
+    const cause = 'no node reported an applied entry';
+    return { ...claim, observation: { ...claim.observation, cause, remedy } };
+  });
+  if (hasOwnIo(spec.system)) return own;
+  return [
+    ...own.filter(
+      (one) => !(one.name === 'log-pattern' && isMissed(one) && one.observation.isOptional),
+    ),
+    { kind: 'scenario', name: 'own-io', observation: ownIo, tests: 1 },
+  ];
 }

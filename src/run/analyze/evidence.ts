@@ -19,7 +19,7 @@ import { logText } from '#reports/verdict/log-text';
 import { lostInCrash } from '#reports/verdict/lost-in-crash';
 import { stepsOf } from '#reports/verdict/steps';
 import { verdictOf } from '#reports/verdict/verdict';
-import { systems } from '../../systems/index.ts';
+import { hasOwnIo, systems } from '../../systems/index.ts';
 import { membersAt } from '../execute/member-marks.ts';
 import type { Recorded } from '../folder/recorded.ts';
 import { wasNeverWritable } from '../rules/activity.ts';
@@ -28,6 +28,7 @@ import { recordsOf } from '../rules/probes.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { nodesIn } from '../spec/spares.ts';
 import { readThreads } from '../threads/file.ts';
+import { withBackgroundFaults } from './background-faults.ts';
 import { crashIn } from './crash.ts';
 import { type Finding, findings } from './findings.ts';
 import { livenessEvidence } from './liveness.ts';
@@ -98,7 +99,8 @@ function withLoggedWitness(events: RunEvents, witness: readonly LogEvent[]): Run
         one.node === at.node &&
         one.to === message.to,
     );
-    const alike = sent.length > 1 ? sent.filter(({ label }) => label === message?.label) : sent;
+    const alike =
+      sent.length > 1 ? sent.filter(({ label, type = label }) => type === message?.label) : sent;
     const arrow = alike.length > 1 ? alike.find(({ text }) => text === line) : alike[0];
     if (arrow === undefined) {
       const text = message ? `sent to ${message.to}: ${line}` : `logged “${logText(line)}”`;
@@ -138,6 +140,13 @@ const ledUntil = ({ betweenMs }: Harm, leaderships: Measured['leaderships'], end
     return isOpen ? { ...one, endMs: Math.max(one.endMs, betweenMs?.[1] ?? 0) } : one;
   });
 
+/** For a node without I/O of its own, Dissent logs each applied entry, which is no evidence. */
+function withoutOwnLines(list: RunEvents['list'], spec: Recorded['spec']): RunEvents['list'] {
+  if (hasOwnIo(spec.system)) return list;
+  const { ignore = [] } = systems.get(spec.system)?.logRules?.(spec.systemOptions) ?? {};
+  return list.filter(({ kind, text }) => kind !== 'log' || !ignore.some((one) => one.test(text)));
+}
+
 export async function explainRun(
   recorded: Recorded,
   results: Results,
@@ -161,22 +170,30 @@ export async function explainRun(
   const leaderships = ledUntil(harm, measured.leaderships, endMs);
   const era = systems.get(results.system)?.protocol?.era;
   const { history, spec } = recorded;
+  const list = withoutOwnLines(events.list, spec);
   const liveness =
     stall &&
     livenessEvidence(stall, {
       history,
       nodes: membersAt(history, nodesOf(spec)),
-      events: events.list,
+      events: list,
     });
   const threads =
     stall?.kind === 'standstill'
       ? readThreads(recorded.folder, 'workload', stall.duringNs)
       : stall && readThreads(recorded.folder, 'recovery');
-  const steps = [
-    ...stepsOf(harm, { faults: results.faults, leaderships, era, events, endMs }),
+  const observed = [
+    ...stepsOf(harm, {
+      faults: results.faults,
+      leaderships,
+      era,
+      events: { ...events, list },
+      endMs,
+    }),
     ...(liveness ? livenessSteps(liveness, events) : []),
     ...(threads ? threadSteps(threads) : []),
   ].sort((a, b) => a.timeMs - b.timeMs);
+  const steps = withBackgroundFaults(observed, spec);
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
   const evidence = { headline, harm, steps, ...(liveness && { liveness }) };
   return {

@@ -60,7 +60,11 @@ function adviceOn(reason: string, field: string): string {
   return `correct \`${field}\`, or add \`ok\` if this response is a success`;
 }
 
-function checkOf({ field }: Trial, outcome: FaultFigures['outcome'] | undefined): AdapterCheck {
+function checkOf(
+  { field }: Trial,
+  outcome: FaultFigures['outcome'] | undefined,
+  folder: string,
+): AdapterCheck {
   const name = `\`${field}\` takes effect`;
   if (outcome?.kind === 'installed') return { name };
   if (outcome === undefined || outcome.kind === 'skipped')
@@ -71,7 +75,10 @@ function checkOf({ field }: Trial, outcome: FaultFigures['outcome'] | undefined)
   const reason = outcome.kind === 'failed' ? outcome.error : outcome.reason;
   return {
     name,
-    details: [reason],
+    details: [
+      reason,
+      `if the request is right, the server may be wrong: see the logs in ${join(folder, 'nodes')}`,
+    ],
     problem: `next: ${adviceOn(reason, field)}; see docs/adapter-reference.md#operations`,
   };
 }
@@ -99,7 +106,7 @@ export async function checkOperations(
   options.signal?.throwIfAborted();
   const windows = faultWindowsOf((await readRecorded(run.folder)).history);
   const checks = trials.map((trial, i) =>
-    checkOf(trial, windows.find(({ index }) => index === i)?.outcome),
+    checkOf(trial, windows.find(({ index }) => index === i)?.outcome, run.folder),
   );
   if (run.results.valid !== false) return checks;
   return [

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { reproSize } from '#reports/hunt/console';
+import { reproSize } from '#reports/hunt/failure-lines';
 import { failureTitle } from '#reports/verdict/failure-title';
 import { describeReplay, replayRepro } from '#src/batch/hunt/repro/replay';
 import { type Repro, replayCommand } from '#src/batch/hunt/repro/repro';

@@ -10,6 +10,7 @@ import type { Attempt } from '#src/batch/hunt/attempt';
 import { type HuntLimits, type HuntWorld, runHunt } from '#src/batch/hunt/run-hunt';
 import { unfinishedHunt } from '#src/batch/hunt/stored';
 import type { Verdict } from '#src/run/analyze/verdict';
+import { huntReportText } from '#test/support/hunt-report';
 
 const failed: Verdict = { kind: 'failed', by: 'checker', name: 'register', explanation: 'stale' };
 const undecided: Verdict = { kind: 'undecided', reason: 'too hard' };
@@ -161,9 +162,9 @@ describe('a hunt', () => {
     const { merged } = merge(parts.map((result) => ({ file: '', result })));
     assert.deepEqual(parts[0].tested.faults, { kill: 5, pause: 0, partition: 0 });
     assert.deepEqual(merged.seeds, (await runHunt(limits(), world())).seeds);
-    const text = huntSummary(merged).join('\n');
-    assert.match(text, /fault kinds that need more tests: pause, partition.*1 of 3 fault kinds/s);
-    assert.match(text, /crash points that need more tests: sync \(disk\).*1 of 2 crash points/s);
+    const text = huntReportText(merged);
+    assert.match(text, /1 of 3\nfault kinds.*fault kinds that need more tests: pause, partition/s);
+    assert.match(text, /1 of 2\ncrash points.*crash points that need more tests: sync \(disk\)/s);
   });
 
   const showing = (...signatures) => ({
@@ -245,10 +246,7 @@ describe('a hunt', () => {
       result.failures.map(({ seed }) => seed),
       [1, 3],
     );
-    assert.match(
-      huntSummary(result).join('\n'),
-      /: a .*\n +other symptoms.*\n +signature: invariant: b/,
-    );
+    assert.deepEqual(result.failures[0].signatures.slice(0, 2), ['invariant: a', 'invariant: b']);
   });
 
   const seedsOf = async (where) =>
@@ -362,7 +360,7 @@ describe('a hunt', () => {
     const onFailure = ({ faultKinds }) => blamed.push(faultKinds);
     const result = await runHunt({ ...limits(), onFailure }, { ...usual, save });
     assert.deepEqual(blamed, [['kill'], []]);
-    assert.match(huntSummary(result).join('\n'), /^seed 2:.*^seed 1:/ms);
+    assert.match(huntSummary(result).join('\n'), /^ +seed 2\b.*^ +seed 1\b/ms);
   });
 
   it('avoids what all tests of a frequent failure had', async () => {

@@ -10,6 +10,7 @@ import { owedClaims } from '#src/batch/hunt/situations/claims';
 import { drawTest, strategyOf } from '#src/batch/hunt/strategies';
 import { eachCounted, factsOf, searchSpace } from '#src/batch/hunt/tested';
 import { addSystem } from '#src/systems/index';
+import { huntReportText } from '#test/support/hunt-report';
 
 const seeds = (count, from = 1) => Array.from({ length: count }, (_, i) => from + i);
 
@@ -123,30 +124,26 @@ describe('the situations of a hunt', () => {
 
   it('lead a short summary while they are untested, with their remedies', () => {
     const subject = register('bare', { leads: call, hunt }, { ownOperations: [] });
-    const summaryWith = (more) =>
-      huntSummary({
-        ...noCounts,
-        valid: true,
-        seconds: 1,
-        seedsPerSecond: 1,
-        claims: [...owedClaims(subject, 'sim'), ...more],
-        tested: eachCounted(searchSpace(subject, strategyOf('bare', 'sim')), 0),
-        omittedFaults: omittedKinds(subject, 'sim'),
-      });
-    const lines = summaryWith([]);
-    assert.equal(lines[1], 'not tested:');
-    assert.match(
-      lines.join('\n'),
-      /`add`.*`append`.*`delete`.*: declare|`delete`.*`append`.*: declare/,
-    );
-    assert.match(lines.join('\n'), /a completed shutdown: .* within 30 s/);
+    const resultWith = (more) => ({
+      ...noCounts,
+      valid: true,
+      seconds: 1,
+      seedsPerSecond: 1,
+      claims: [...owedClaims(subject, 'sim'), ...more],
+      tested: eachCounted(searchSpace(subject, strategyOf('bare', 'sim')), 0),
+      omittedFaults: omittedKinds(subject, 'sim'),
+    });
+    assert.match(huntSummary(resultWith([]))[1], /^not tested/);
+    const report = huntReportText(resultWith([]));
+    assert.match(report, /`add`.*`append`.*`delete`.*: declare|`delete`.*`append`.*: declare/);
+    assert.match(report, /a completed shutdown: .* within 30 s/);
     const missed = (cause) => ({
       kind: 'invariant',
       name: 'x',
       observation: { kind: 'missed', cause },
     });
-    const long = summaryWith(seeds(40).map(missed));
-    assert.equal(long.length, 22);
-    assert.match(long.join(), /and \d+ more in the report,tested:/);
+    const long = huntSummary(resultWith(seeds(40).map(missed)));
+    assert.equal(long.length, 6);
+    assert.match(long.join(), /not tested \(\d+ more in the report\):.*,tested:/);
   });
 });

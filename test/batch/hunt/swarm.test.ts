@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { huntSummary } from '#reports/hunt/console';
 import { describedSystem } from '#src/adapter/described';
 import type { System } from '#src/adapter/system';
 import { chosenGroups } from '#src/batch/chaos/options';
@@ -14,6 +13,7 @@ import type { HuntSubject } from '#src/batch/hunt/subject';
 import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
 import { addSystem } from '#src/systems/index';
+import { huntReportText } from '#test/support/hunt-report';
 
 const tests = (subject: HuntSubject, count = 40): readonly TestSpec[] =>
   Array.from({ length: count }, (_, seed) => realStrategy.generate(subject, seed));
@@ -98,7 +98,7 @@ describe('swarm tests', () => {
     assert.ok(tests(unsafe, 10).every((one) => one.systemOptions['snapshots'] === 9));
     assert.deepEqual(toleratedKinds(unsafe), ['client-cut', 'kill', 'pause']);
     const result = { ...noCounts, valid: true, seconds: 1, seedsPerSecond: 1, neverReached: [] };
-    const summary = huntSummary({ ...result, omittedFaults: omittedKinds(unsafe) }).join('\n');
+    const summary = huntReportText({ ...result, omittedFaults: omittedKinds(unsafe) });
     assert.match(summary, /partition.*: there is only one node/);
     assert.match(summary, /slow-cpu.*: the adapter does not declare/);
     assert.match(summary, /transfer.*: the adapter does not support it/);

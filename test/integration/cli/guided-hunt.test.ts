@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { dissentInProcess } from '#test/support/command';
+import { huntReportText } from '#test/support/hunt-report';
 import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
 import { temporaryStore } from '../../safety/support.ts';
 
@@ -29,7 +30,7 @@ describe('dissent hunt --guided @nightly', () => {
     const args = ['--corpus', join(store.path, 'corpus'), '--runs', '24', '--shard'];
     const first = await hunt('first', ...args, '1/2');
     assert.equal(first.exitCode, 0, String(first.stderr));
-    assert.match(String(first.stderr), /[\d\s]+ states reached; corpus: 0 tests loaded/);
+    assert.match(huntReportText(first.result), /[\d\s]+ states reached; corpus: 0 tests loaded/);
     const [{ kept }] = first.result.guidance;
     const second = await hunt('second', ...args, '2/2');
     assert.ok(kept > 0);
@@ -43,7 +44,7 @@ describe('dissent hunt --guided @nightly', () => {
 
     const page = await open(first.page);
     await drawn(page);
-    assert.match(await page.locator('main').innerText(), /12 seeds .*no failure/);
+    assert.match(await page.locator('main').innerText(), /12 tests .*no failure/);
     const heights = await page.evaluate(
       "[...document.querySelectorAll('#features .system-0 path')].map((one) => one.getBBox().height)",
     );

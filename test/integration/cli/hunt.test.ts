@@ -108,7 +108,8 @@ describe('dissent hunt', () => {
     assert.equal(exitCode, 130);
     const repro = readRepro(/saved: (.*)/.exec(printed)[1]);
     assert.equal((await replayRepro(repro)).kind, 'same');
-    writeFileSync(at('known.txt'), printed.match(/signature: .*/g).join('\n'));
+    const others = /^other symptoms: (.*)/m.exec(printed)?.[1].split(/ \(\d+ tests?\)(?:, )?/);
+    writeFileSync(at('known.txt'), [/signature: .*/.exec(printed), ...(others ?? [])].join('\n'));
     const seed = ['--seed', String(repro.origin.seed), '--runs', '1', '--nemesis', 'partition'];
     const { code, result } = await hunted(...args, ...seed, '--known', at('known.txt'));
     // The violation ends the only test, so the hunt neither fails nor has evidence for a pass.

@@ -164,7 +164,7 @@ describe('commands on simulated programs', () => {
     );
     const { stdout, stderr, exitCode } = await dissent(`${probe('hunt', 'spawn-on-n5')} ${flags}`);
     assert.equal(exitCode, 2, stdout + stderr);
-    assert.match(stdout, /^5 seeds in /m);
+    assert.match(stdout, /^5 tests in /m);
     assert.match(stdout, /seed 3: n5 uses child_process/);
   });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { huntSummary } from '#reports/hunt/console';
+import { entriesOf } from '#reports/hunt/entries';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { hunt } from '#src/sim-api';
 import { useWarmWorker } from '#test/support/warm-worker';
@@ -23,12 +23,7 @@ describe('a store with two bugs that cause stale reads', () => {
       [first.runs, ['log: compacted']],
     );
     const known = join(out, 'known.txt');
-    writeFileSync(
-      known,
-      huntSummary(first)
-        .filter((line) => line.includes('  # '))
-        .join('\n'),
-    );
+    writeFileSync(known, first.signatures.flatMap(entriesOf).join('\n'));
     assert.deepEqual(
       [first.valid, (await hunted('kill', { known, runs: first.runs })).valid],
       [false, true],

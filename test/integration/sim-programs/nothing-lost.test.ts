@@ -47,6 +47,6 @@ describe('nothing is lost', () => {
     const { stdout, stderr, exitCode } = await running;
     assert.deepEqual([exitCode, stderr], [130, '']);
     assert.match(stdout, /^seed 1 is still simulating .* CPU: n\d \d+ %/);
-    assert.match(stdout, /^0 seeds in [\d.]+ (s|min)\b.*the hunt was interrupted/m);
+    assert.match(stdout, /^0 tests in [\d.]+ (s|min)\b.*the hunt was interrupted/m);
   });
 });

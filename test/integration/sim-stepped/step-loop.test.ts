@@ -113,7 +113,7 @@ describe('the step loop', () => {
     edit('raft.ts', 'class Raft {', 'const store = new Store(); $&');
     edit('raft.ts', 'readonly store = new Store()', 'readonly store = store');
     const output = await dissent(`${hunt} --workload register --nodes 3 --runs 4`, 1);
-    assert.match(output, /a process for each start of a node.*globals[\s\S]*linearizable/);
+    assert.match(output, /linearizable[\s\S]*a process for each start of a node.*globals/);
   });
 
   it('finds data that survives a crash only in a global', async () => {

@@ -5,6 +5,7 @@ import { executableIn } from '#packages/core/executable';
 import { huntSummary } from '#reports/hunt/console';
 import { hunt } from '#src/batch/hunt/hunt';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { huntReportText } from '#test/support/hunt-report';
 import { skip } from '#test/support/skip';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { needGo } from '../sim-go/support.ts';
@@ -25,8 +26,8 @@ describe('simulated stepped nodes', () => {
     const summary = huntSummary(result).join('\n');
     assert.match(summary, /your own I\/O/);
     // Only servers have maintenance requests and crash points.
-    assert.match(summary, /return the `snapshot` effect/);
-    assert.doesNotMatch(JSON.stringify(result), /every-replica/);
+    assert.match(huntReportText(result), /return the `snapshot` effect/);
+    assert.doesNotMatch(JSON.stringify(result), /every-replica|log-pattern/);
   });
 
   it('violate a protocol rule in a repro that shrinks and replays', async () => {

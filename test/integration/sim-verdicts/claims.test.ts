@@ -15,6 +15,7 @@ import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { customKinds, eventKinds } from '#src/system-kind/events/events';
+import { huntReportText } from '#test/support/hunt-report';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { fixture } from './support.ts';
 
@@ -193,7 +194,7 @@ describe('the claims of a program', () => {
       const options = saying({ snapshot: 'installed snapshot 7' });
       const result = await hunted('talker', options, { ...cluster, nemesis: [], runs: 1 });
       assert.equal(huntExitCode(result), 0);
-      const summary = huntSummary(result).join('\n');
+      const summary = huntReportText(result);
       assert.match(
         summary,
         /a membership change: add `members: .*a leadership transfer: add `transfer: /s,

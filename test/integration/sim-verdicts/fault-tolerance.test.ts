@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { huntSummary } from '#reports/hunt/console';
 import { huntExitCode } from '#src/batch/formats/hunt-result';
 import { hunt } from '#src/batch/hunt/hunt';
 import { drawTest } from '#src/batch/hunt/strategies';
@@ -11,6 +10,7 @@ import { runInMemory } from '#src/run/run-in-memory';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { huntReportText } from '#test/support/hunt-report';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { fixture, temporaryStore, workload } from './support.ts';
 
@@ -247,6 +247,6 @@ describe('fault tolerance', () => {
     assert.equal(huntExitCode(await hunted()), 3);
     const unknown = await hunted('');
     assert.equal(huntExitCode(unknown), 0);
-    assert.match(huntSummary(unknown).join(), /failover was not required.*`tolerates: minority`/);
+    assert.match(huntReportText(unknown), /failover was not required.*`tolerates: minority`/);
   });
 });

@@ -10,6 +10,7 @@ import { logsInFolder } from '#checkers/log-pattern';
 import { renderHtml } from '#reports/kit/html';
 import type { Results } from '#reports/run/results';
 import type { ReportData } from '#reports/run/types';
+import { briefEvidence, otherCauses } from '#reports/verdict/brief';
 import { failureTitle } from '#reports/verdict/failure-title';
 import { analyzeFailure } from '../../../run/analyze/analyze.ts';
 import { readReport } from '../../../run/analyze/render.ts';
@@ -24,11 +25,12 @@ export interface FailurePage {
   readonly html: string;
   /** Omitted if the test no longer fails. */
   readonly headline?: string;
+  readonly evidence?: string[];
   /** The evidence of a liveness failure, one sentence each. */
   readonly liveness?: string[];
   /** What nodes logged and disks lost before the failure. */
   readonly logged?: string[];
-  /** The consistency model to try after a stale read. */
+  /** What to rule out before blaming the system. */
   readonly advice?: string[];
   /** Only for a Go server whose failure needs stalls. */
   readonly stallSites?: string;
@@ -36,7 +38,7 @@ export interface FailurePage {
 
 const stallsLabel = 'the scheduler stalls at';
 
-/** The evidence that a hunt prints. The headline of a crash already quotes its cause. */
+/** The evidence in a hunt's result. The headline of a crash already quotes its cause. */
 export function briefOf({ evidence }: Pick<Results, 'evidence'>): Omit<FailurePage, 'html'> {
   if (evidence === undefined) return {};
   const texts = (...kinds: readonly string[]): string[] =>
@@ -51,11 +53,13 @@ export function briefOf({ evidence }: Pick<Results, 'evidence'>): Omit<FailurePa
 
 export function pageFrom(data: ReportData): FailurePage {
   const stallSites = data.test.more?.[stallsLabel];
-  const { advice } = data.verdict;
+  const advice = [...(data.verdict.advice ?? []), ...otherCauses(data)];
+  const evidence = briefEvidence(data);
   return {
     html: renderHtml(data),
-    ...(advice && { advice }),
+    ...(advice.length > 0 && { advice }),
     ...briefOf(data.results),
+    ...(evidence && { evidence }),
     ...(stallSites && { stallSites }),
   };
 }

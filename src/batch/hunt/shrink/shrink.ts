@@ -155,6 +155,19 @@ class Shrinker {
     await this.#beginSooner();
     await this.#shorten();
     await this.#lowerRates([0, 0.5, 0.5, 0.5]);
+    await this.#removeBackgroundFaults();
+  }
+
+  /** The evidence names those that remain. */
+  async #removeBackgroundFaults(): Promise<void> {
+    for (const fault of ['duplicates', 'reordered', 'stragglers', 'loss'] as const) {
+      const { sim } = this.best;
+      if (sim?.network?.[fault] && !this.#isOver())
+        await this.#keeps({
+          ...this.best,
+          sim: { ...sim, network: { ...sim.network, [fault]: 0 } },
+        });
+    }
   }
 
   get #hints(): Hints | undefined {

@@ -73,7 +73,7 @@ describe('a hunt on real processes', () => {
     hunt.kill('SIGINT');
     const { exitCode, stdout, stderr } = await hunt;
     assert.equal(exitCode, 130, String(stderr));
-    assert.match(String(stdout), /^\d+ seeds? in .*: no failure/m);
+    assert.match(String(stdout), /^\d+ tests? in .*: no failure/m);
     assert.match(String(stdout), /hunt was interrupted, so these results are partial/);
     assert.deepEqual(processesWith(out), []);
   });

@@ -1,0 +1,69 @@
+/** What a hunt has not tested and how to reach it, the likeliest places of a bug first. */
+
+import { isExcused, isMissed, type MissedClaim } from '#packages/core/claim';
+import { claimTitle, evidenceText } from '../kit/claim-text.ts';
+import { dimensionsOf, situationsTitle } from './coverage.ts';
+import { invariantTexts } from './depth.ts';
+import type { HuntSummary } from './types.ts';
+
+/** What needs a change of the adapter precedes what a longer hunt reaches by itself. */
+const order = [
+  'basic fault',
+  'unchecked invariant',
+  'situation',
+  'invariant',
+  'longer hunt',
+  'liveness',
+  'checker',
+  'fault',
+  'dimension',
+  'other fault',
+] as const;
+
+interface Gap {
+  readonly rank: (typeof order)[number];
+  readonly what: string;
+  readonly how: string;
+}
+
+const basicFaults = ['partition', 'kill', 'power-loss'];
+
+function gapOf(claim: MissedClaim): Gap {
+  const { kind, observation } = claim;
+  if (kind !== 'scenario') return { rank: kind, what: claimTitle(claim), how: evidenceText(claim) };
+  // The cause of a missed situation is its title.
+  const { cause: what, remedy: how } = observation;
+  return { rank: how.startsWith('run more tests') ? 'longer hunt' : 'situation', what, how };
+}
+
+/** One sentence for each remedy. */
+export function untestedTexts(
+  result: HuntSummary,
+  list = (values: readonly string[]): string => values.join(', '),
+): string[] {
+  const { claims = [], omittedFaults = {} } = result;
+  const gaps = [
+    ...Object.entries(omittedFaults).map(
+      ([kind, how]): Gap => ({
+        rank: basicFaults.includes(kind) ? 'basic fault' : 'other fault',
+        what: `fault ${kind}`,
+        how,
+      }),
+    ),
+    ...claims
+      .filter(isMissed)
+      .filter((one) => !isExcused(one))
+      .map(gapOf),
+  ];
+  return order.flatMap((rank) => {
+    if (rank === 'unchecked invariant') return invariantTexts(result);
+    if (rank === 'dimension')
+      return dimensionsOf(result)
+        .filter(({ title, untested }) => title !== situationsTitle && untested.length > 0)
+        .map(({ title, untested }) => `${title} that need more tests: ${list(untested)}`);
+    const own = gaps.filter((one) => one.rank === rank);
+    return [...Map.groupBy(own, ({ how }) => how)].map(
+      ([how, same]) => `${list(same.map(({ what }) => what))}: ${how}`,
+    );
+  });
+}

@@ -1,0 +1,66 @@
+/** The few lines of a failure's evidence that a hunt prints. */
+
+import type { LogEvent } from '#checkers/invariants/log-event';
+import { shorten } from '../kit/text.ts';
+import type { EvidenceStep, Harm } from '../run/results.ts';
+import type { ReportData } from '../run/types.ts';
+import { explanationSummary } from './evidence.ts';
+import { stepText } from './steps.ts';
+
+const stepsMax = 6;
+const lineMax = 200;
+
+/** The steps that prove the failure come first, and then those that led to it. */
+const ranks: Readonly<Record<EvidenceStep['kind'], number>> = {
+  protocol: 0,
+  operation: 0,
+  liveness: 0,
+  'final-reads': 0,
+  disk: 1,
+  fault: 1,
+  network: 1,
+  leader: 2,
+  process: 2,
+  log: 2,
+  message: 3,
+};
+
+/** In their order. One step of each kind says more than several of one kind. */
+function keySteps(steps: readonly EvidenceStep[], count: number): EvidenceStep[] {
+  const rankOf = (step: EvidenceStep): number => {
+    const later = steps.slice(steps.indexOf(step) + 1).filter(({ kind }) => kind === step.kind);
+    return ranks[step.kind] * (1 + later.length);
+  };
+  const kept = steps.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, count);
+  return steps.filter((step) => kept.includes(step));
+}
+
+/** What neither the headline nor the steps say. */
+function explanationLines(explanation: string, harm: Harm, isCycle: boolean): string[] {
+  const { kind, crash, before, observed } = harm;
+  if (crash !== undefined || (['stale-read', 'lost-write'].includes(kind) && before && observed))
+    return [];
+  // No step shows the dependencies between transactions.
+  const lines = explanation.split('\n').map((line) => shorten(line, lineMax));
+  return isCycle && lines.length <= stepsMax + 1 ? lines : [explanationSummary(explanation)];
+}
+
+export function briefEvidence({ results, anomalies }: ReportData): string[] | undefined {
+  const { evidence, failure } = results;
+  if (evidence === undefined || failure === undefined) return undefined;
+  const { harm, steps } = evidence;
+  const { explanation = failure.explanation, cycle } = anomalies[0] ?? {};
+  const lines = explanationLines(explanation, harm, cycle !== undefined);
+  // The headline of a crash quotes its cause.
+  const others = steps.filter(({ kind }) => kind !== 'log' || harm.crash === undefined);
+  return [...lines, ...keySteps(others, lines.length > 1 ? 2 : stepsMax).map(stepText)];
+}
+
+/** How a correct system could have failed in this way. */
+export function otherCauses({ anomalies }: ReportData): string[] {
+  const { cause, events = [] } = anomalies[0] ?? {};
+  if (cause !== undefined) return [cause];
+  return events.some((one: LogEvent) => one.message !== undefined)
+    ? ['A wrong mapping of messages can cause this too; the report lists what to rule out.']
+    : [];
+}

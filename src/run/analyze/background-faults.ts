@@ -1,0 +1,26 @@
+/** The faults of a simulated network that no schedule lists. */
+
+import { duration, listed } from '#reports/kit/text';
+import type { EvidenceStep } from '#reports/run/results';
+import type { TestSpec } from '../spec/spec.ts';
+
+function backgroundText({ sim }: TestSpec): string | undefined {
+  if (sim === undefined) return undefined;
+  const { transport, loss, duplicates, reordered, stragglers, stragglerMs } = sim.network;
+  const late = `delayed by about ${duration(stragglerMs.mean)}`;
+  const fractions: Record<string, number> =
+    transport === 'stream'
+      ? { 'lost and retransmitted': loss }
+      : { lost: loss, duplicated: duplicates, reordered, [late]: stragglers };
+  const parts = Object.entries(fractions).flatMap(([what, fraction]) =>
+    fraction > 0 ? `${Number((100 * fraction).toPrecision(2))} % are ${what}` : [],
+  );
+  if (parts.length === 0) return undefined;
+  return `Background faults: of all messages during the workload, ${listed(parts)}.`;
+}
+
+/** The step takes the time of the first one, so that the viewer still zooms in on the failure. */
+export function withBackgroundFaults(steps: EvidenceStep[], spec: TestSpec): EvidenceStep[] {
+  const text = backgroundText(spec);
+  return text ? [{ kind: 'network', timeMs: steps[0]?.timeMs ?? 0, text }, ...steps] : steps;
+}
