@@ -177,6 +177,7 @@ export function reportAnomaly(
       .filter((one) => near.has(one))
       .map((one) => operationOf(one, one === impossible)),
     left: attempts.length - near.size,
+    ...(anomaly.cause === undefined ? {} : { cause: plain(anomaly.cause) }),
     ...(anomaly.events === undefined ? {} : { events: anomaly.events }),
     ...(anomaly.cycle === undefined ? {} : { cycle: printable(anomaly.cycle) }),
   };

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import type { ReportData } from '#reports/run/types';
+import { defaultSimOptions } from '#src/batch/hunt/builtin/simulator';
 import { explain, pageFrom } from '#src/batch/hunt/repro/explain';
 import { type Repro, reproOf, scripted } from '#src/batch/hunt/repro/repro';
 import { recordSimulated, runSimulated } from '#src/batch/hunt/run-simulated';
+import { withBackgroundFaults } from '#src/run/analyze/background-faults';
 import { specSchema, type TestSpec } from '#src/run/spec/spec';
+import { simulate } from '#src/sim-api';
 import { systems } from '#src/systems/index';
 
 /**
@@ -98,6 +101,38 @@ describe('the HTML report of a repro', function () {
     });
     assert.match(passing.test.warning, /The failure no longer occurs/);
     assert.equal(passing.results.evidence, undefined);
+  });
+
+  it('names the background faults of the network', async () => {
+    const textsWith = (network) =>
+      withBackgroundFaults(
+        [],
+        Object({ sim: { network: { ...defaultSimOptions.network, ...network } } }),
+      )
+        .map(({ text }) => text)
+        .join();
+    assert.match(
+      textsWith({ transport: 'datagram', loss: 0.15, stragglers: 0.02 }),
+      /15 % are lost and 2 % are delayed by about 300 ms/,
+    );
+    assert.equal(textsWith({ duplicates: 0.1 }), '');
+    const { sim = defaultSimOptions } = repro.spec;
+    const lossy = { ...sim, network: { ...sim.network, loss: 1e-6 } };
+    const { results } = await explain({ ...repro, spec: { ...repro.spec, sim: lossy } }, '', true);
+    assert.match(results.evidence.steps[0].text, /^Background faults: .*0.0001 % are lost/);
+  });
+
+  it('does not count the empty batches of the log as discarded writes', async () => {
+    const schedule = [300, 900].map((at) => ({
+      at,
+      for: 100,
+      fault: { kind: 'power-loss', unsynced: 'lost' },
+      target: 'all',
+    }));
+    const texts = new Set();
+    const witness = (event) => event.kind === 'crash' && texts.add(event.discarded);
+    await simulate({ ...repro.spec, schedule, operations: [] }, { witness });
+    assert.deepEqual([...texts], ['everything written had been synced']);
   });
 
   it('shows what a power loss discarded', async () => {

@@ -69,6 +69,18 @@ describe('shrinking a test', () => {
     );
   });
 
+  it('keeps only the background faults that the failure needs', async () => {
+    const test = {
+      ...base,
+      sim: Object({ network: { loss: 0.1, duplicates: 0.1, stragglers: 0.2 } }),
+    };
+    const shrunk = await shrink(test, {
+      ...forever,
+      fails: async ({ sim }) => sim.network.duplicates > 0,
+    });
+    assert.deepEqual(shrunk.test.sim.network, { loss: 0, duplicates: 0.1, stragglers: 0 });
+  });
+
   it('keeps only the SIGTERM that the failure needs', async () => {
     const graceful = { kind: 'kill', graceMs: 500 };
     const schedule = [100, 200].map((at) => ({ ...fault(at), fault: graceful }));
