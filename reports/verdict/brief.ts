@@ -15,14 +15,15 @@ const ranks: Readonly<Record<EvidenceStep['kind'], number>> = {
   protocol: 0,
   operation: 0,
   liveness: 0,
-  'final-reads': 0,
+  network: 0,
   disk: 1,
   fault: 1,
-  network: 1,
   leader: 2,
   process: 2,
   log: 2,
   message: 3,
+  // The headline says the same.
+  'final-reads': 3,
 };
 
 /** In their order. One step of each kind says more than several of one kind. */
@@ -38,7 +39,10 @@ function keySteps(steps: readonly EvidenceStep[], count: number): EvidenceStep[]
 /** What neither the headline nor the steps say. */
 function explanationLines(explanation: string, harm: Harm, isCycle: boolean): string[] {
   const { kind, crash, before, observed } = harm;
-  if (crash !== undefined || (['stale-read', 'lost-write'].includes(kind) && before && observed))
+  if (
+    crash !== undefined ||
+    (['stale-read', 'lost-write', 'divergent-replicas'].includes(kind) && before && observed)
+  )
     return [];
   // No step shows the dependencies between transactions.
   const lines = explanation.split('\n').map((line) => shorten(line, lineMax));

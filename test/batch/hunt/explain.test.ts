@@ -131,7 +131,14 @@ describe('the HTML report of a repro', function () {
     }));
     const texts = new Set();
     const witness = (event) => event.kind === 'crash' && texts.add(event.discarded);
-    await simulate({ ...repro.spec, schedule, operations: [] }, { witness });
+    await simulate(
+      {
+        ...repro.spec,
+        schedule,
+        operations: [{ at: 1100, thread: 0, f: 'read', key: 'k0', value: null }],
+      },
+      { witness },
+    );
     assert.deepEqual([...texts], ['everything written had been synced']);
   });
 

@@ -93,7 +93,7 @@ export class Reader {
   readonly #shell: ChildProcessWithoutNullStreams;
 
   /** Takes ownership of the folder. `env` is added to the environment. */
-  constructor(folder: string, env: NodeJS.ProcessEnv = {}) {
+  constructor(folder: string, env: NodeJS.ProcessEnv = {}, clock: { msPerRun?: number } = {}) {
     this.#folder = folder;
     this.#directory = folder;
     this.#shell = spawn('bash', {
@@ -103,7 +103,7 @@ export class Reader {
       detached: true,
     });
     this.#shell.stdin.write(shellFunctions);
-    void this.#serve(this.#shell.stdio[3] as Duplex, env);
+    void this.#serve(this.#shell.stdio[3] as Duplex, { env, ...clock });
     this.#shell.stdout.setEncoding('utf8').on('data', (text: string) => {
       this.printed += text;
     });
@@ -128,10 +128,10 @@ export class Reader {
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
   }
 
-  async #serve(channel: Duplex, env: NodeJS.ProcessEnv): Promise<void> {
+  async #serve(channel: Duplex, options: Parameters<typeof dissentInProcess>[1]): Promise<void> {
     for await (const line of createInterface({ input: channel })) {
       const [cwd, ...args] = line.split('\0').slice(0, -1);
-      const { stdout, stderr, exitCode } = await dissentInProcess(args, { cwd, env });
+      const { stdout, stderr, exitCode } = await dissentInProcess(args, { ...options, cwd });
       this.printed += stdout;
       this.#errors += stderr;
       channel.write(`${exitCode}\n`);

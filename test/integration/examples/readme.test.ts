@@ -1,0 +1,78 @@
+/** Follows the README and the pages that continue it, with fewer and smaller tests. */
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { dissentInProcess } from '#test/support/command';
+import { temporaryStore } from '../../safety/support.ts';
+import { Reader } from './reader.ts';
+import { installed } from './unpacked.ts';
+
+/** Later flags override the page's. */
+const smaller = {
+  chaos: '--world sim --minutes 0.1 --groups processes --seed 1 --workers 1',
+  compare: '--rounds 2 --seed 1',
+  hunt: '--workers 1 --shrink-budget 0',
+  replay: '--workers 1 --variations 2',
+};
+
+const bundled = `NODE_OPTIONS="$NODE_OPTIONS --require ${resolve('test/support/bundle/user-program.cjs')}"`;
+
+async function follow(page: string): Promise<string> {
+  const folder = installed();
+  const reader = new Reader(folder, {}, { msPerRun: 500 });
+  try {
+    await reader.follow(page, (markdown) =>
+      `\`\`\`sh\nPATH=${join(folder, 'node_modules/.bin')}:$PATH\n\`\`\`\n${markdown}`
+        // The gate itself runs `npm ci` and `npm test` in the checkout.
+        .replace(/^```sh\nnpm ci .*?^```$/ms, '')
+        .replace(/^npm test$/m, `${bundled} $&`)
+        .replace('runs: 100', 'runs: 8, workers: 1')
+        .replace('--runs 100', '--runs 8')
+        .replace(/^npx dissent (\w+).*/gm, (line, name) => `${line} ${smaller[name] ?? ''}`),
+    );
+    return reader.printed;
+  } finally {
+    reader.stop();
+  }
+}
+
+describe('the README', () => {
+  const folder = temporaryStore();
+  after(() => folder.remove());
+  const run = (line: string) => dissentInProcess(line.split(' '), { cwd: folder.path });
+
+  it('runs from its first block to its last', async () => {
+    const printed = await follow('README.md');
+    assert.match(printed, /pass 1\n.*small-raft and paxos: linearizable.*✓ Linearizable/s);
+    assert.match(printed, /✗ Invariant violated: up-to-date-vote.*Vote term=\d+ granted=true/s);
+  });
+
+  // Simulated, because the real comparison takes two minutes.
+  it('npm start compares both algorithms under partitions, crashes and clock skew', async () => {
+    const { start } = JSON.parse(readFileSync('package.json', 'utf8')).scripts;
+    const line = start.replace('node bin/dissent.js ', '');
+    const { exitCode, stdout } = await run(
+      `${line} --world sim --rounds 2 --nodes 3 --rate 20 --json`,
+    );
+    assert.equal(exitCode, 0, String(stdout));
+    const { systems, table } = JSON.parse(String(stdout));
+    assert.deepEqual(systems, ['raft', 'paxos']);
+    for (const kind of ['partition', 'kill', 'clock']) {
+      assert.ok(
+        table.some(({ fault }) => fault === kind),
+        kind,
+      );
+    }
+  });
+});
+
+describe('the manual', () => {
+  it('has a safety suite that passes', async () => {
+    assert.match(await follow('docs/safety-suite.md'), /pass 2\n/);
+  });
+
+  it('writes a node, finds its bug and fixes it', async () => {
+    assert.match(await follow('docs/guide-node.md'), /signature: checker .*1 failed.*1 passed/s);
+  });
+});
