@@ -154,9 +154,6 @@ export class Reader {
       `{\n${commands}} <<'INPUT'\n${input}INPUT\necho "block ended with $? in $PWD"\n`,
     );
     while (end() === null && this.#isRunning) await delay(50);
-    // A server in the background prints later.
-    const waitMs = /&$/m.test(commands) ? 60_000 : 0;
-    for (let ms = 0; !pattern.test(output()) && ms < waitMs; ms += 50) await delay(50);
 
     const transcript = `${commands}\n${output()}${this.#errors}`;
     const [, status, directory] = end() ?? assert.fail(transcript);
