@@ -33,7 +33,7 @@ describe('the situations of a hunt', () => {
   it('each have a test before any has a second, and in every round', () => {
     const foci = [...new Set(agendaOf(full, 'sim').round)];
     const fociOf = (...range) => seeds(...range).map((seed) => planOf(full, 'sim', seed).name);
-    assert.equal(foci.length, 26);
+    assert.equal(foci.length, 28);
     assert.deepEqual(fociOf(foci.length), foci);
     const { length } = agendaOf(full, 'sim').round;
     for (const from of [0, 117, 2 ** 40])
@@ -74,6 +74,15 @@ describe('the situations of a hunt', () => {
     const share = shareOf(full);
     assert.ok(share > 0.15 && share < 0.55, String(share));
     assert.equal(shareOf({ ...full, ownOperations: [] }), 0);
+  });
+
+  it('use the disk profile `posix` in one test of a round, unless the user has chosen one', () => {
+    const strictOf = (subject) =>
+      seeds(28)
+        .map((seed) => drawTest(subject, seed))
+        .flatMap(({ diskProfile, focus }) => (diskProfile === 'posix' ? focus : []));
+    assert.deepEqual(strictOf(full), ['directory-sync']);
+    assert.deepEqual(strictOf({ ...full, diskProfile: 'ext4' }), []);
   });
 
   it('join one test of each block, whatever its focus', () => {
@@ -118,7 +127,7 @@ describe('the situations of a hunt', () => {
 
   it('do not count for being planned', () => {
     const outcome = { verdict: { kind: 'passed' }, history: [], claims: [] };
-    for (const seed of seeds(26))
+    for (const seed of seeds(28))
       assert.deepEqual(factsOf({ spec: drawTest(full, seed), outcome }, full).claims, []);
   });
 

@@ -75,6 +75,36 @@ describe('situations', () => {
     }
   });
 
+  describe('of a second recovery', () => {
+    async function subjectWithout(name, code) {
+      const read = (file) => readFileSync(`examples/systems/${file}`, 'utf8');
+      writeFileSync(join(folder, `${name}.mjs`), read('kv-server.js').replace(code, ''));
+      const yaml = read('kv.yaml').replaceAll('kv-server.js', `${name}.mjs`);
+      writeFileSync(join(folder, `${name}.yaml`), yaml.replace('name: kv', `name: ${name}`));
+      const system = await loadSystemFile(join(folder, `${name}.yaml`));
+      return { system, nemesis: ['power-loss'], rate: 10 };
+    }
+
+    for (const [situation, code, withoutBug] of [
+      ['torn-writes', /^await rename.*/m, 'shown'],
+      ['directory-sync', 'await directory.sync();', 'passed'],
+    ]) {
+      it(`${situation} finds a store that omits its step`, async () => {
+        const [broken, intact] = [
+          await subjectWithout(situation, code),
+          await subjectWithout('intact', ''),
+        ];
+        const result = (subject, round) =>
+          resultOf(subject, situation, drawTest(subject, seedOf(subject, situation, round)));
+        for (let round = 0; round < 5; round += 1) {
+          if ((await result(broken, round)).startsWith('failed'))
+            return assert.equal(await result(intact, round), withoutBug);
+        }
+        assert.fail('no test found it');
+      });
+    }
+  });
+
   describe('of starts and stops', () => {
     const single = { system: 'lifecycle', workload: 'register', nodes: 1, rate: 10 };
     before(() => loadSystemFile(join(folder, 'lifecycle.yaml')));

@@ -1,5 +1,6 @@
 /** The focus of a swarm test: features that reveal one class of bugs only together. */
 
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { FinalCheck } from '../../../system-kind/tolerance.ts';
 import type { Limits } from './declared.ts';
 import type { SequenceName } from './sequences.ts';
@@ -11,6 +12,8 @@ export interface Focus {
   /** With a script: the requests of a simulated test, or the bytes of all values. */
   readonly operations?: number;
   readonly bytes?: number;
+  /** Unless the user has chosen one. */
+  readonly diskProfile?: DiskProfile;
   /** Most sequences of the test are one of these. An empty list means few faults. */
   readonly sequences?: readonly SequenceName[];
   /** `replicated`: the smallest that survives the loss of a node, if there is one. */

@@ -1,8 +1,9 @@
 /** Sequences that each fill a short test, and lead straight into one situation. */
 
 import { pick } from '#packages/core/random/random';
+import { upTo } from './deal.ts';
 import { promote, relative } from './recovery-sequences.ts';
-import { between, crash, isolate, type Slot } from './sequence.ts';
+import { between, crash, endOf, isolate, type Slot } from './sequence.ts';
 import { allows } from './space.ts';
 
 const onAll = (at: number, ms: number, fault: Slot['fault']): Slot => ({
@@ -34,6 +35,25 @@ export const doubleRestart = relative((random, { t }) => [
   onAll(3 * t, 4 * t, noClients),
   onAll(between(random, 5.5 * t, 6.5 * t), 10, crash(random)),
 ]);
+
+/** Only about one in four leaves a part of a small record on the disk. */
+const tearsPerNode = 6;
+
+/**
+ * Each node loses power several times between a write and its sync. The cluster then acknowledges
+ * more, and all lose power: records behind a torn tail are lost only at this recovery.
+ */
+export const tornWrites = relative((_, { t, nodes }) => {
+  const fault = { kind: 'power-loss', unsynced: 'torn' };
+  const tears = upTo(tearsPerNode).flatMap((round) =>
+    nodes.map((node) => {
+      const on = { disk: 'write', node } as const;
+      return { at: Math.round(1.5 * round * t), on, for: 10, fault, target: node };
+    }),
+  );
+  const at = endOf(tears) + 6.5 * t;
+  return [...tears, onAll(at, 10, { ...fault, unsynced: 'lost' }), onAll(at, t, noClients)];
+});
 
 /** The final reads come from a node that has recovered the data as a follower. */
 export const restartAndFailover = relative((random, { t }) => [

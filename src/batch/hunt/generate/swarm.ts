@@ -137,6 +137,7 @@ export function generateAdapterTest(
       ...(focus.script && defaultsOf(subject)?.workloadOptions?.[workload.workload]),
     },
     oddValues: takesOddValues(subject) && plan.has('odd-values'),
+    ...(focus.diskProfile && { diskProfile: focus.diskProfile }),
     // Refuses kinds that the system cannot have.
     nemesis: kinds,
     schedule: [],

@@ -130,6 +130,18 @@ export const againWithoutWrites: Matcher = (fault, evidence) =>
     onAll,
   )(evidence);
 
+export const toreWrite: Matcher = (fault, evidence) =>
+  of('power-loss', { unsynced: 'torn' })(fault, evidence) &&
+  Number(fieldOf(fieldOf(fault.observation, 'counts'), 'bytes at risk')) > 0;
+
+export const againAfterWrites: Matcher = (fault, evidence) =>
+  some(
+    crash,
+    onAll,
+    ({ startNs }) =>
+      writesDuring({ ...fault, startNs: fault.endNs, endNs: startNs }, evidence).length > 0,
+  )(evidence);
+
 export const valueOver =
   (least: number): Sign =>
   ({ writes }) =>

@@ -186,6 +186,20 @@ const table = {
     turns: { shipped: 2 },
   },
   anything: { focus: {}, turns: { shipped: 2 } },
+  // A compaction would replace the torn file.
+  'torn-writes': {
+    title: 'writes between a torn write and the next restart',
+    needs: [need.simulation, need.swarm, need.ownIo, need.fault('power-loss')],
+    focus: scripted('torn-writes', { limits: 'default' }),
+    turns: { own: 2 },
+    sign: is.some(is.toreWrite, is.againAfterWrites),
+  },
+  // On ext4, the next sync of any file hides a missing sync of a directory. The writes must suffice
+  // for a snapshot or a new segment.
+  'directory-sync': {
+    needs: [need.simulation, need.swarm, need.ownAdapter, need.ownIo, need.fault('power-loss')],
+    focus: scripted('torn-writes', { diskProfile: 'posix', operations: 500, limits: 'lowest' }),
+  },
   shutdown: {
     title: 'a completed shutdown',
     needs: [need.swarm, need.ownIo, need.fault('kill')],
