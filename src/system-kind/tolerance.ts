@@ -12,8 +12,10 @@ export type Tolerance = z.infer<typeof toleranceSchema>;
 /**
  * What a test may do to its healed cluster at the end (docs/liveness.md), in this order:
  * restarts come last, because they clear whatever the faults have left stuck in memory.
+ * `survivors` begins with the heal itself.
  */
 export const finalChecks = [
+  'survivors',
   'idle',
   'replication',
   'pauses',

@@ -30,8 +30,9 @@ import { sweepKeys, type UnreadKeys, unswept } from '../interpreter/sweep-keys.t
 import { type ClientPool, onPool } from '../load/client-pool.ts';
 import { openLoopOf } from '../load/open-loop.ts';
 import type { SteppedLoad } from '../load/stepped-load.ts';
-import { probeRecovery } from '../recovery/recovery.ts';
+import { healFaults, probeRecovery } from '../recovery/recovery.ts';
 import type { Sentinel } from '../recovery/sentinel.ts';
+import type { Survival } from '../recovery/survivors.ts';
 import type { ProbeRecord } from '../rules/probes.ts';
 import { nodeOfClient } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
@@ -114,14 +115,17 @@ export async function perform(run: Performance): Promise<Performed> {
     let core: readonly string[] = [];
     const load = openLoopOf(run.workload.generator, run, nemesis, { sampler, usage, throttling });
     const unread: UnreadKeys[] = [];
+    let survival: Promise<Survival> | undefined;
     const backoff = new Backoff();
     const generator = wholeRun(run, nemesis, load, {
       backoff,
       onUnread: (keys) => void unread.push(keys),
-      beforeHealing() {
+      startHealing() {
         void stopSentinel?.();
         usage?.sample();
         throttling?.end();
+        survival = healFaults(run, nemesis);
+        return survival;
       },
       chooseCore() {
         core = stage.chooseCore?.() ?? [];
@@ -140,7 +144,7 @@ export async function perform(run: Performance): Promise<Performed> {
     markMembers();
     if (!control.signal.aborted) {
       markPhase(recorder, stage.timeline.nowNs(), 'end');
-      probes = await probeRecovery(run, core, traffic, { unread, beforeFaults });
+      probes = await probeRecovery(run, core, traffic, { unread, beforeFaults, survival });
       const value = stage.system.replicaEvidence && (await stage.system.replicaEvidence());
       if (value !== undefined) control.remark({ f: replicasRemark, value });
     }
@@ -220,7 +224,8 @@ function nodeOf({ spec, stage }: Performance, thread: number, avoided?: readonly
 
 interface PhaseHooks {
   readonly backoff: Backoff;
-  readonly beforeHealing: () => void;
+  /** The final phase waits for the result. */
+  readonly startHealing: () => Promise<unknown> | undefined;
   readonly chooseCore: () => void;
   readonly onUnread: (keys: UnreadKeys) => void;
 }
@@ -233,15 +238,17 @@ function wholeRun(
   run: Performance,
   nemesis: Nemesis,
   load: SteppedLoad | undefined,
-  { beforeHealing, chooseCore, ...finalHooks }: PhaseHooks,
+  { startHealing, chooseCore, ...finalHooks }: PhaseHooks,
 ): Generator {
   const { workload, recorder, stage } = run;
   const { timeline } = stage;
   const heal = (): Generator => {
     markPhase(recorder, timeline.nowNs(), 'heal');
-    beforeHealing();
-    nemesis.healNow();
-    return gate(nemesis.isHealed);
+    const healing = startHealing();
+    let isOver = healing === undefined;
+    // The final check reports its error.
+    void healing?.catch(() => undefined).then(() => (isOver = true));
+    return gate(() => isOver && nemesis.isHealed());
   };
   const rest = (): Generator => pause(timeline.nowNs() + (workload.restMs ?? 0) * 1e6);
   const choose = stage.chooseCore ? [lazily(() => once(timeline, chooseCore))] : [];

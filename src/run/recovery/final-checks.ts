@@ -12,6 +12,7 @@ import { type OutageCheck, probeOutages } from './outages.ts';
 import { probeIdleLeader } from './progress.ts';
 import type { Recovery } from './recovery.ts';
 import { probeReplication } from './replication.ts';
+import { recordSurvival } from './survivors.ts';
 
 /** Resolves with whether to go on, or with why it had nothing to check. */
 type Check = (recovery: Recovery) => Promise<boolean | Miss>;
@@ -43,6 +44,7 @@ const outages = (name: OutageCheck): Check =>
   withRequests((recovery) => probeOutages(recovery, name));
 
 const checks: Readonly<Record<FinalCheck, Check>> = {
+  survivors: recordSurvival,
   idle,
   replication: withRequests(probeReplication),
   pauses: outages('pauses'),

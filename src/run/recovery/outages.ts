@@ -57,7 +57,7 @@ export const isQuorumUncertain = (recovery: Recovery): boolean =>
   );
 
 /** As many of the candidates as may be down together, in their order. */
-function tolerated(
+export function tolerated(
   { run, running, evidence }: Recovery,
   candidates: readonly string[],
   primary: string | undefined,

@@ -8,6 +8,7 @@ import type { LoggedProgress } from '../../system-kind/events/logged-progress.ts
 import { systems } from '../../systems/index.ts';
 import { annotationsOf, firstStall } from '../analyze/rule-findings.ts';
 import type { TrafficMeter } from '../execute/link-traffic.ts';
+import type { Nemesis } from '../execute/nemesis.ts';
 import type { Performance } from '../execute/perform.ts';
 import type { UnreadKeys } from '../interpreter/sweep-keys.ts';
 import { appliesTo, evidenceIn } from '../rules/all.ts';
@@ -36,6 +37,7 @@ import {
   probeService,
 } from './progress.ts';
 import { probeReadBack } from './read-back.ts';
+import { probeSurvivors, type Survival } from './survivors.ts';
 import { probeVoters } from './voters.ts';
 import {
   probeFailedOperations,
@@ -53,6 +55,8 @@ export interface Recovery extends ProgressProber {
   readonly evidence: Evidence;
   readonly own: WorkloadRequests;
   readonly beforeFaults?: LoggedProgress | undefined;
+  /** Of the final check `survivors`, which has ended before the final reads. */
+  readonly survival?: Promise<Survival> | undefined;
   /** Dumps the nodes' threads, once, if the probes so far show a stall. */
   readonly dumpIfStalled: () => Promise<void> | undefined;
 }
@@ -106,6 +110,13 @@ function startRecovery(run: Performance, nodes: readonly string[]): Recovery {
     isStrict: stage.isStrict === true,
     wakesOnResponse: spec.sim?.shortFinalPhase === true,
   };
+}
+
+/** Heals the faults. With the final check `survivors`, the final reads must wait for the result. */
+export function healFaults(run: Performance, nemesis: Nemesis): Promise<Survival> | undefined {
+  if (!run.spec.finalChecks?.includes('survivors')) return void nemesis.healNow();
+  const early = startRecovery({ ...run, onProbe: () => undefined }, run.stage.system.world.nodes);
+  return probeSurvivors(early, nemesis).finally(() => nemesis.healNow());
 }
 
 const noteFailedJoins: Step = async ({ run, record }) => {
@@ -163,9 +174,10 @@ function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): readonly St
     afterFaults(probeMembers),
     traits.declared.reportsCommits === true && afterFaults(converge),
     isStrict && probeIdleLeader,
-    runFinalChecks,
-    spec.finalChecks !== undefined && afterFaults(probeMembers),
+    // The faults of a final check may repair a voter that is stuck.
     ...voters,
+    runFinalChecks,
+    ...(spec.finalChecks === undefined ? [] : [afterFaults(probeMembers), ...voters]),
     inspectNodes,
   ].filter((step) => step !== false);
 }
@@ -175,10 +187,13 @@ export async function probeRecovery(
   run: Performance,
   nodes: readonly string[],
   traffic: TrafficMeter,
-  { unread, beforeFaults }: Pick<Recovery, 'beforeFaults'> & { unread: readonly UnreadKeys[] },
+  {
+    unread,
+    ...earlier
+  }: Pick<Recovery, 'beforeFaults' | 'survival'> & { unread: readonly UnreadKeys[] },
 ): Promise<readonly ProbeRecord[]> {
   const { spec, stage, control } = run;
-  const recovery = { ...startRecovery(run, nodes), beforeFaults };
+  const recovery = { ...startRecovery(run, nodes), ...earlier };
   const { evidence } = recovery;
   const members = stage.system.world.nodes;
   const isExcused = evidence.traits.excuses(members.filter((node) => !nodes.includes(node)));

@@ -33,7 +33,7 @@ export const majorityServes: Rule = {
   requires: 'While nodes are down that the system `tolerates`, the others serve reads and writes.',
   assumes: 'Failover needs no operator.',
   otherwise: 'liveness failure',
-  finalChecks: [...outageChecks, 'replication'],
+  finalChecks: [...outageChecks, 'replication', 'survivors'],
   check(evidence) {
     const outage = lastOutage(evidence);
     if (outage === undefined) return [];

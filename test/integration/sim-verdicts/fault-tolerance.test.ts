@@ -96,6 +96,20 @@ describe('fault tolerance', () => {
     });
   }
 
+  it('finds a deadlock that the whole cluster ends, by keeping a node down at the heal', async () => {
+    const system = await systemWith();
+    const fault = { kind: 'partition', style: 'refuse' };
+    const schedule = ['n1', 'n2'].map((target) => ({ at: 500, for: 5000, fault, target }));
+    const verdictWith = (defect, check) =>
+      verdictOf(system, defect, { time: 2, schedule, finalChecks: [check] });
+    assert.equal(await verdictWith('rejoins-with-all', 'failover'), 'passed');
+    assert.match(
+      await verdictWith('rejoins-with-all', 'survivors'),
+      /^majority-serves: write at .*no quorum.* while only n\d was down/,
+    );
+    assert.equal(await verdictWith('none', 'survivors'), 'passed');
+  });
+
   it('finds a node that waits for a silent peer, which a refused connection hides', async () => {
     const system = await systemWith();
     assert.equal(await verdictOf(system, 'waits-for-all', failover), 'passed');

@@ -1,9 +1,12 @@
 /** Chooses the final checks of a generated test (docs/liveness.md#fault-tolerance). */
 
 import { membership, transfer } from '#nemesis/index';
+import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream } from '#packages/core/random/random';
 import { expendable } from '#packages/core/roles';
 import { outageFaultOf } from '../../../run/recovery/outages.ts';
+import { usesOneKey } from '../../../run/recovery/sentinel.ts';
+import { mayLoseVoters } from '../../../run/recovery/survivors.ts';
 import { toleranceOf } from '../../../run/rules/traits.ts';
 import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
 import { isExcluded } from '../../../run/spec/possible-faults.ts';
@@ -15,6 +18,19 @@ import type { Strategy } from './strategy.ts';
 
 /** Slower links may cause elections in a correct cluster. */
 const idleLatencyMsMax = 2;
+
+/** Otherwise the cluster has recovered by the end of the workload. */
+const endsInFaults = ({ schedule, time }: TestSpec): boolean =>
+  schedule.some((entry) => entry.sequence !== undefined && reachesEnd(entry, time));
+
+const reachesEnd = (entry: ScheduleEntry, time: number): boolean =>
+  entry.at + entry.for >= Math.floor(1000 * time);
+
+/** The heal waits for the last requests. Without faults, the cluster would recover meanwhile. */
+const untilHeal = ({ schedule, time, opTimeoutMs }: TestSpec): ScheduleEntry[] =>
+  schedule.map((entry) =>
+    reachesEnd(entry, time) ? { ...entry, for: entry.for + 3 * opTimeoutMs } : entry,
+  );
 
 function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): boolean {
   const roles = rolesOf(spec);
@@ -30,6 +46,12 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
       ? Math.min(value, spec.nodes - 1)
       : expendable(nodesOf(spec), roles).length;
   if (value === 'none' || spare === 0) return false;
+  if (check === 'survivors') {
+    const hasProbeKey = spec.sentinel === true && !usesOneKey(spec);
+    return (
+      hasProbeKey && !mayLoseVoters(spec) && endsInFaults(spec) && applies('failover', spec, kinds)
+    );
+  }
   if (check === 'replication') return applies('pauses', spec, kinds);
   if (check !== 'idle') return kinds.includes(outageFaultOf(spec, check) ?? '');
   const isFast =
@@ -54,10 +76,11 @@ export const withFinalChecks =
     const isDue = (check: FinalCheck): boolean => {
       const oneIn = spec.focus === undefined ? undefined : plan.focus.finalChecks?.[check];
       if (oneIn !== undefined && random.below(oneIn) === 0) return true;
-      if (check === 'replication' || !plan.has(check)) return false;
+      if (check === 'replication' || check === 'survivors' || !plan.has(check)) return false;
       return check === 'failover' || !hasRandomFaults(spec);
     };
     const { kinds } = agendaOf(subject, spec.world);
     const chosen = finalChecks.filter((one) => isDue(one) && applies(one, spec, kinds));
-    return chosen.length > 0 ? { ...spec, finalChecks: chosen } : spec;
+    const schedule = chosen.includes('survivors') ? untilHeal(spec) : spec.schedule;
+    return chosen.length > 0 ? { ...spec, schedule, finalChecks: chosen } : spec;
   };

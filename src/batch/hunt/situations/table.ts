@@ -108,7 +108,7 @@ const table = {
       size: 'any-replicated',
       pace: 'low',
       workload: 'sensitive',
-      finalChecks: { replication: 1 },
+      finalChecks: { replication: 1, survivors: 2 },
     },
     turns: { own: 18, shipped: 3, real: 3 },
     sign: is.some(is.of('partition'), is.onLeader, is.duringWrite()),
