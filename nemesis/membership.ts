@@ -41,6 +41,8 @@ const schema = z.strictObject({
   transfer: z.boolean().optional(),
   /** Does not wait for earlier membership changes and transfers. Only with an adapter. */
   overlap: z.boolean().optional(),
+  /** `remove` and `demote` do not repeat a request that failed. Only with an adapter. */
+  once: z.boolean().optional(),
   /** `remove` and `demote` are skipped if they would leave fewer members. */
   minMembers: z.int().min(1).optional(),
 });

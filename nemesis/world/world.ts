@@ -290,7 +290,7 @@ export type Said =
 export type Change = (members: readonly Node[]) => readonly Node[] | undefined;
 
 export interface RequestOptions {
-  /** For a transfer: a request that failed is not repeated. */
+  /** For a transfer, removal or demotion: a request that failed is not repeated. */
   readonly once?: boolean | undefined;
   /** Does not wait for earlier requests. Only for systems with an adapter. */
   readonly overlap?: boolean | undefined;

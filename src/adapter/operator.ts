@@ -70,6 +70,12 @@ type Cluster = Omit<ClusterAccess, 'planOf'>;
 const sameNodes = (a: readonly Node[], b: readonly Node[]): boolean =>
   a.length === b.length && a.every((node) => b.includes(node));
 
+/** With `once`, further calls return the first result. */
+function repeatable<T>(options: RequestOptions | undefined, send: () => Promise<T>) {
+  let sent: Promise<T> | undefined;
+  return options?.once ? () => (sent ??= send()) : send;
+}
+
 class UserOperator implements Operator {
   readonly maintenance: Operator['maintenance'];
   readonly #system: System;
@@ -122,11 +128,11 @@ class UserOperator implements Operator {
   }
 
   changeMembers(change: Change, options?: RequestOptions): Promise<Said> {
-    return this.#queued(options, () => this.#apply(change, (node) => this.#remove(node)));
+    return this.#queued(options, () => this.#apply(change, (node) => this.#remove(node, options)));
   }
 
   demote(change: Change, options?: RequestOptions): Promise<Said> {
-    return this.#queued(options, () => this.#apply(change, (node) => this.#demote(node)));
+    return this.#queued(options, () => this.#apply(change, (node) => this.#demote(node, options)));
   }
 
   restorable(): readonly Node[] {
@@ -159,12 +165,9 @@ class UserOperator implements Operator {
         };
       }
       let current = from;
-      let sent: Promise<unknown> | undefined;
-      const request = async () => {
-        if (sent === undefined || !options?.once)
-          sent = system.transfer?.(this.#nodes.at(target), this.#nodes.at(current));
-        return sent;
-      };
+      const request = repeatable(options, async () =>
+        system.transfer?.(this.#nodes.at(target), this.#nodes.at(current)),
+      );
       const patienceMs = this.#timing.patienceMs * (options?.overlap ? overlapPatience : 1);
       let successor: Node | undefined;
       const mismatch = async (): Promise<string | undefined> => {
@@ -308,18 +311,19 @@ class UserOperator implements Operator {
     await this.#system[operation]?.(this.#nodes.at(node), this.#nodes.at(leader));
   }
 
-  #demote(node: Node): Promise<Said> {
+  #demote(node: Node, options?: RequestOptions): Promise<Said> {
     if (this.#system.demote === undefined) throw new Unavailable('its adapter has no `demote`');
     this.#returns.set(node, 'promote');
-    return this.#change(node, false, () => this.#request('demote', node));
+    const request = repeatable(options, () => this.#request('demote', node));
+    return this.#change(node, false, request);
   }
 
-  async #remove(node: Node): Promise<Said> {
+  async #remove(node: Node, options?: RequestOptions): Promise<Said> {
     const system = this.#system;
     if (system.remove === undefined) throw new Unavailable('its adapter has no `remove`');
     if (system.rejoin !== undefined) this.#returns.set(node, 'rejoin');
     let attempts = 0;
-    const outcome = await this.#change(node, false, async () => {
+    const request = repeatable(options, async () => {
       // A leaving node's status is ignored. If no other node leads, it may, so it gets every
       // second retry.
       const leader = (await this.#leader()) ?? (attempts % 2 === 1 ? node : undefined);
@@ -328,6 +332,7 @@ class UserOperator implements Operator {
       const [at, others] = [this.#nodes.at(node), this.#others(node, leader)];
       await system.remove?.(at, others, leader === node ? at : others[0]);
     });
+    const outcome = await this.#change(node, false, request);
     if (this.#cluster.members.nodes.includes(node)) this.#nodes.setLeaving(node, false);
     return outcome;
   }

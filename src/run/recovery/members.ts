@@ -2,7 +2,8 @@
 
 import { membership } from '#nemesis/membership';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
-import { recordsOf } from '../rules/probes.ts';
+import { isMajority } from '#packages/core/quorum';
+import { type RecordOf, recordsOf } from '../rules/probes.ts';
 import { distinctViews } from '../rules/replication.ts';
 import { wait } from './node-probes.ts';
 import type { Recovery } from './recovery.ts';
@@ -22,15 +23,25 @@ const confirmations = ({ evidence: { history, probes } }: Recovery): readonly bo
 export const hasUnfinishedChange = (recovery: Recovery): boolean =>
   confirmations(recovery).at(-1) === false;
 
+/** Whether a majority of the members names exactly them. */
+function isReported(views: RecordOf<'members'>['views'], members: readonly string[]): boolean {
+  const expected = members.toSorted().join();
+  const right = Object.values(views).filter((view) => view.toSorted().join() === expected);
+  return isMajority(right.length, members.length);
+}
+
 /** Waits until the members agree on the voters. Resolves with whether to go on. */
 export async function probeMembers(recovery: Recovery): Promise<boolean> {
   const { run, core, patience } = recovery;
-  const { operator } = run.stage.system.world;
+  const { world } = run.stage.system;
+  const { operator } = world;
   if (operator?.memberViews === undefined) return true;
   if (hasUnfinishedChange(recovery)) await core.learnMembers();
-  // Only a confirmed change shows that the adapter's `members` works.
-  if (!confirmations(recovery).includes(true)) return true;
-  if (core.nodes.length < 2) return true;
+  const confirmed = confirmations(recovery);
+  if (confirmed.length === 0 || core.nodes.length < 2) return true;
+  // The adapter's `members` must be known to work, which a confirmed change shows too.
+  if (!confirmed.includes(true) && !isReported(await operator.memberViews(), world.nodes))
+    return true;
   const fromNs = core.clock.nowNs();
   const limitMs = patience.recoveryTimeoutMs;
   while (!core.signal.aborted) {

@@ -178,6 +178,18 @@ describe('fault tolerance', () => {
     );
   });
 
+  it('finds a member that keeps an abandoned change, which a retry makes true', async () => {
+    const system = await withRemoval();
+    const cut = { at: 400, for: 1000, target: 'n1', fault: { kind: 'partition', style: 'refuse' } };
+    const verdictWith = (defect, once) => {
+      const schedule = [cut, { ...removal, fault: { ...removal.fault, once } }];
+      return verdictOf(system, defect, { time: 2, rate: 10, schedule });
+    };
+    assert.equal(await verdictWith('keeps-proposal', false), 'passed');
+    assert.match(await verdictWith('keeps-proposal', true), /^nodes-end-alike: .*{n1, n2} at n1; /);
+    assert.equal(await verdictWith('none', true), 'passed');
+  });
+
   it('is inconclusive if too few members report their voters for a comparison', async () => {
     const restart = { at: 1500, for: 1, target: 'n2', fault: { kind: 'kill' } };
     const spec = specOf(await withRemoval(), 'hides-members', {

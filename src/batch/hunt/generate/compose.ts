@@ -7,7 +7,7 @@ import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { entriesOf, validateSchedule } from '#nemesis/schedule/validate';
 import type { Random } from '#packages/core/random/random';
 import { withoutRoles } from '../../../run/spec/build-spec.ts';
-import { crashKinds, type Placement, type Slot } from './sequence.ts';
+import { crashKinds, isDeparture, type Placement, type Slot } from './sequence.ts';
 import { type SequenceName, sequences } from './sequences.ts';
 import { allowedOf, allows, type FaultSpace } from './space.ts';
 
@@ -36,9 +36,7 @@ export function compose(slots: readonly Slot[], space: FaultSpace, endMs: number
  * leave the other without a quorum for good, as etcd-io/raft documents.
  */
 const keepingTwoVoters = (slot: Slot): Slot =>
-  slot.fault.kind === 'membership' && ['remove', 'demote'].includes(String(slot.fault['change']))
-    ? { ...slot, fault: { ...slot.fault, minMembers: 2 } }
-    : slot;
+  isDeparture(slot.fault) ? { ...slot, fault: { ...slot.fault, minMembers: 2 } } : slot;
 
 /** In this order, removing the later entries preserves the indices of the earlier ones. */
 export const inTimeOrder = (schedule: readonly ScheduleEntry[]): ScheduleEntry[] =>

@@ -16,6 +16,7 @@ import { seesElections } from './election-sequences.ts';
 import { interference } from './interference.ts';
 import { type Chain, chain } from './layouts.ts';
 import { hasLightClients, traitsOf } from './magnitudes.ts';
+import { withAbandonedChange } from './operation-sequences.ts';
 import { between, crashKinds } from './sequence.ts';
 import { chooseSequence, fits, type SequenceName } from './sequences.ts';
 import {
@@ -61,6 +62,9 @@ const activeKeys = [1, 2, 4, 12];
 
 /** Delayed threads reveal races, but blur the timing of triggered faults. */
 const threadDelaysOneIn = 3;
+
+/** Of the operation tests. */
+const abandonedOneIn = 4;
 
 const minRequestTimeoutMs = 300;
 const maxRate = 50;
@@ -138,7 +142,9 @@ function scheduleOf(
   const endMs = fixedMs ?? placed.endMs;
   const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
   const slow: ScheduleEntry = { at: 0, for: endMs, fault, target: 'all' };
-  const schedule = inTimeOrder(compose([slow, ...placed.slots, ...overlapping], space, endMs));
+  const abandons = hasOperations && random.below(abandonedOneIn) === 0;
+  const slots = abandons ? withAbandonedChange(random, placed.slots, space) : placed.slots;
+  const schedule = inTimeOrder(compose([slow, ...slots, ...overlapping], space, endMs));
   return { schedule, time: endMs / 1000 };
 }
 

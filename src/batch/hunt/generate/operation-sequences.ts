@@ -13,6 +13,7 @@ import {
   crash,
   endOf,
   type Generate,
+  isDeparture,
   isolate,
   logUniform,
   type Slot,
@@ -61,6 +62,29 @@ const anyCut = (random: Random): FaultSpec => ({
 
 const anyOutage = (random: Random, space: FaultSpace): FaultSpec =>
   pick(random, allowedOf([anyCut(random), anyCut(random), crash(random)], space));
+
+const isChange = ({ fault }: Slot): boolean => fault.kind === 'membership';
+
+/**
+ * Interrupts one removal or demotion by isolating the leader, and requests neither it nor another
+ * change again. Either would replace the voters that a node has kept from a truncated entry.
+ */
+export function withAbandonedChange(
+  random: Random,
+  slots: readonly Slot[],
+  { t }: FaultSpace,
+): readonly Slot[] {
+  const leaving = slots.filter((slot) => isDeparture(slot.fault));
+  if (leaving.length === 0) return slots;
+  // Earlier changes may still be retried, so an early one is better.
+  const last = pick(random, leaving.toSorted((a, b) => a.at - b.at).slice(0, 2));
+  const fault = { ...last.fault, overlap: true, once: true };
+  return [
+    ...slots.filter((slot) => !isChange(slot) || slot.at < last.at),
+    { ...last, for: between(random, 3 * t, 5 * t), fault: isolate, target: 'leader' },
+    { ...last, at: last.at + between(random, 1, t / 10), fault },
+  ];
+}
 
 /** An operation starts while the node that it concerns, or another, is cut off or down. */
 export const operationInOutage: Generate = (random, placement) => {

@@ -65,6 +65,9 @@ export const holding = (cuts: readonly (readonly string[])[]): FaultSpec => ({
 export const isDiskError = ({ fault }: ScheduleEntry): boolean =>
   fault.kind === 'disk' && fault['mode'] !== 'slow';
 
+export const isDeparture = (fault: FaultSpec): boolean =>
+  fault.kind === 'membership' && ['remove', 'demote'].includes(String(fault['change']));
+
 /** The anchor, this much later. */
 export const afterwards = (anchor: Anchor, ms: number): Anchor =>
   anchor.on === undefined
