@@ -3,7 +3,9 @@ import { huntSummary } from '#reports/hunt/console';
 import { noCounts } from '#src/batch/formats/hunt-result';
 import { isStartCostly } from '#src/batch/hunt/costly-start';
 import { omittedKinds } from '#src/batch/hunt/generate/declared';
+import { electionSpace } from '#src/batch/hunt/generate/election-test';
 import { isElectionLayout } from '#src/batch/hunt/generate/focus';
+import { withHeldMessages } from '#src/batch/hunt/generate/held-messages';
 import { agendaOf, planOf } from '#src/batch/hunt/generate/plan';
 import { openingSeeds, seedsInOrder } from '#src/batch/hunt/seed-order';
 import { owedClaims } from '#src/batch/hunt/situations/claims';
@@ -83,6 +85,24 @@ describe('the situations of a hunt', () => {
         .flatMap(({ diskProfile, focus }) => (diskProfile === 'posix' ? focus : []));
     assert.deepEqual(strictOf(full), ['directory-sync']);
     assert.deepEqual(strictOf({ ...full, diskProfile: 'ext4' }), []);
+  });
+
+  it('hold messages across a restart and a timeout, and release them in the workload', () => {
+    const kill = { at: 5000, for: 10, fault: { kind: 'kill' }, target: 'n2' };
+    const test = { ...drawTest(full, 1), time: 20, schedule: [kill] };
+    const heldWith = (kinds, seed) =>
+      withHeldMessages({ ...test, seed }, electionSpace(test, full, kinds)).schedule;
+    for (const seed of seeds(10)) {
+      const [hold, ...others] = heldWith(['kill', 'partition'], seed);
+      assert.deepEqual([hold.target, hold.fault.style, others], ['n2', 'hold', [kill]]);
+      const endMs = hold.at + hold.for;
+      assert.ok(hold.at < kill.at && endMs >= kill.at + test.opTimeoutMs && endMs < 20_000);
+    }
+    assert.deepEqual(heldWith(['kill'], 1), [kill]);
+    const swarm = seeds(200).filter((seed) => !isElectionLayout(planOf(full, 'sim', seed).name));
+    assert.ok(
+      swarm.some((seed) => drawTest(full, seed).schedule.some((one) => one.fault.connections)),
+    );
   });
 
   it('join one test of each block, whatever its focus', () => {

@@ -9,8 +9,9 @@ import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { buildTest, evenSize, fittingNodes, takesOddValues } from './build.ts';
 import { withDamagedFiles } from './damage.ts';
 import { variedOptions } from './declared.ts';
-import { withElections } from './election-test.ts';
+import { electionSpace, withElections } from './election-test.ts';
 import { type Focus, isElectionLayout } from './focus.ts';
+import { withHeldMessages } from './held-messages.ts';
 import { withMagnitudes } from './magnitudes.ts';
 import { agendaOf, planOf } from './plan.ts';
 import type { Profile } from './profile.ts';
@@ -154,12 +155,16 @@ export function generateAdapterTest(
     ...(!start && plan.has('start-crash') && { startCrash: logUniform(random('start'), 2, 8) }),
   };
   const seconds = profile.fixedSeconds(subject, draft);
-  if (isElectionLayout(name)) return withElections(draft, subject, kinds, seconds, name);
+  const held = (test: TestSpec): TestSpec =>
+    plan.has('held-messages')
+      ? withHeldMessages(test, electionSpace(test, subject, kinds, seconds))
+      : test;
+  if (isElectionLayout(name)) return held(withElections(draft, subject, kinds, seconds, name));
   const faults = { ...adapterFaultSpace(subject, draft, kinds), seconds };
   const { script } = focus;
   if (script) return withScript(draft, subject, faults, { ...focus, script }, random('script'));
   const { schedule, ...size } = profile.plan(draft, subject, faults, focus, random('schedule'));
   const spec = withMagnitudes({ ...draft, ...size }, subject);
   // With `nemesis`, the workload would continue until every kind has taken effect.
-  return { ...spec, nemesis: [], schedule: withDamagedFiles(schedule, space, spec, plan) };
+  return held({ ...spec, nemesis: [], schedule: withDamagedFiles(schedule, space, spec, plan) });
 }

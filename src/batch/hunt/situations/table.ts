@@ -351,6 +351,7 @@ const table = {
   'odd-values': { joins: [4, 'swarm'] },
   'late-damage': { joins: [4, 'swarm'] },
   'split-messages': { joins: [8, 'all'] },
+  'held-messages': { joins: [4, 'long'] },
   'hasty-shutdowns': { joins: [4, 'all'] },
   // The final checks.
   failover: { joins: [4, 'all'] },
