@@ -12,7 +12,7 @@ inputs:
     description: The time budget of the replay.
     default: '60'
   hunt-seconds:
-    description: The time budget of the hunt, without shrinking; 0 skips it.
+    description: The time budget of the hunt, including shrinking; 0 skips it.
     default: '600'
   world:
     description: Where to hunt, sim or real.

@@ -105,6 +105,7 @@ function requestOf(system: string, world: 'sim' | 'real', flags: Flags) {
     opTimeoutMs: flags.opTimeout,
     sim: flags.simOptions,
     timeBudgetSeconds: flags.timeBudget ?? (runs === undefined ? budget : undefined),
+    shrinksWithinBudget: flags.timeBudget !== undefined,
     failuresMax: flags.failures,
     shrinkBudgetMs: shrinkBudget && shrinkBudget * 1000,
   };
@@ -192,7 +193,7 @@ export function huntCommand(): Command {
     .option('--runs <n>', 'number of seeds to run', number)
     .option(
       '--time-budget <seconds>',
-      `start no new seed after this time (default: ${defaultBudgetSeconds.usual} without --runs; ${defaultBudgetSeconds.realServers} for real external systems)`,
+      `time for the search and for shrinking (default without --runs: a search of ${defaultBudgetSeconds.usual}; ${defaultBudgetSeconds.realServers} for real external systems)`,
       seconds,
     )
     .option(

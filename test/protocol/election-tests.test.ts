@@ -103,7 +103,7 @@ describe('election tests', () => {
     assert.ok(tests.length > all.length / 5 && tests.length < all.length / 2);
     for (const { schedule, time, finalChecks } of tests) {
       assert.ok(time <= 8 && schedule.slice(1).every(isRandom));
-      assert.match(finalChecks.join(), /^replication(,failover)?$/);
+      assert.match(finalChecks.join(), /^(survivors,)?replication(,failover)?$/);
     }
     const restarts = tests.map(
       ({ schedule }) => schedule.filter(({ fault }) => fault.kind === 'kill').length,

@@ -89,9 +89,9 @@ export function parallelClusters(subject: HuntSubject, toxiproxy?: string): numb
 
 function saveRun(
   { spec, outcome }: Attempt<RealOutcome>,
-  { signature, onRun }: SaveRequest,
+  { signature, onRun, leftMs }: SaveRequest,
   runTest: RunTest<RealOutcome>,
-  { out, signal, runsPerCandidate, shrinkBudgetMs: budgetMs }: Options,
+  { out, signal, runsPerCandidate, shrinkBudgetMs }: Options,
 ) {
   if (!spec || !outcome) throw new TypeError('only a new failure can be saved');
   const failed = { spec, outcome: showing(signature, outcome) ?? outcome };
@@ -110,6 +110,7 @@ function saveRun(
     original,
     ...(brief && { brief }),
     async shrink() {
+      const budgetMs = Math.min(shrinkBudgetMs, leftMs?.() ?? Infinity);
       const repro = await shrinkFailure(failed, candidates, { budgetMs, signal, onRun });
       // Unless a run has shown otherwise, the recorded operations are the better repro.
       return repro.origin.tried === 0 ? original : repro;

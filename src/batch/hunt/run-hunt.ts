@@ -52,6 +52,8 @@ export interface HuntLimits {
   readonly runs?: number | undefined;
   /** No new seed starts after this time. Default: no limit. */
   readonly timeBudgetSeconds?: number | undefined;
+  /** Whether shrinking must also fit into the time budget. Default: false. */
+  readonly shrinksWithinBudget?: boolean | undefined;
   /**
    * This hunt runs every `of`th seed, starting with the `index`th (from 1). Default: every seed.
    */
@@ -234,7 +236,8 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
   }
 
   next(): readonly number[] | undefined {
-    if (this.#triage.isFull || this.errors.isHopeless) return undefined;
+    if (this.#triage.isFull || this.#triage.needsRestOfTime || this.errors.isHopeless)
+      return undefined;
     const seeds: number[] = [];
     for (let left = this.#where.seedsPerJob(this.#started); left > 0; left -= 1) {
       const { value } = this.#seeds.next();
@@ -253,8 +256,10 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     let counts = noCounts;
     const { recurrences, faultlessRules } = this.#triage;
     this.#where.avoid?.(recurrences.avoidedAfter(this.#counts.runs), faultlessRules);
+    const watch = new Stopwatch();
     const tried = await this.#where.attempt(seeds);
-    for (const one of tried) counts = sumOf(counts, await this.#count(one));
+    const runMs = (1000 * watch.seconds) / seeds.length;
+    for (const one of tried) counts = sumOf(counts, await this.#count(one, runMs));
     const crashPoints = this.#changedCrashPoints();
     this.#reportProgress();
     // A resumed simulation finds the failure again, and finishes shrinking it. A real one might not
@@ -302,14 +307,14 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     );
   }
 
-  async #count(tried: Attempt): Promise<HuntCounts> {
+  async #count(tried: Attempt, runMs: number): Promise<HuntCounts> {
     this.errors.add(tried);
     const before = this.#counts;
     const isListed = before.runs < 2 * seedsListedMax || tried.verdict.kind !== 'passed';
     const counts = { ...countsOf(tried, this.#where.space), ...(!isListed && { seeds: [] }) };
     this.#counts = sumOf(before, counts);
     const isFirstOfItsKind = this.#counts.signatures?.length !== before.signatures?.length;
-    const found = await this.#triage.take(tried, newSignatures(before));
+    const found = await this.#triage.take(tried, newSignatures(before), runMs);
     if (found === undefined) {
       // The first run of every signature is kept, also of a known one.
       if (!isFirstOfItsKind) this.#where.discard?.(tried);

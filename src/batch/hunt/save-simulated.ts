@@ -19,6 +19,7 @@ import type { Run } from './runner.ts';
 import { pooledCandidates } from './shrink/pooled.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
 import { shownMsOf, withOrigin } from './shrink/shrink-simulated.ts';
+import { shrinkStall } from './shrink/shrink-stall.ts';
 import { withoutFaults } from './without-faults.ts';
 
 type Limits = HuntLimits & { readonly knownFailures: readonly KnownFailure[] };
@@ -34,6 +35,7 @@ class SimulatedFailure implements FailureSource {
   readonly #found: Run<SimulatedOutcome> | undefined;
   #faultless: Run<SimulatedOutcome> | undefined;
   #repro: Repro;
+  #isVerified = false;
   #explained: { readonly command: string; readonly page: FailurePage | undefined } | undefined;
 
   constructor(
@@ -53,6 +55,11 @@ class SimulatedFailure implements FailureSource {
     this.#options = options;
   }
 
+  get #budgetMs(): number {
+    const { shrinkBudgetMs, leftMs } = this.#options;
+    return Math.min(shrinkBudgetMs, leftMs?.() ?? Infinity);
+  }
+
   /** Undefined unless it fails in the same way. */
   runWithoutFaults(): Promise<Run<SimulatedOutcome> | undefined> {
     const { knownFailures } = this.#options;
@@ -68,7 +75,7 @@ class SimulatedFailure implements FailureSource {
   async withoutFaults() {
     const { origin } = this.original;
     // Where runs are cheap, shrinking tells as soon.
-    if (!this.#found && this.#options.shrinkBudgetMs > 0) return undefined;
+    if (!this.#found && this.#budgetMs > 0) return undefined;
     this.#faultless = await this.runWithoutFaults();
     if (this.#faultless === undefined) return undefined;
     this.#repro = this.#completed(reproOf(this.#faultless, { ...origin, tried: 1 }));
@@ -78,7 +85,8 @@ class SimulatedFailure implements FailureSource {
 
   /** Without shrinking, the run for the report verifies the failure. */
   async verify(command: string): Promise<void> {
-    if (this.#options.shrinkBudgetMs > 0) return;
+    if (this.#budgetMs > 0) return;
+    this.#isVerified = true;
     const { page, traceHash } = (await this.#page(this.#repro, command)) ?? {};
     // The report of a built-in algorithm continues past the violation, and so has another hash.
     const isSame = this.#found === undefined || traceHash === this.#repro.traceHash;
@@ -88,15 +96,16 @@ class SimulatedFailure implements FailureSource {
 
   /** Recording the smallest test verifies the failure. */
   async shrink(onSmaller: (repro: Repro) => void): Promise<Repro | undefined> {
-    const { shrinkBudgetMs: budgetMs, knownFailures, onRun } = this.#options;
+    const { knownFailures, onRun } = this.#options;
     const { failure, origin } = this.original;
-    if (budgetMs === 0) return this.#repro;
+    if (this.#isVerified) return this.#repro;
     // A run of a built-in algorithm takes hardly longer than passing it to another thread.
     if (this.#found === undefined) return this.#shrinkInWorker();
     const failed = this.#faultless ?? this.#found;
     const candidates = pooledCandidates(failed, failure.by, this.#workers, knownFailures);
-    return shrinkFailure(failed, candidates, {
-      budgetMs,
+    const shrink = failure.by === 'liveness' ? shrinkStall : shrinkFailure;
+    return shrink(failed, candidates, {
+      budgetMs: this.#budgetMs,
       patience,
       onRun,
       onSmaller: (smaller) => onSmaller(this.#completed(reproOf(smaller, origin))),
@@ -116,10 +125,10 @@ class SimulatedFailure implements FailureSource {
   }
 
   #shrinkInWorker(): Promise<Repro | undefined> {
-    const { shrinkBudgetMs, signature, knownFailures } = this.#options;
+    const { signature, knownFailures } = this.#options;
     const { spec, origin, traceHash } = this.#repro;
     return this.#workers
-      .call('shrinkTest', spec, origin.seed, shrinkBudgetMs, {
+      .call('shrinkTest', spec, origin.seed, this.#budgetMs, {
         signature,
         knownFailures,
         traceHash,

@@ -38,7 +38,9 @@ export interface TriageOptions {
   readonly failuresMax: number;
   readonly shrinkBudgetMs: number;
   readonly workers: number;
-  /** Of the search. */
+  readonly timeBudgetSeconds?: number | undefined;
+  readonly shrinksWithinBudget?: boolean | undefined;
+  /** Of the time budget. */
   leftSeconds(): number;
   readonly onFailure?: ((failure: HuntFailure) => void) | undefined;
   /** Called with the number of candidate runs, if known. */
@@ -55,6 +57,12 @@ interface Later {
  * remaining time.
  */
 const inlineFractionMax = 0.1;
+
+/** Within one time budget, the search leaves up to this fraction to deferred shrinking. */
+const deferredFractionMax = 1 / 3;
+
+/** After shrinking, a repro is verified, and runs again for its report. */
+const finalRuns = 2;
 
 /** The most tests that are kept until the failure that they resemble is shrunk. */
 const doubtfulMax = 10;
@@ -88,6 +96,7 @@ export class Triage {
   readonly #saved = new Map<number, HuntFailure>();
   /** Of those that were saved since the hunt started or resumed. */
   readonly #workloads = new Map<number, string>();
+  readonly #runMs = new WeakMap<Attempt, number>();
   readonly #deferred: Later[] = [];
   /** By signature and fault kinds. */
   readonly #doubtful = new Map<string, Later>();
@@ -108,6 +117,19 @@ export class Triage {
     return this.found >= this.#options.failuresMax;
   }
 
+  /** Whether the search must end, so that the deferred failures are shrunk within its budget. */
+  get needsRestOfTime(): boolean {
+    const {
+      shrinksWithinBudget,
+      shrinkBudgetMs,
+      timeBudgetSeconds = Infinity,
+      workers,
+    } = this.#options;
+    const wanted = (Math.ceil(this.#deferred.length / workers) * shrinkBudgetMs) / 1000;
+    const reserved = Math.min(wanted, deferredFractionMax * timeBudgetSeconds);
+    return shrinksWithinBudget === true && this.#options.leftSeconds() < reserved;
+  }
+
   /** The protocol rules that are violated without faults, and so would end most tests. */
   get faultlessRules(): string[] {
     return [...this.#saved.values()].flatMap(({ signatures = [], faultKinds }) =>
@@ -122,11 +144,16 @@ export class Triage {
   /**
    * Returns the counts of the test's failure, or undefined if its run is not needed. One bug often
    * has several signatures, so a test is a duplicate if its first fits a saved failure, unless it
-   * has a crash or an assertion that was not `seen` before.
+   * has a crash or an assertion that was not `seen` before. `runMs`: how long the test took.
    */
-  async take(tried: Attempt, seen: readonly string[]): Promise<HuntCounts | undefined> {
+  async take(
+    tried: Attempt,
+    seen: readonly string[],
+    runMs: number,
+  ): Promise<HuntCounts | undefined> {
     const [first, ...others] = this.#signaturesOf(tried);
     if (first === undefined || this.isFull) return undefined;
+    this.#runMs.set(tried, runMs);
     const kinds = kindsOf(tried);
     const needsItsFaults =
       this.#isLikeFaultless(first, tried) && (await this.#needsItsFaults(first, tried));
@@ -223,6 +250,15 @@ export class Triage {
     return leftMs > 0 && shrinkBudgetMs > inlineFractionMax * leftMs * workers;
   }
 
+  /** The failures that are still deferred get equal shares. */
+  #leftMsFor(tried: Attempt): number {
+    const { shrinksWithinBudget, workers } = this.#options;
+    if (!shrinksWithinBudget) return Infinity;
+    const shareMs =
+      (1000 * this.#options.leftSeconds()) / Math.ceil((1 + this.#deferred.length) / workers);
+    return Math.max(0, shareMs - finalRuns * (this.#runMs.get(tried) ?? 0));
+  }
+
   async #save(tried: Attempt, signature: string, isDeferred: boolean): Promise<HuntCounts> {
     const { onFailure, onProgress } = this.#options;
     let signatures = [...new Set([signature, ...newSignaturesOf(tried)])];
@@ -233,7 +269,8 @@ export class Triage {
       this.#saved.set(tried.seed, failure);
       return failure;
     };
-    const saved = this.#options.world.save(tried, { signature, onRun: onProgress });
+    const leftMs = (): number => this.#leftMsFor(tried);
+    const saved = this.#options.world.save(tried, { signature, onRun: onProgress, leftMs });
     this.#workloads.set(tried.seed, tried.facts.workload);
     // Other workers must see it while it runs again.
     keep(saved.unshrunk);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
 import { stableText } from '#packages/core/stable-text';
 import { huntSummary } from '#reports/hunt/console';
+import { useBudgetClock } from '#src/batch/budget-clock';
 import { type HuntResult, huntExitCode, merge } from '#src/batch/formats/hunt-result';
 import type { Attempt } from '#src/batch/hunt/attempt';
 import { type HuntLimits, type HuntWorld, runHunt } from '#src/batch/hunt/run-hunt';
@@ -213,6 +214,32 @@ describe('a hunt', () => {
       [[8], ['shrunk after seed 12']],
     );
     assert.deepEqual((await unfinishedHunt(short.folder)).failures, failures);
+  });
+
+  it('ends its search early, and shares the rest of its time budget among the failures', async () => {
+    let nowMs = 0;
+    using _ = useBudgetClock({ nowMs: () => nowMs, after: () => undefined });
+    const scripted = world(undefined, { 1: showing('invariant: a'), 3: showing('invariant: b') });
+    const shares = [];
+    const slow = {
+      ...scripted,
+      attempt(seeds) {
+        nowMs += 5000 * seeds.length;
+        return scripted.attempt(seeds);
+      },
+      save(tried, { leftMs }) {
+        const saved = scripted.save(tried);
+        const finish = () => {
+          shares.push(Math.min(180_000, leftMs()));
+          nowMs += shares.at(-1) + 2 * 5000;
+          return saved.finish();
+        };
+        return { ...saved, finish };
+      },
+    };
+    const budgets = { timeBudgetSeconds: 240, shrinkBudgetMs: 180_000, shrinksWithinBudget: true };
+    const { seconds } = await runHunt({ ...limits(), runs: undefined, ...budgets }, slow);
+    assert.deepEqual([seconds, shares], [240, [25_000, 25_000]]);
   });
 
   it('separates failures of one signature by the faults that shrinking leaves, also if it waits', async () => {

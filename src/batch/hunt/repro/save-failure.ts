@@ -17,6 +17,8 @@ export interface SaveRequest {
   readonly signature: string;
   /** Called with the number of candidate runs so far. */
   readonly onRun: (runs: number) => void;
+  /** The time that the hunt's own budget leaves for shrinking from now on. Default: any. */
+  readonly leftMs?: () => number;
 }
 
 /** A failure whose repro is on disk. */
