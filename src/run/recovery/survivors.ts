@@ -45,7 +45,9 @@ async function chooseAbsent(recovery: Recovery, nemesis: Nemesis) {
   return { primary, down: tolerated(recovery, [...candidates], primary) };
 }
 
-/** Heals the faults, unless it is skipped. `early` is a recovery of its own, before the final reads. */
+/**
+ * Heals the faults, unless it is skipped. `early` is a recovery of its own, before the final reads.
+ */
 export async function probeSurvivors(early: Recovery, nemesis: Nemesis): Promise<Survival> {
   const { run, core, evidence } = early;
   const { processes } = run.stage.system.world;
@@ -85,7 +87,9 @@ export async function probeSurvivors(early: Recovery, nemesis: Nemesis): Promise
   return { records: evidence.probes.slice(from) };
 }
 
-/** Adds the records in the check's turn. Resolves with whether to go on, or with why it did not run. */
+/**
+ * Adds the records in the check's turn. Resolves with whether to go on, or with why it did not run.
+ */
 export async function recordSurvival(recovery: Recovery): Promise<boolean | Miss> {
   const survival = (await recovery.survival) ?? noProbeKey;
   if (!('records' in survival)) return survival;
