@@ -1,7 +1,7 @@
 /**
  * False alarms in default hunts of correct Raft and Paxos designs (test/fixtures/designs).
  *
- *     node bench/designs.ts [--from 1] [--to 20] [--runs 100] [--out store/designs]
+ *     node bench/designs.ts [--from 1] [--to 20] [--runs 100] [--seed 0] [--out store/designs]
  *
  * It uses one worker, and exits with 1 unless every hunt passes. The folder of each family of
  * designs has its adapter and its repros.
@@ -17,13 +17,19 @@ const { values } = parseArgs({
     from: { type: 'string', default: '1' },
     to: { type: 'string', default: '20' },
     runs: { type: 'string', default: '100' },
+    seed: { type: 'string', default: '0' },
     out: { type: 'string', default: 'store/designs' },
   },
 });
 
 const total = { tests: 0, idle: 0, alarms: 0 };
 for (let family = Number(values.from); family <= Number(values.to); family += 1) {
-  const result = await huntFamily(family, Number(values.runs), join(values.out, String(family)));
+  const result = await huntFamily(
+    family,
+    Number(values.runs),
+    join(values.out, String(family)),
+    Number(values.seed),
+  );
   const { valid, runs, idle, seconds, failures } = result;
   total.tests += runs;
   total.idle += idle;

@@ -91,11 +91,11 @@ function standardized(library: RaftLibrary, fields: Fields): Fields {
   const {
     msgtype,
     type = msgtype,
-    term,
-    logterm,
-    index,
-    commit,
-    reject,
+    term = 0,
+    logterm = 0,
+    index = 0,
+    commit = 0,
+    reject = false,
     entries,
     snapshot,
   } = fields;
@@ -113,6 +113,9 @@ function standardized(library: RaftLibrary, fields: Fields): Fields {
   };
 }
 
+const libraryField =
+  /^(type|to|from|term|index|entries|commit|vote|snapshot|reject(hint)?|context)$/;
+
 function messagesWithin(library: RaftLibrary, given: unknown, depth: number): readonly object[] {
   const value = opened(given);
   if (value instanceof Uint8Array) return raftMessagesIn(library, value);
@@ -122,7 +125,13 @@ function messagesWithin(library: RaftLibrary, given: unknown, depth: number): re
   if (typeof value !== 'object' || value === null || depth === 0) return [];
   const fields = respelled(value);
   if ('logterm' in fields) return [standardized(library, fields)];
-  return Object.values(value).flatMap((one) => messagesWithin(library, one, depth - 1));
+  const inner = Object.values(value).flatMap((one) => messagesWithin(library, one, depth - 1));
+  // Since version 3.7, etcd's JSON omits the fields that are not set. An envelope may look alike.
+  const isBare =
+    inner.length === 0 &&
+    ['type', 'to', 'from'].every((name) => typeof fields[name] === 'number') &&
+    Object.keys(fields).every((name) => libraryField.test(name));
+  return isBare ? [standardized(library, fields)] : inner;
 }
 
 /**
