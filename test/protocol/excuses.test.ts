@@ -374,7 +374,7 @@ describe('an unmapped message', () => {
       ).join();
     assert.equal(outcomeWith('Get', []), 'acknowledged-durable: unmapped-message (Get)');
     assert.equal(outcomeWith('Get', ['Get']), 'violated acknowledged-durable');
-    assert.equal(outcomeWith('KVServer.Get', []), 'violated acknowledged-durable');
+    for (const type of ['KVServer.Get', 'MsgTimeoutNow', 'MsgTransferLeader']) assert.equal(outcomeWith(type, []), 'violated acknowledged-durable');
   });
 
   it('that may be a snapshot does not let a false acknowledgement pass silently', () => {

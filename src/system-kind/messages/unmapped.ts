@@ -5,11 +5,11 @@ import type { Matcher } from './matcher.ts';
 import type { SentMessage } from './message.ts';
 
 /**
- * Forwarded client requests, also those of the labrpc wrapper, pre-votes, and the response to
+ * Forwarded client requests, also those of the labrpc wrapper, pre-votes, leadership transfers, and the response to
  * etcd's heartbeat. Their paired responses carry no state either.
  */
 const statelessType =
-  /^(read|write|cas|txn)(_ok)?$|^forward|^KVServer\.|^Msg(Prop|ReadIndex|HeartbeatResp)|pre[-_]?vote/i;
+  /^(read|write|cas|txn)(_ok)?$|^forward|^KVServer\.|^Msg(Prop|ReadIndex|HeartbeatResp|TransferLeader)|pre[-_]?vote|timeout[-_]?now/i;
 export const isStatelessType = (type: string): boolean => statelessType.test(type);
 const refusalType = /reject|(?<![a-z])nack|refus|denied|preempt/i;
 

@@ -154,6 +154,16 @@ describe('a mapping that is inferred from behaviour', () => {
     assert.match(headline, allRules);
   });
 
+  it('finds an append by its entries, and its success among other flags', () => {
+    const { appendEntries, appended, headline } = propose(raft({
+      ...withIds('call', 're'),
+      append: ({ term, entries, commit, id }) => ({ type: 'Sync', call: id, term, commit, items: entries }),
+      appended: ({ term, ok, id }) => ({ type: 'Synced', re: id, term, fine: ok, stale: false }),
+    }));
+    assert.deepEqual([appendEntries.type, appended.when], ['Sync', { fine: true }]);
+    assert.match(headline, allRules);
+  });
+
   it('finds a rejection that has a type of its own', () => {
     const paired = propose(
       raft({

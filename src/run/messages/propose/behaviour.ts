@@ -20,19 +20,18 @@ export function respondsTo(responses: MessageType, requests: MessageType): boole
   );
 }
 
-/** `granted` are responses of which most must be consent. Needs a single other boolean. */
+/** `granted` are responses of which most must be consent. Only one boolean may say so. */
 export function usualFlagIn(
   { fields }: MessageType,
   granted: readonly Sample[],
   taken: MessageMapping['when'] = {},
 ): MessageMapping['when'] {
-  const flag = sole(
-    pathsIn(fields, (value, path) => isBoolean(value) && !(path in taken || `${path}?` in taken)),
-  );
-  if (flag === undefined) return undefined;
+  const flags = pathsIn(fields, (value, path) => isBoolean(value) && !(path in taken || `${path}?` in taken));
   // A flag that stays false may be about anything, such as being a learner.
-  const set = granted.filter((one) => one.fields.get(flag) === true);
-  return 2 * set.length > granted.length ? { [flag]: true } : undefined;
+  const flag = sole(
+    flags.filter((path) => 2 * granted.filter((one) => one.fields.get(path) === true).length > granted.length),
+  );
+  return flag === undefined ? undefined : { [flag]: true };
 }
 
 const clientField = /^(\w+\.)?(key|client_?(id)?)$/i;

@@ -185,6 +185,12 @@ function appendMapping(type: MessageType, omit: NoteOmission): MessageMapping {
   return { ...type.selector, group: groupIn(type), term, ...log };
 }
 
+/** Only a leader sends an append. A snapshot may have the entries after it. */
+const carriesEntries = (type: MessageType): boolean =>
+  !type.name.includes('snap') &&
+  appendMapping(type, () => undefined).entries !== undefined &&
+  hasOneSenderPerTerm([type]);
+
 /** A rejection differs from a success by a field, or else by its type. */
 function responsesWithPositions(
   appended: MessageMapping,
@@ -241,12 +247,12 @@ export function raftMappings(all: readonly MessageType[], omit: NoteOmission): M
   const named =
     requests.find(({ name }) => /vote/.test(name)) ??
     requests.find((one) => has(one, names.candidate));
-  const appends = requests
-    .filter(
-      (one) =>
-        one !== named &&
-        (/app(end|$)|heartbeat$|replicate|logrequest/.test(one.name) || has(one, [prevIndexName])),
-    )
+  const others = requests.filter((one) => one !== named);
+  const byName = others.filter(
+    (one) => /app(end|$)|heartbeat$|replicate|logrequest/.test(one.name) || has(one, [prevIndexName]),
+  );
+  const unnamed = byName.some(carriesEntries) ? undefined : sole(others.filter(carriesEntries));
+  const appends = [...byName, ...(unnamed ? [unnamed] : [])]
     .map((type) => ({ type, mapping: appendMapping(type, omit) }))
     .sort((a, b) => Number(!a.mapping.entries) - Number(!b.mapping.entries))
     // Some followers send heartbeats too, and a rejection may repeat the previous index.
