@@ -362,6 +362,23 @@ describe('an unmapped message', () => {
     ]);
   });
 
+  it('includes the response to a heartbeat, if it has an index', () => {
+    const outcomes = [{ term: 1, lastIndex: 2 }, { term: 1 }].map((response) =>
+      played(
+        ({ n1, send }) => {
+          n1('n2', '11', 1)(true, true);
+          send('n1', 'n2', 'beat', { term: 1, commit: 0 })(response);
+          n1('n3', '11', 1, 2);
+        },
+        { skipRules: ['commit-own-term'] },
+      ),
+    );
+    assert.deepEqual(outcomes, [
+      ['commit-quorum: unmapped-message (reply)'],
+      ['violated commit-quorum'],
+    ]);
+  });
+
   it('excuses no lost entry if its type is stateless', () => {
     const outcomeWith = (type, stateless) =>
       played(
@@ -374,7 +391,8 @@ describe('an unmapped message', () => {
       ).join();
     assert.equal(outcomeWith('Get', []), 'acknowledged-durable: unmapped-message (Get)');
     assert.equal(outcomeWith('Get', ['Get']), 'violated acknowledged-durable');
-    for (const type of ['KVServer.Get', 'MsgTimeoutNow', 'MsgTransferLeader']) assert.equal(outcomeWith(type, []), 'violated acknowledged-durable');
+    for (const type of ['KVServer.Get', 'MsgTimeoutNow', 'MsgTransferLeader'])
+      assert.equal(outcomeWith(type, []), 'violated acknowledged-durable');
   });
 
   it('that may be a snapshot does not let a false acknowledgement pass silently', () => {

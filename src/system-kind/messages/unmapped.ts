@@ -1,12 +1,14 @@
 /** Tells which of the messages that no mapping matches cannot justify a step of the protocol. */
 
 import { requestKinds } from '#checkers/protocol/step';
+import { getOrCreate } from '#packages/core/maps';
 import type { Matcher } from './matcher.ts';
 import type { SentMessage } from './message.ts';
+import { fieldsIn } from './values.ts';
 
 /**
- * Forwarded client requests, also those of the labrpc wrapper, pre-votes, leadership transfers, and the response to
- * etcd's heartbeat. Their paired responses carry no state either.
+ * Forwarded client requests, also those of the labrpc wrapper, pre-votes, leadership transfers, and
+ * the response to etcd's heartbeat. Their paired responses carry no state either.
  */
 const statelessType =
   /^(read|write|cas|txn)(_ok)?$|^forward|^KVServer\.|^Msg(Prop|ReadIndex|HeartbeatResp|TransferLeader)|pre[-_]?vote|timeout[-_]?now/i;
@@ -19,6 +21,8 @@ export class UnmappedTypes {
   readonly #campaigns: readonly Matcher[];
   readonly #requestTypes: readonly string[];
   readonly #types: readonly (string | undefined)[];
+  /** By type of response. */
+  readonly #hasIndex = new Map<string, boolean>();
 
   constructor(matchers: readonly Matcher[]) {
     this.#stateless = new Set(matchers[0]?.mapped.traffic.stateless);
@@ -40,6 +44,21 @@ export class UnmappedTypes {
   isOtherRoute(route: string): boolean {
     const isRoute = (type: string): boolean => /^[A-Z]+ \//.test(type);
     return isRoute(route) && this.#requestTypes.every(isRoute) && !this.#types.includes(route);
+  }
+
+  /** Whether the response to a heartbeat may tell the leader how far its follower's log matches. */
+  mayAcknowledge(message: SentMessage): boolean {
+    const { label, fields } = message;
+    const hasIndex = getOrCreate(
+      this.#hasIndex,
+      label,
+      () =>
+        !this.isStateless(label) &&
+        fieldsIn(fields)
+          .keys()
+          .some((path) => /index|idx|match/i.test(path)),
+    );
+    return hasIndex && !this.isRefusal(message);
   }
 
   /** Of a message that is paired with no mapped request. */

@@ -155,11 +155,19 @@ describe('a mapping that is inferred from behaviour', () => {
   });
 
   it('finds an append by its entries, and its success among other flags', () => {
-    const { appendEntries, appended, headline } = propose(raft({
-      ...withIds('call', 're'),
-      append: ({ term, entries, commit, id }) => ({ type: 'Sync', call: id, term, commit, items: entries }),
-      appended: ({ term, ok, id }) => ({ type: 'Synced', re: id, term, fine: ok, stale: false }),
-    }));
+    const { appendEntries, appended, headline } = propose(
+      raft({
+        ...withIds('call', 're'),
+        append: ({ term, entries, commit, id }) => ({
+          type: 'Sync',
+          call: id,
+          term,
+          commit,
+          items: entries,
+        }),
+        appended: ({ term, ok, id }) => ({ type: 'Synced', re: id, term, fine: ok, stale: false }),
+      }),
+    );
     assert.deepEqual([appendEntries.type, appended.when], ['Sync', { fine: true }]);
     assert.match(headline, allRules);
   });

@@ -26,10 +26,15 @@ export function usualFlagIn(
   granted: readonly Sample[],
   taken: MessageMapping['when'] = {},
 ): MessageMapping['when'] {
-  const flags = pathsIn(fields, (value, path) => isBoolean(value) && !(path in taken || `${path}?` in taken));
+  const flags = pathsIn(
+    fields,
+    (value, path) => isBoolean(value) && !(path in taken || `${path}?` in taken),
+  );
   // A flag that stays false may be about anything, such as being a learner.
   const flag = sole(
-    flags.filter((path) => 2 * granted.filter((one) => one.fields.get(path) === true).length > granted.length),
+    flags.filter(
+      (path) => 2 * granted.filter((one) => one.fields.get(path) === true).length > granted.length,
+    ),
   );
   return flag === undefined ? undefined : { [flag]: true };
 }

@@ -249,7 +249,8 @@ export function raftMappings(all: readonly MessageType[], omit: NoteOmission): M
     requests.find((one) => has(one, names.candidate));
   const others = requests.filter((one) => one !== named);
   const byName = others.filter(
-    (one) => /app(end|$)|heartbeat$|replicate|logrequest/.test(one.name) || has(one, [prevIndexName]),
+    (one) =>
+      /app(end|$)|heartbeat$|replicate|logrequest/.test(one.name) || has(one, [prevIndexName]),
   );
   const unnamed = byName.some(carriesEntries) ? undefined : sole(others.filter(carriesEntries));
   const appends = [...byName, ...(unnamed ? [unnamed] : [])]
