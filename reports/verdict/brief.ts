@@ -56,7 +56,10 @@ export function briefEvidence({ results, anomalies }: ReportData): string[] | un
   const { explanation = failure.explanation, cycle } = anomalies[0] ?? {};
   const lines = explanationLines(explanation, harm, cycle !== undefined);
   // The headline of a crash quotes its cause.
-  const others = steps.filter(({ kind }) => kind !== 'log' || harm.crash === undefined);
+  const others = steps.filter(
+    ({ kind, node }) =>
+      !harm.crash || (kind !== 'log' && (kind !== 'process' || node !== harm.crash.node)),
+  );
   return [...lines, ...keySteps(others, lines.length > 1 ? 2 : stepsMax).map(stepText)];
 }
 

@@ -114,6 +114,14 @@ describe('the terminal output of a hunt', () => {
     for (const caveat of caveats) assert.ok(text.includes(caveat), caveat);
   });
 
+  it('does not repeat the crash that its headline quotes', () => {
+    const report = reportWith(
+      ['fault', 'log', 'process'].map((kind) => ({ ...step(kind), node: 'n1' })),
+    );
+    report.results.evidence.harm.crash = { node: 'n1' };
+    assert.deepEqual(briefEvidence(report), ['  0.001 s  fault']);
+  });
+
   it('says if the adapter may be the cause', () => {
     const causes = (anomaly) => otherCauses(reportWith([], [anomaly])).join();
     assert.match(causes({ events: [{ message: {} }] }), /wrong mapping/);
