@@ -5,7 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import Module from 'node:module';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { TransformOptions } from 'esbuild';
 import { BadInput } from '#packages/core/errors';
@@ -16,7 +16,7 @@ import { type TsxProject, tsxProject } from '../../sim/runtime/loader/tsconfig.t
 
 export function projectOf(module: string): TsxProject {
   try {
-    const project = tsxProject('tsx', dirname(module), undefined);
+    const project = tsxProject('tsx', resolve(module, '..'), undefined);
     return { ...project, key: `stepped ${project.key}`, isLenient: true };
   } catch (error) {
     if (!(error instanceof BadInput)) throw error;

@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { executableIn } from '#packages/core/executable';
 import { huntSummary } from '#reports/hunt/console';
 import { hunt } from '#src/batch/hunt/hunt';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { huntReportText } from '#test/support/hunt-report';
-import { skip } from '#test/support/skip';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { needGo } from '../sim-go/support.ts';
-import { useProjects } from './support.ts';
+import { shareCrates, useProjects } from './support.ts';
 
 const test = 'test --seed 1 --nodes 3 --time 1 --rate 20';
 const powerLoss = { at: 600, for: 10, target: 'all', fault: { kind: 'power-loss' } };
@@ -137,11 +135,8 @@ describe('the glue that init writes', () => {
 
   for (const [language, [file, write, panic]] of Object.entries(starters)) {
     it(`serves every operation across a power loss, and locates a panic, in ${language}`, async function () {
-      const { dissent, schedule, edit } = await starter(language);
-      if (language === 'rust') {
-        if (!executableIn(process.env.PATH, 'cargo')) skip(this, 'cargo is not installed');
-        edit('dissent-node/Cargo.toml', 'opt-level = 1', 'debug = false');
-      }
+      const { cwd, dissent, schedule, edit } = await starter(language);
+      if (language === 'rust') shareCrates(this, { cwd, edit });
       schedule(powerLoss);
       for (const workload of [
         'register --odd-values',

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { executableIn } from '#packages/core/executable';
 import { dissentInProcess } from '#test/support/command';
+import { skip } from '#test/support/skip';
 
 /** Returns a function that creates a project, empty or as a copy of an example. */
 export function useProjects() {
@@ -28,4 +30,17 @@ export function useProjects() {
     const schedule = (...entries) => writeFileSync(join(cwd, 's.json'), JSON.stringify(entries));
     return { cwd, edit, dissent, schedule };
   };
+}
+
+/** Has the Rust node that `init` wrote share its compiled dependencies with all others. */
+export function shareCrates(context: Mocha.Context, { cwd, edit }): void {
+  if (!executableIn(process.env.PATH, 'cargo')) skip(context, 'cargo is not installed');
+  const profile = 'debug = false\ndebug-assertions = false\noverflow-checks = false';
+  edit('dissent-node/Cargo.toml', 'opt-level = 1', profile);
+  const folder = JSON.stringify(resolve(`.cache/crates-${process.getuid()}`));
+  mkdirSync(join(cwd, '.cargo'));
+  writeFileSync(
+    join(cwd, '.cargo/config.toml'),
+    `[build]\nbuild-dir = ${folder}\nrustflags = ["--cfg", "tokio_unstable"]\n`,
+  );
 }
