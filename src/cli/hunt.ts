@@ -156,6 +156,8 @@ async function run(
     repro: keepRepro(system, one.repro, print),
   }));
   for (const line of huntSummary({ ...result, failures })) shell.line(line);
+  const note = systems.get(system)?.configured?.(request.systemOptions ?? {}).huntNote;
+  if (note) shell.line(note);
   const lcov = folder && join(folder, lcovFile);
   if (lcov && existsSync(lcov)) shell.line(`lcov: ${shortPath(lcov)}`);
   const report = folder && join(folder, runFiles.report);

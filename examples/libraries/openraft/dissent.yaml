@@ -3,7 +3,8 @@ build: cargo build
 stepped:
   command: target/debug/openraft-node
   operations: [read, write, cas, delete, add, append, membership, learners]
-electionTimeoutMs: 1000
+  tickMs: 100
+electionTimeoutMs: 1800 # A follower waits for the longest timeout, and then for its own.
 options: { batch: 300, snapshotEvery: 1000 }
 hunt:
   faults: [power-loss, clock]
@@ -27,3 +28,8 @@ events:
       entryValue: payload
     appended: { when: { response.Ok: Success } }
     rejected: { when: { response.Ok: Conflict } }
+    installSnapshot:
+      type: InstallSnapshot
+      term: request.vote.leader_id.term
+      lastIndex: request.meta.last_log_id.index
+      lastTerm: request.meta.last_log_id.leader_id

@@ -14,6 +14,7 @@ import itertools
 import os
 import random
 import sys
+import threading
 import time
 import traceback
 
@@ -331,8 +332,6 @@ def _install_random() -> None:
 _GUARDED = {
     "socket.__new__": "socket",
     "socket.getaddrinfo": "socket",
-    "_thread.start_new_thread": "thread",
-    "_thread.start_joinable_thread": "thread",
     "subprocess.Popen": "thread",
     "os.fork": "thread",
 }
@@ -348,6 +347,23 @@ def _audit(event: str, args: tuple) -> None:
         _running.refuse("file", f"{event}({args[0]!r})")
 
 
+def _guard(owner: type, name: str, detail: str) -> None:
+    real = getattr(owner, name)
+
+    def guarded(*args, **options):
+        return _running.refuse("thread", detail) if _running else real(*args, **options)
+
+    setattr(owner, name, guarded)
+
+
+def _install_guards() -> None:
+    sys.dont_write_bytecode = True  # A late import would look like a write of the library.
+    sys.addaudithook(_audit)
+    _guard(threading.Thread, "start", "threading.Thread")
+    for name in ("call_soon", "call_soon_threadsafe", "call_at"):
+        _guard(asyncio.SelectorEventLoop, name, "an event loop that was created outside the node")
+
+
 def serve(main) -> None:
     """Runs all nodes. main(io, start) returns a node, and is called again after every crash."""
     loops = {}
@@ -360,8 +376,7 @@ def serve(main) -> None:
         loops[io.name] = _Loop(io)
         return _Incarnation(stepped, loops[io.name], main, given)
 
-    sys.dont_write_bytecode = True  # A late import would look like a write of the library.
-    sys.addaudithook(_audit)
+    _install_guards()
     dissent.serve(start)
     os._exit(0)  # Without running the `finally` blocks of the nodes' tasks.
 

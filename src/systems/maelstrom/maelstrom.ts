@@ -127,6 +127,8 @@ const whenDurable = {
   defaults: { clients: 10, rate: 50 },
   faults: [...faults, ...durableFaults],
   faultAdvice: membershipAdvice,
+  huntNote:
+    'Maelstrom nodes are many times slower to test than stepped ones; for a library without threads, see docs/async-nodes.md',
   huntSpace: {
     faults: ['power-loss'],
     options: {

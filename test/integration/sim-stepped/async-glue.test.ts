@@ -175,7 +175,7 @@ describe('a library that init connects', () => {
     for (const line of [`test ${size}`, `test ${size} ${inLoop}`])
       assert.match(await dissent(line, 1), /✗ .*Leader7.*raft\.ts:6/);
     edit('src/raft.ts', 'throw', "require('fs').appendFileSync('wal', ''); $&");
-    assert.match(await dissent(`test ${size}`, 254), /its own file.*appendFileSync.*raft\.ts/);
+    assert.match(await dissent(`test ${size}`, 2), /its own file.*appendFileSync.*raft\.ts/);
   });
 
   it('may have threads, and then keeps its records and is told of a socket', async function () {
