@@ -4,6 +4,11 @@
  * its first request then shows the CPU time until a repro is saved. Linux only.
  *
  *     node bench/stepped-rate.ts [--against CHECKOUT] [--seconds 120] [--seed 1]
+ *
+ * With --adapter, it hunts that stepped or async node instead. It then runs --repeats tests twice,
+ * in one shared process and with a process for each start, and counts the identical runs.
+ *
+ *     node bench/stepped-rate.ts --adapter examples/libraries/hashicorp/dissent.yaml [--repeats 200]
  */
 
 import { execFileSync } from 'node:child_process';
@@ -13,12 +18,17 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { aligned } from '#reports/kit/aligned';
 import type { HuntResult } from '#src/batch/formats/hunt-result';
+import { runSimulated } from '#src/batch/hunt/run-simulated';
+import { drawTest } from '#src/batch/hunt/strategies';
+import { loadSystemFile } from '#src/run/spec/system-files';
 import { childrenOf, withCpuTime } from './tree-cpu.ts';
 
 const root = join(import.meta.dirname, '..');
 const { values } = parseArgs({
   options: {
     against: { type: 'string', default: root },
+    adapter: { type: 'string' },
+    repeats: { type: 'string', default: '200' },
     seconds: { type: 'string', default: '120' },
     seed: { type: 'string', default: '1' },
   },
@@ -42,9 +52,13 @@ function huntOf(checkout: string, name: string, edit = (source: string) => sourc
   cpSync(join(checkout, 'examples/libraries/go'), cwd, { recursive: true });
   writeFileSync(join(cwd, 'main.go'), edit(readFileSync(join(cwd, 'main.go'), 'utf8')));
   execFileSync('go', ['build', '-o', 'etcd-raft'], { cwd });
+  return huntArguments(checkout, join(cwd, 'dissent.yaml'), cwd);
+}
+
+function huntArguments(checkout: string, adapter: string, folder: string): string[] {
   const flags = `--skip-build --json --workers 1 --runs 1000000 --seed ${values.seed} --shrink-budget 0`;
-  const hunt = [join(checkout, 'bin/dissent.js'), 'hunt', join(cwd, 'dissent.yaml')];
-  return [...hunt, ...flags.split(' '), '--out', cwd];
+  const hunt = [join(checkout, 'bin/dissent.js'), 'hunt', adapter];
+  return [...hunt, ...flags.split(' '), '--out', folder];
 }
 
 async function secondsUntilRepro(checkout: string, name: string): Promise<string> {
@@ -80,20 +94,52 @@ async function measure(args: readonly string[]): Promise<string[]> {
   return [...rates, String(failures.length), memory.map(Math.round).join(' ')];
 }
 
-const checkouts = [root, values.against];
-const hunts = checkouts.map((checkout, i) => huntOf(checkout, `whole-${i}`));
-const rates = await Promise.all(hunts.map(measure));
-const rows = await Array.fromAsync(checkouts.entries(), async ([i, checkout]) => [
-  i === 0 ? 'this checkout' : 'the other',
-  await secondsUntilRepro(checkout, `planted-${i}`),
-  ...(rates[i] ?? []),
-]);
-const head = [
-  '',
-  'CPU s until a repro',
-  'tests per CPU minute',
-  'elections',
-  'failures',
-  'MB after each fifth',
-];
-console.log(aligned([head, ...rows]).join('\n'));
+const measured = ['tests per CPU minute', 'elections', 'failures', 'MB after each fifth'];
+
+async function compareCheckouts(): Promise<string[][]> {
+  const checkouts = [root, values.against];
+  const hunts = checkouts.map((checkout, i) => huntOf(checkout, `whole-${i}`));
+  const rates = await Promise.all(hunts.map(measure));
+  const rows = await Array.fromAsync(checkouts.entries(), async ([i, checkout]) => [
+    i === 0 ? 'this checkout' : 'the other',
+    await secondsUntilRepro(checkout, `planted-${i}`),
+    ...(rates[i] ?? []),
+  ]);
+  return [['', 'CPU s until a repro', ...measured], ...rows];
+}
+
+async function identicalRuns(system: string): Promise<string> {
+  let [tests, identical] = [0, 0];
+  const count = Number(values.repeats);
+  for (
+    let seed = Number(values.seed), end = seed + 2 * count;
+    tests < count && seed < end;
+    seed += 1
+  ) {
+    const { sim, ...spec } = drawTest({ system }, seed);
+    if (!sim?.stepLoop) continue;
+    const hashOf = async (isolated: boolean) =>
+      (
+        await runSimulated(
+          { ...spec, sim: { ...sim, stepLoop: { isolated } } },
+          { usesCheckpoints: true },
+        )
+      ).traceHash;
+    const shared = await hashOf(false);
+    tests += 1;
+    if (shared !== undefined && shared === (await hashOf(true))) identical += 1;
+  }
+  return `${identical} of ${tests}`;
+}
+
+async function measureAdapter(adapter: string): Promise<string[][]> {
+  const system = await loadSystemFile(adapter);
+  const rates = await measure(huntArguments(root, adapter, out.path));
+  return [
+    [...measured, 'tests that repeat'],
+    [...rates, await identicalRuns(system)],
+  ];
+}
+
+const table = await (values.adapter ? measureAdapter(values.adapter) : compareCheckouts());
+console.log(aligned(table).join('\n'));
