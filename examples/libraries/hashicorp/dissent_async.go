@@ -162,7 +162,7 @@ type asyncDriver struct {
 	node                   AsyncNode // Nil until its start has returned.
 	group                  goroutineGroup
 	wakeups, handlers      []func()
-	handled                map[uint64]bool
+	handled                map[[2]uint64]bool // By sender and ID.
 	clock                  int64
 	lastMs, tickMs, ticks  int64
 	hasJumped, isReporting bool
@@ -180,8 +180,9 @@ func ServeAsync(start func(*Async, Start) AsyncNode) {
 				crashed.group.Kill()
 			}
 			// IDs differ between incarnations, so that a late response matches no new call.
-			a := &Async{IO: io, CallTimeout: time.Second, lastCall: uint64(s.Seed) << 21, calls: map[uint64]chan asyncMessage{}}
-			d := &asyncDriver{io: a, handled: map[uint64]bool{}, hasJumped: true, lastMs: io.Now}
+			// With more than 15 digits, Dissent would need its slower JSON parser.
+			a := &Async{IO: io, CallTimeout: time.Second, lastCall: uint64(s.Seed) * 1e5, calls: map[uint64]chan asyncMessage{}}
+			d := &asyncDriver{io: a, handled: map[[2]uint64]bool{}, hasJumped: true, lastMs: io.Now}
 			// Programs use the nanoseconds as a seed.
 			d.clock = time.Date(2001, 1, 1, 0, 0, 0, io.Rand.IntN(1e6), time.UTC).UnixNano() + io.Now*1e6
 			d.group, d.wakeups = newGroup(d), []func(){func() { d.node = start(a, s) }}
@@ -225,8 +226,8 @@ func (d *asyncDriver) Receive(from string, text json.RawMessage) {
 		}
 	} else if m.idField == "" {
 		d.handlers = append(d.handlers, func() { d.node.Handle(from, m.method, m.body) })
-	} else if !d.handled[m.id] {
-		d.handled[m.id] = true
+	} else if call := [2]uint64{Number(from), m.id}; !d.handled[call] {
+		d.handled[call] = true
 		d.handlers = append(d.handlers, func() { d.respond(from, m) })
 	}
 }

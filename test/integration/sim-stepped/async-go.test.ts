@@ -51,7 +51,7 @@ function useFixture(hasOverlay: boolean) {
     for (const body of [{ Type: 7 }, [1], {}, { _value: 1 }, 'bad']) {
       const [call] = step(request('call', JSON.stringify(body)));
       const [response, ...others] = step(delivery(call), delivery(call));
-      assert.deepEqual([response.body.in_reply_to, others], [Number(call.body.msg_id), []]);
+      assert.deepEqual([response.body.in_reply_to, others], [call.body.msg_id, []]);
       assert.deepEqual(outline(step(delivery(response))), [body === 'bad' ? 'bad call' : body]);
     }
     step(start(2));
@@ -174,6 +174,14 @@ describe('async nodes in Go', () => {
       await dissent(test, 3),
       / s +n1 \(\d+ goroutines\) waiting for a lock.*\n.*n1 \(1 goroutine\) waiting for a lock at .*main\.go:39/,
     );
+  });
+
+  it('are not blamed when Go ends the process for a channel of another node', async () => {
+    const { dissent, edit } = project();
+    await dissent('init --stepped go-async');
+    edit('dissent-node/main.go', 'func main', 'var c chan int\n$&');
+    edit('dissent-node/main.go', 'return n\n', 'if c == nil { c = make(chan int, 9) }; c <- 1; $&');
+    assert.match(await dissent(`${test} --nodes 3`, 2), /cannot control: .*channel.*main\.go/);
   });
 
   it("connect MIT's lab without an edit, and recover what it saves", async () => {
