@@ -234,6 +234,16 @@ describe('a mapping that is inferred from behaviour', () => {
     assert.match(headline, allRules);
   });
 
+  it('takes an absent previous index for -1 if the first batch begins at index 0', () => {
+    const append = (prev, indexes): Sent => [
+      'n1',
+      'n2',
+      { type: 'Append', term: 1, prev, entries: indexes.map((index) => ({ index, term: 1 })) },
+    ];
+    const { appendEntries } = propose([append(null, [0, 1]), append({ index: 1 }, [2])]);
+    assert.equal(appendEntries.prevIndex, 'prev.index ?? -1');
+  });
+
   it('takes the term of the request for a success that sets none', () => {
     const appended = ({ ok, id }) => ({ type: 'Appended', term: 0, success: ok, re: id });
     assert.match(propose(raft({ ...withIds('call', 're'), appended })).headline, allRules);

@@ -94,10 +94,20 @@ function isAligned(sent: readonly { index: number; commit: number }[], offset: n
   });
 }
 
-/** Beside an explicit 0, an omitted index stands for -1. */
-const omitsMinusOne = (all: readonly Fields[], entries: string, prevIndex?: string): boolean =>
-  all.some((one) => integerOf(valueIn(one, prevIndex)) === 0) &&
-  all.some((one) => entriesIn(one, entries).length > 0 && !isNumeric(valueIn(one, prevIndex)));
+/** Beside an explicit 0, or before an entry of index 0, an omitted index stands for -1. */
+function omitsMinusOne(
+  all: readonly Fields[],
+  entries: string,
+  prevIndex?: string,
+  entryIndex?: string,
+): boolean {
+  const hasZero = all.some((one) => integerOf(valueIn(one, prevIndex)) === 0);
+  return all.some((one) => {
+    const [first, second] = isNumeric(valueIn(one, prevIndex)) ? [] : entriesIn(one, entries);
+    // A first entry of index 0 may also be one whose index is never set.
+    return first && (hasZero || (second && numberIn(second, entryIndex) === 1));
+  });
+}
 
 /** A nested index has its term beside it. */
 function prevTermIn(all: readonly Fields[], prevIndex: string, term: string): string | undefined {
@@ -151,7 +161,7 @@ export function logIn(fields: readonly Fields[], term: string, omit: NoteOmissio
   const entryIndex = fieldNamed(items, names.entryIndex);
   const entryTerm = fieldNamed(items, names.entryTerm) ?? termOfEntries(fields, entries, term);
   const commit = fieldNamed(fields, names.commit);
-  const isMinusOne = omitsMinusOne(fields, entries, prevIndex);
+  const isMinusOne = omitsMinusOne(fields, entries, prevIndex, entryIndex);
   const batches = fields.flatMap((one) =>
     entriesIn(one, entries)
       .slice(0, 1)
