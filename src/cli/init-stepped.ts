@@ -2,7 +2,7 @@
 
 import { nodeFolder } from '../adapter/stepped/starter.ts';
 import { type Glue, glues } from './draft/glues.ts';
-import { chooseGlue } from './draft/library.ts';
+import { chooseGlue, pythonThreadsIn } from './draft/library.ts';
 import type { Tree } from './draft/toolchain.ts';
 
 export interface SteppedDraft {
@@ -35,11 +35,17 @@ const adapterOf = (
     '',
   ].join('\n');
 
-function notesOn(glue: Glue, reason: string): readonly string[] {
+function notesOn(glue: Glue, reason: string, tree: Tree): readonly string[] {
+  const threads = glue.language === 'python' && pythonThreadsIn(tree);
   const others = glues.filter((one) => one !== glue && one.language === glue.language);
   return [
     `chose the glue for ${glue.purpose}, because ${reason}`,
     ...others.map(({ name, purpose }) => `  for ${purpose}, use --stepped ${name}`),
+    ...(threads
+      ? [
+          `note: ${threads}; if the algorithm needs threads, test it as a Maelstrom node (docs/maelstrom.md)`,
+        ]
+      : []),
   ];
 }
 
@@ -48,7 +54,7 @@ export function steppedDraft(wanted: string, name: string, tree: Tree): SteppedD
   const { glue, reason } = chooseGlue(wanted, tree);
   const { build, program, files: own } = glue.draft(tree);
   const files = new Map(Object.entries(own).map(([path, text]) => [`${nodeFolder}/${path}`, text]));
-  const notes = reason === undefined ? [] : notesOn(glue, reason);
+  const notes = reason === undefined ? [] : notesOn(glue, reason, tree);
   if (typeof program === 'string')
     return { notes, files, adapter: adapterOf(glue, name, program, build) };
   return {

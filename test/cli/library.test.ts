@@ -30,6 +30,11 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
     /glue for a stepped node/,
   ],
   ['asyncio', { 'pyproject.toml': '', 'raft/core.py': 'import asyncio' }, /glue for .* asyncio/],
+  [
+    'a warning for threads in Python',
+    { 'setup.py': '', 'raft/core.py': 'threading.Timer(1, vote)' },
+    /note: raft.core.py:1 .* Maelstrom/,
+  ],
   ['timers', { 'package.json': '{}', 'lib/raft.js': 'setTimeout(vote)' }, /glue for .* timers/],
   [
     'a server if the program listens',

@@ -10,6 +10,11 @@ import { sourceText, type Tree } from './toolchain.ts';
 const isAuxiliary = (file: string): boolean =>
   /(?:^|[/_.-])(?:tests?|spec|examples?|demos?|bench\w*|docs?|scripts)[/_.-]/.test(file);
 
+const withoutAuxiliaries = (tree: Tree): Tree => ({
+  ...tree,
+  files: tree.files.filter((file) => !isAuxiliary(file)),
+});
+
 /** The first match outside comments and Rust's test modules, such as "a.rs:3 has `spawn`". */
 function search(tree: Tree, language: Language, pattern: RegExp): string | undefined {
   for (const file of tree.files.filter((one) => languages[language].sources.test(one)).sort()) {
@@ -42,6 +47,14 @@ export function libraryIn(
   return { language, hasServer: search(tree, language, network) !== undefined };
 }
 
+/** No glue controls them. */
+export const pythonThreadsIn = (tree: Tree): string | undefined =>
+  search(
+    withoutAuxiliaries(tree),
+    'python',
+    /\bthreading\.(?:Thread|Timer)\b|\bfrom threading import .*\b(?:Thread|Timer)\b/,
+  );
+
 export const glueNames = [...Object.keys(languages), ...glues.map(({ name }) => name)].join(', ');
 
 /** `wanted` is a language, or the name of a glue, which needs no reason. Throws BadInput. */
@@ -49,7 +62,7 @@ export function chooseGlue(
   wanted: string,
   tree: Tree,
 ): { readonly glue: Glue; readonly reason?: string } {
-  const library = { ...tree, files: tree.files.filter((file) => !isAuxiliary(file)) };
+  const library = withoutAuxiliaries(tree);
   for (const glue of glues) {
     if (glue.name === wanted) return { glue };
     if (glue.language !== wanted) continue;

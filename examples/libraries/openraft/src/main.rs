@@ -16,7 +16,7 @@ use openraft::error::{Infallible, InstallSnapshotError, NetworkError, RPCError, 
 use openraft::network::{RPCOption, RaftNetwork, RaftNetworkFactory};
 use openraft::{raft::*, ChangeMembers, Config, EmptyNode, ServerState, SnapshotPolicy};
 use serde::{de::DeserializeOwned, Deserialize, Serialize};
-use std::{collections::BTreeSet, error::Error, io::Cursor};
+use std::{collections::BTreeSet, error::Error, io::Cursor, time::Duration};
 use storage::Storage;
 
 openraft::declare_raft_types!(pub Types: D = Request, R = (), Node = EmptyNode);
@@ -48,11 +48,17 @@ async fn run(Start { nodes, records, options, .. }: Start, mut inputs: Inputs) {
         Raft::new(id, config.validate().unwrap().into(), Peer(0), storage.clone(), storage.clone()).await.unwrap();
     tokio::spawn(report_roles(raft.clone()));
     if !nodes.is_empty() && records.is_empty() {
-        raft.initialize(nodes.iter().map(number).collect::<BTreeSet<_>>()).await.unwrap();
+        tokio::spawn(initialize(raft.clone(), id, nodes));
     }
     while let Some(input) = inputs.recv().await {
         tokio::spawn(handle(raft.clone(), storage.clone(), input));
     }
+}
+
+/// In turn, because it starts an election. It fails if the node has heard from another by then.
+async fn initialize(raft: Raft, id: u64, nodes: Vec<String>) {
+    tokio::time::sleep(Duration::from_secs(id - 1)).await;
+    drop(raft.initialize(nodes.iter().map(number).collect::<BTreeSet<_>>()).await);
 }
 
 async fn report_roles(raft: Raft) {
