@@ -24,12 +24,12 @@ class Timer {
   readonly fire: () => void;
   readonly refresh: () => this;
   readonly close: () => this;
-  readonly [Symbol.toPrimitive]: () => number;
+  readonly #id: number;
 
   constructor(runtime: Runtime, callback: () => unknown, delayMs: number, repeats = false) {
     const id = ++runtime.lastTimer;
     let isClosed = false;
-    this[Symbol.toPrimitive] = () => id;
+    this.#id = id;
     this.fire = () => {
       runtime.timers.delete(id);
       if (repeats) this.refresh();
@@ -46,6 +46,10 @@ class Timer {
       return this;
     };
     this.refresh();
+  }
+
+  [Symbol.toPrimitive](): number {
+    return this.#id;
   }
 
   ref(): this {
