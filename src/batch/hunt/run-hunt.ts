@@ -327,7 +327,9 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
   #leftSeconds(): number | undefined {
     const { timeBudgetSeconds = Infinity, runs = Infinity, shard } = this.#options;
     const { seconds } = this.watch;
-    const forAllRuns = (seconds * runs) / (shard?.of ?? 1) / this.#counts.runs;
+    // The first tests say little about the rate.
+    const perRun = this.#counts.runs < 5 ? Infinity : seconds / this.#counts.runs;
+    const forAllRuns = (perRun * runs) / (shard?.of ?? 1);
     const left = Math.min(timeBudgetSeconds, forAllRuns) - seconds;
     return Number.isFinite(left) && !this.#triage.isFull ? Math.max(0, left) : undefined;
   }
