@@ -54,7 +54,7 @@ export const excuseTable = {
   },
   'single-applier': {
     cause: 'a voter did not apply the last entry, which only one node had applied',
-    remedy: 'check that followers learn the commit index without a further write',
+    remedy: 'check that every voter learns which entries are committed',
   },
   'higher-ballot': {
     cause: 'a voter that had promised a higher ballot than the others did not catch up',

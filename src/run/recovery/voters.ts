@@ -3,6 +3,8 @@
  * others form a quorum, and the check needs no outage, so every test can afford it.
  */
 
+import { mappedIn } from '../../system-kind/messages/mapping.ts';
+import { adapterOf } from '../../systems/index.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { probeWrite, wait } from './node-probes.ts';
 import type { Recovery } from './recovery.ts';
@@ -30,7 +32,8 @@ export async function probeVoters(recovery: Recovery): Promise<boolean> {
       // A node may catch up only when it sees a later entry, or gets a request.
       const isIdle = timeouts >= waits.longest;
       if (isIdle) await core.learnMembers();
-      if (isIdle && (await excuseOf(recovery, node, voters(), goal))) break;
+      const hasWritten = timeouts >= 2 * waits.longest;
+      if (hasWritten && (await excuseOf(recovery, node, voters(), goal))) break;
       if (core.signal.aborted || (isIdle && !(await probeWrite(recovery, 'healed', node))))
         return false;
       await wait(recovery, Math.min(timeouts, waits.longest));
@@ -54,6 +57,9 @@ async function excuseOf(
 ): Promise<'single-applier' | 'higher-ballot' | undefined> {
   const applied = run.stage.system.appliedIndices?.();
   const ahead = voters.filter((one) => (applied?.get(one) ?? -1) >= goal);
-  if (ahead.length < 2) return 'single-applier';
+  // Raft's followers learn the commit index with the next entry at the latest.
+  const mapped = mappedIn(adapterOf(run.spec.system)?.events);
+  const isRaft = mapped.some(({ kind }) => kind === 'appendEntries');
+  if (ahead.length < 2 && !isRaft) return 'single-applier';
   return (await hasHigherPromise(run, node, ahead)) ? 'higher-ballot' : undefined;
 }
