@@ -69,6 +69,7 @@ export const modelledOptions = {
     'startMs',
     'stepMs',
     'stepLoop',
+    'network.lateDuplicates',
   ],
   // Its router has latency options of its own.
   Maelstrom: ofPrograms,
@@ -77,6 +78,7 @@ export const modelledOptions = {
 /** Each takes effect only if one of the listed options is changed too. */
 const prerequisites: Partial<Record<SimOptionName, readonly SimOptionName[]>> = {
   'network.duplicates': ['network.transport'],
+  'network.lateDuplicates': ['stepLoop'],
   'network.reordered': ['network.transport'],
   'network.stragglers': ['network.transport'],
   'network.stragglerMs': ['network.stragglers'],

@@ -73,6 +73,11 @@ export const environmentSchema = z.strictObject({
         .default(0)
         .describe('fraction of messages lost; a stream stalls as for a retransmission'),
       duplicates: share.default(0).describe('fraction of datagrams delivered twice'),
+      lateDuplicates: share
+        .exactOptional()
+        .describe(
+          'in the step loop: fraction of requests, role changes, restarts and applied entries at which a node gets old datagrams again',
+        ),
       reordered: share.default(0).describe('fraction of datagrams delivered ten times later'),
       stragglers: share.default(0).describe('fraction of datagrams delayed by `stragglerMs`'),
       stragglerMs: spread

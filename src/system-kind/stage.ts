@@ -37,6 +37,8 @@ export interface Stage {
      * counted.
      */
     readonly owing?: ReadonlyMap<string, number>;
+    /** See `SimulatedSystem`. */
+    calm?(): void;
   };
   /** Time 0 is the start of the history. */
   readonly timeline: Timeline;

@@ -45,6 +45,8 @@ export interface LoopCluster extends Disposable {
   start(): Promise<void>;
   /** From now on the network, the disks and the steps are those of the test. */
   beginFaults(): void;
+  /** The pending requests of clients time out now, unless the faults are over. */
+  abandonRequests(): void;
   readonly system: Omit<SimulatedSystem, 'nodes' | 'traffic' | typeof Symbol.asyncDispose>;
   /** Of the nodes that have started. */
   logs(): ReadonlyMap<string, SimLog>;

@@ -108,6 +108,12 @@ export class NodeObserver {
     } else record?.(node, 'process', kind === 'ended' ? 'exited' : kind);
   }
 
+  /** The arrow of a message ends at its first arrival. */
+  redelivered(from: string, to: string, body: string): void {
+    const line = `event: late duplicate from ${from}: ${shorten(body, loggedCharacters)}\n`;
+    this.#parts.record?.(to, 'stderr', line);
+  }
+
   #print(node: string, line: string): void {
     this.logOf(node).append(`${line}\n`, this.#parts.nowNs());
     this.#parts.record?.(node, 'stderr', `${line}\n`);

@@ -15,6 +15,7 @@ function backgroundText({ sim }: TestSpec): string | undefined {
   const parts = Object.entries(fractions).flatMap(([what, fraction]) =>
     fraction > 0 ? `${Number((100 * fraction).toPrecision(2))} % are ${what}` : [],
   );
+  if (sim.stepLoop && sim.network.lateDuplicates) parts.push('some arrive again much later');
   if (parts.length === 0) return undefined;
   return `Background faults: of all messages during the workload, ${listed(parts)}.`;
 }

@@ -14,6 +14,7 @@ import { TraceHash } from '../../sim/trace-hash.ts';
 import type { Stage } from '../../system-kind/stage.ts';
 import { type Stall, stallRemark } from '../../system-kind/stall.ts';
 import type { LoopCluster, LoopContext } from '../../system-kind/step-loop.ts';
+import type { Timeline } from '../../system-kind/timeline.ts';
 import { RunControl } from '../execute/control.ts';
 import { type Executed, execute } from '../execute/execute.ts';
 import type { OnProgress } from '../execute/perform.ts';
@@ -34,6 +35,16 @@ export interface LoopHost {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: OnProgress | undefined;
 }
+
+/** After the workload, its pending requests get this many steps. */
+const graceSteps = 4;
+
+/** The phases after the workload poll every few ms, but little changes between two steps. */
+const pollingSlowly = (timeline: Timeline, fromNs: number, stepNs: number): Timeline => ({
+  ...timeline,
+  at: (ns, run) =>
+    timeline.at(timeline.nowNs() < fromNs ? ns : Math.max(ns, timeline.nowNs() + stepNs / 2), run),
+});
 
 export class LoopTest {
   readonly #job: ProgramJob;
@@ -134,15 +145,20 @@ export class LoopTest {
 
   #open(): Stage {
     const { system } = this.#cluster;
-    const { sim, finalChecks } = this.#job.spec;
+    const { sim, finalChecks = [], time } = this.#job.spec;
     this.#originNs = this.#timeline.nowNs();
     this.#cluster.beginFaults();
     if (this.#stopReason !== undefined) this.#control.stop(this.#stopReason);
     const timeline = timelineFrom(this.#timeline, this.#originNs);
     const world: World = Object.create(system.world, { nowNs: { value: () => timeline.nowNs() } });
+    // Waiting for their timeouts would take a sixth of a short test.
+    if (sim?.shortFinalPhase && sim.stepMs) {
+      const endNs = this.#originNs + (1000 * time + graceSteps * sim.stepMs) * 1e6;
+      this.#timeline.at(endNs, () => this.#cluster.abandonRequests());
+    }
     return {
       system: { ...system, world },
-      timeline,
+      timeline: sim?.stepMs ? pollingSlowly(timeline, time * 1e9, sim.stepMs * 1e6) : timeline,
       clock: timeline,
       chooseCore: () => {
         system.calm?.();
@@ -153,7 +169,7 @@ export class LoopTest {
       dumpThreads: this.#job.files && simulatedDumps(this.#job.files.folder, system),
       outlastsScript: true,
       isWaitingCostly: true,
-      isBrief: sim?.shortFinalPhase === true && finalChecks === undefined,
+      isBrief: sim?.shortFinalPhase === true && finalChecks.every((one) => one === 'survivors'),
     };
   }
 

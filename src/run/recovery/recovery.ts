@@ -161,7 +161,7 @@ function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): readonly St
     () => probeUnreadKeys(recovery, unread),
   ];
   const voters = system.appliedIndices === undefined ? [] : [afterFaults(probeVoters)];
-  if (isBrief) return [...first, afterFaults(probeMembers), ...voters];
+  if (isBrief) return [...first, afterFaults(probeMembers), ...voters, runFinalChecks];
   return [
     ...first,
     // A system with a key for probes has two: a write and a read.

@@ -53,7 +53,8 @@ export async function probeSurvivors(early: Recovery, nemesis: Nemesis): Promise
   const { processes } = run.stage.system.world;
   const write = early.requests.find((call) => !isReadOnly(call));
   // The history is not over, so the write must be invisible to the workload.
-  if (write === undefined || !run.sentinel?.isStored) return noProbeKey;
+  const hasProbeKey = run.sentinel?.isStored ?? run.stage.isBrief;
+  if (write === undefined || !hasProbeKey) return noProbeKey;
   const fault = outageFaultOf(run.spec, 'failover');
   const { down, primary } = await chooseAbsent(early, nemesis);
   if ((fault !== 'kill' && fault !== 'pause') || down.length === 0 || mayLoseVoters(run.spec)) {
@@ -71,6 +72,7 @@ export async function probeSurvivors(early: Recovery, nemesis: Nemesis): Promise
   try {
     for (const node of down) await processes[fault](owner, node);
     nemesis.healNow();
+    run.stage.system.calm?.();
     await nemesis.over;
     const patient = withRecoveryLimit(early, longestOutageMs(evidence.history));
     early.record({ kind: 'outage', down, primary, fault });
@@ -95,9 +97,10 @@ export async function recordSurvival(recovery: Recovery): Promise<boolean | Miss
   if (!('records' in survival)) return survival;
   const isServed = unservedIn(survival.records, 'outage').length === 0;
   // A system may reject the probe's key at any time.
-  const takesProbe = requestsOf(recovery.evidence.probes, 'first').some(
-    ({ isRead, outcome }) => !isRead && outcome === 'served',
-  );
+  const takesProbe = requestsOf(
+    recovery.evidence.probes,
+    recovery.run.stage.isBrief ? 'healed' : 'first',
+  ).some(({ isRead, outcome }) => !isRead && outcome === 'served');
   if (!isServed && !takesProbe) return noProbeKey;
   for (const record of survival.records) recovery.record(record);
   return isServed;

@@ -28,14 +28,20 @@ export interface ClientParts {
 
 /** What all clients have learnt since the last election. */
 interface Term {
-  /** A further request there would only cost a round trip. By node and operation. */
+  /**
+   * By node and operation. The next request skips that node, which saves a round trip. Later ones
+   * do not, because a follower may forward requests once it knows its leader.
+   */
   readonly refusals: Map<string, string>;
   readonly retries: (() => void)[];
 }
 
+const timedOut = 'no response in time';
+
 export class LoopClients {
   readonly #parts: ClientParts;
   #term: Term = { refusals: new Map(), retries: [] };
+  readonly #pending = new Set<Request>();
   #opened = 0;
 
   constructor(parts: ClientParts) {
@@ -48,20 +54,30 @@ export class LoopClients {
     for (const retry of retries) retry();
   }
 
+  abandonAll(): void {
+    for (const request of [...this.#pending]) request.abandon(timedOut);
+  }
+
   connect(home: string): Connection {
-    const own = { home, turn: this.#opened++, clients: new Map<string, Client>() };
+    const [turn, clients] = [this.#opened++, new Map<string, Client>()];
     const term = (): Term => this.#term;
     let pending: Request | undefined;
     return {
       call: (call, timeoutMs) =>
-        new Promise((settle) => {
-          pending = new Request(this.#parts, { ...own, call, settle, term });
-          pending.start(timeoutMs);
+        new Promise((resolve) => {
+          const settle = (outcome: Outcome): void => {
+            this.#pending.delete(request);
+            resolve(outcome);
+          };
+          const request = new Request(this.#parts, { home, turn, clients, call, settle, term });
+          pending = request;
+          this.#pending.add(request);
+          request.start(timeoutMs);
         }),
       close() {
         pending?.abandon('the connection was closed');
-        for (const client of own.clients.values()) void client.close?.();
-        own.clients.clear();
+        for (const client of clients.values()) void client.close?.();
+        clients.clear();
       },
     };
   }
@@ -96,7 +112,7 @@ class Request {
 
   start(timeoutMs: number): void {
     const { timeline } = this.#parts;
-    const expire = (): void => this.abandon('no response in time');
+    const expire = (): void => this.abandon(timedOut);
     this.#timeout = timeline.at(timeline.nowNs() + timeoutMs * 1e6, expire);
     this.#sendHome();
   }
@@ -114,6 +130,7 @@ class Request {
     const { isUp, isCalm, servers } = this.#parts;
     const { home, call, term } = this.#own;
     const known = term().refusals.get(`${home} ${call.f}`);
+    term().refusals.delete(`${home} ${call.f}`);
     if (!isUp(home)) this.#onRefused(home, `${home} is down`);
     else if (known === undefined || isCalm() || servers().includes(home)) this.#send(home);
     else this.#onRefused(home, known);

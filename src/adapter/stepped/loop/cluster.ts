@@ -38,6 +38,8 @@ import { Steps } from './steps.ts';
 
 /** Before and after the faults. A round trip must take much less than any timeout of a node. */
 const calmStep = 1 / 25;
+/** Before the first timeout, ticks alone get a round trip only this often. */
+const idleStepAtStart = 0.4;
 /** Another operation soon follows, and an unconfirmed one is a test too. */
 const operatorTiming = { patience: 2, pause: 1 / 10, rejoin: 1 / 2 };
 
@@ -47,7 +49,8 @@ const messageBudget = { most: 100_000, perStep: 200 };
 /** The test begins with the first, so that its first election has faults too. */
 const electionEvents = [roleEvents.candidate, roleEvents.leader];
 
-const redialMs = { min: 20, max: 200 };
+/** A slower reconnection would lose the first election after most faults. */
+const redialMs = { min: 1, max: 40 };
 
 const metersOf = (network: Network<PeerMessage>, nodeOf: (name: string) => LoopNode): Meters => ({
   links: async (links) =>
@@ -74,6 +77,7 @@ export class StepLoopCluster implements LoopCluster {
   readonly #clients: LoopClients;
   readonly #hasLeader: boolean;
   #isCalm = true;
+  #hasBegun = false;
   /** The last time at which the budget was full. */
   #quiet = { timeNs: 0, messages: 0, steps: 0 };
   #hasStorm = false;
@@ -113,14 +117,17 @@ export class StepLoopCluster implements LoopCluster {
       tick: () => {
         for (const node of this.#nodes) node.tick();
       },
-      tickMs: program.timing.heartbeatMs,
+      perform: () => {
+        for (const node of this.#nodes) node.perform();
+      },
+      idleMs: () => Math.max(program.timing.heartbeatMs, this.#idleStep * this.#electionTimeoutMs),
       isStopped: () => this.#checkTraffic(),
     });
     const shared = { program, context, options, network: this.#network, steps: this.#steps };
-    const fsyncMs = () => (this.#isCalm ? defaultSimOptions : options).disk.fsyncMs;
+    const conditions = (): SimOptions => (this.#isCalm ? defaultSimOptions : options);
     this.#nodes = all.map((id, index) => {
       const key = mixName(spec.seed, `node/${id}`);
-      return new LoopNode({ ...shared, id, index, key, observer: this.#observer, fsyncMs });
+      return new LoopNode({ ...shared, id, index, key, observer: this.#observer, conditions });
     });
     const system = { ...stepped.system, ...stepped.clientSide(this.#access()) };
     const open = (node: string) =>
@@ -150,10 +157,15 @@ export class StepLoopCluster implements LoopCluster {
       };
       timeline.at(1, poll);
     });
+    this.#hasBegun = true;
   }
 
   beginFaults(): void {
     this.#setCalm(false);
+  }
+
+  abandonRequests(): void {
+    if (!this.#isCalm) this.#clients.abandonAll();
   }
 
   logs() {
@@ -179,6 +191,11 @@ export class StepLoopCluster implements LoopCluster {
 
   get #started(): readonly LoopNode[] {
     return this.#nodes.filter(({ starts }) => starts > 0);
+  }
+
+  get #idleStep(): number {
+    const isEarly = this.#context.timeline.nowNs() < this.#electionTimeoutMs * 1e6;
+    return isEarly && !this.#hasBegun ? idleStepAtStart : 0;
   }
 
   #node(name: string): LoopNode {

@@ -6,17 +6,19 @@ import type { ClientRequest } from '#packages/core/kv/command';
 import type { PeerMessage, ReplicaInput } from '../../../builtin/consensus/replica.ts';
 import { ClientPort } from '../../../builtin/sim/clients.ts';
 import { NodeClock } from '../../../sim/clock.ts';
-import { countingRandom, mix, mixName, type Spread, unit } from '../../../sim/mix.ts';
+import { countingRandom, mix, mixName, unit } from '../../../sim/mix.ts';
 import type { Network } from '../../../sim/network.ts';
 import type { NodeEnd, SimProcess } from '../../../sim/process.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import type { SimProgram } from '../../../system-kind/sim-program.ts';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
+import type { EventEffect } from '../events.ts';
 import type { NodeObserver } from '../observer.ts';
 import { summaryOf } from '../panic.ts';
 import { textOf } from '../payload.ts';
 import { Panic, SteppedReplica } from '../replica.ts';
 import { LoopDisk } from './disk.ts';
+import { LateDuplicates, type Occasion } from './late-duplicates.ts';
 import type { Steps } from './steps.ts';
 
 export interface NodeParts {
@@ -29,7 +31,13 @@ export interface NodeParts {
   readonly network: Network<PeerMessage>;
   readonly steps: Steps;
   readonly observer: NodeObserver;
-  readonly fsyncMs: () => Spread;
+  /** The options that hold at present. */
+  readonly conditions: () => SimOptions;
+}
+
+interface Delivery {
+  readonly from: string;
+  readonly message: PeerMessage;
 }
 
 /** An input, which gets its time when the node handles it. */
@@ -48,6 +56,7 @@ export class LoopNode implements SimProcess {
   starts = 0;
   replica: SteppedReplica | undefined;
   readonly #parts: NodeParts;
+  readonly #duplicates: LateDuplicates<Delivery> | undefined;
   /** Defined while it is paused. */
   #backlog: Arrival[] | undefined;
   #lastRequest = 0;
@@ -63,9 +72,10 @@ export class LoopNode implements SimProcess {
     this.disk = new LoopDisk({
       key: mix(key, 2),
       timeline,
-      fsyncMs: parts.fsyncMs,
+      fsyncMs: () => parts.conditions().disk.fsyncMs,
       onSynced: (sequence, hasReplaced) => this.#onSynced(sequence, hasReplaced),
     });
+    this.#duplicates = options.network.lateDuplicates ? new LateDuplicates(mix(key, 0)) : undefined;
     const latencyMs = options.network.clientLatencyMs;
     this.port = new ClientPort(this, { seed: mix(key, 3), timeline, latencyMs, hash: undefined });
   }
@@ -104,6 +114,10 @@ export class LoopNode implements SimProcess {
       },
       {
         ...reports,
+        onEvent: (event) => {
+          reports.onEvent(event);
+          this.#onEvent(event);
+        },
         exchange: steps.attach(id),
         wake: () => undefined,
       },
@@ -111,6 +125,7 @@ export class LoopNode implements SimProcess {
     network.started(index, this.starts);
     const started = { incarnation: this.starts, records: durable.length };
     observer.witness({ kind: 'started', ...this.#stamp, ...started });
+    this.#redeliver('start');
   }
 
   kill(unsynced: Unsynced): string | undefined {
@@ -142,6 +157,12 @@ export class LoopNode implements SimProcess {
     this.#handle(tick);
   }
 
+  /** The program has responded to the inputs of a step. */
+  perform(): void {
+    this.#duplicates?.beginStep();
+    this.tick();
+  }
+
   /** Submits the ticks that are due, and performs the effects that have come. */
   tick(): void {
     const { replica } = this;
@@ -151,6 +172,7 @@ export class LoopNode implements SimProcess {
   }
 
   peer(from: string, message: PeerMessage): void {
+    this.#duplicates?.arrived({ from, message });
     this.#handle((nowMs) => ({ kind: 'peer', nowMs, from, message }));
   }
 
@@ -160,6 +182,28 @@ export class LoopNode implements SimProcess {
 
   client(request: number, body: ClientRequest): void {
     this.#handle((nowMs) => ({ kind: 'client', nowMs, request, body }));
+    this.#redeliver('request');
+  }
+
+  #onEvent({ type }: EventEffect): void {
+    if (type === 'role' || type === 'snapshot') this.#duplicates?.caused(type);
+    if (type === 'role' || type === 'apply') this.#redeliver(type);
+  }
+
+  #redeliver(occasion: Occasion): void {
+    const { context, network, observer, conditions } = this.#parts;
+    const rate = conditions().network.lateDuplicates;
+    if (!rate) return;
+    for (const { from, message } of this.#duplicates?.dueAt(occasion, rate) ?? []) {
+      const fire = (): void => {
+        if (this.isDown || network.link(from, this.id).isCut) return;
+        network.traffic.duplicated += 1;
+        if (message.kind === 'algorithm')
+          observer.redelivered(from, this.id, textOf(message.message));
+        this.#handle((nowMs) => ({ kind: 'peer', nowMs, from, message }));
+      };
+      context.timeline.push(context.timeline.nowNs(), { fire });
+    }
   }
 
   #onSynced(sequence: number, hasReplaced: boolean): void {
@@ -176,10 +220,12 @@ export class LoopNode implements SimProcess {
     for (const effect of this.#step(arrival(this.clock.nowMs(timeline.nowNs())))) {
       if (effect.kind === 'reply') {
         hash.json(effect.response);
+        if (effect.response.kind === 'ok') this.#duplicates?.caused('response');
         this.port.reply(effect.request, effect.response);
       } else if (effect.kind === 'persist') {
         const { sequence, records, supersedes } = effect;
         hash.number(crc32(textOf(records[0])));
+        this.#duplicates?.caused('write');
         this.disk.write({ sequence, record: records[0], replaces: supersedes !== undefined });
         observer.witness({ kind: 'write', ...this.#stamp, batch: sequence, records: 1 });
       } else if (effect.kind === 'send' && effect.message.kind === 'algorithm') {

@@ -11,9 +11,12 @@ import type { SteppedSystem } from '../system.ts';
 import { startProgram } from './programs.ts';
 
 export interface StepParts {
-  readonly tickMs: number;
+  /** How long after the last round trip the nodes' ticks may wait for another input. */
+  idleMs(): number;
   /** Has every node tick. */
   tick(): void;
+  /** Has every node perform its effects. */
+  perform(): void;
   /** Called before each step. */
   isStopped(): boolean;
 }
@@ -81,7 +84,7 @@ export class Steps {
     const due: Exchange[] = [];
     for (const { exchange } of this.#programs.values()) if (exchange.hasInputs) due.push(exchange);
     // A round trip costs more than a few ticks, which nodes get at different times.
-    const canWait = timeline.nowNs() < this.#lastNs + this.#parts.tickMs * 1e6 - 1;
+    const canWait = timeline.nowNs() < this.#lastNs + this.#parts.idleMs() * 1e6 - 1;
     if (due.length === 0 || (canWait && due.every(({ hasOnlyTicks }) => hasOnlyTicks)))
       return this.#scheduleNext();
     this.#lastNs = timeline.nowNs();
@@ -89,7 +92,7 @@ export class Steps {
     this.#wait = wait;
     timeline.waitFor(
       wait.promise.then(() => {
-        this.#parts.tick();
+        this.#parts.perform();
         this.#scheduleNext();
       }),
     );

@@ -160,7 +160,13 @@ class Shrinker {
 
   /** The evidence names those that remain. */
   async #removeBackgroundFaults(): Promise<void> {
-    for (const fault of ['duplicates', 'reordered', 'stragglers', 'loss'] as const) {
+    for (const fault of [
+      'lateDuplicates',
+      'duplicates',
+      'reordered',
+      'stragglers',
+      'loss',
+    ] as const) {
       const { sim } = this.best;
       if (sim?.network?.[fault] && !this.#isOver())
         await this.#keeps({
