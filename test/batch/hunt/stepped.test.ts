@@ -51,6 +51,24 @@ describe('the tests of stepped nodes', () => {
     assert.ok(!testsOf({ fifo: true }).some(reorders));
   });
 
+  it('have late duplicates, unless the node needs FIFO links', () => {
+    const duplicates = ({ sim }) => sim.network.lateDuplicates > 0;
+    assert.ok(testsOf({}).some(duplicates));
+    assert.ok(!testsOf({ fifo: true }).some(duplicates));
+  });
+
+  it('end with a minority down, unless the node has a single register', () => {
+    const hasSurvivors = ({ finalChecks }) => finalChecks?.includes('survivors');
+    assert.ok(testsOf({}).some(hasSurvivors));
+    const workloadOptions = { activeKeys: 1, operationsPerKey: 100_000 };
+    assert.ok(!testsOf({}, { workload: 'register', workloadOptions }).some(hasSurvivors));
+  });
+
+  it('often use `add` if the node declares it', () => {
+    const tests = testsOf({}, { ownOperations: ['add'] }, { seedsOf: () => upTo(100) });
+    assert.ok(tests.filter(({ workload }) => workload === 'counter').length > 15);
+  });
+
   it('ask only for the membership changes that the node declares', () => {
     const changesOf = (...more) => {
       const faults = faultsOf(testsOf({ operations: ['read', 'write', ...more] }));

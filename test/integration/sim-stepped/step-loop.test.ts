@@ -32,7 +32,7 @@ describe('the step loop', () => {
       join(created.cwd, 'node.mjs'),
       `import { writeSync } from 'node:fs';
       const every = 5;
-      let data, writes;
+      let data, writes, writesInProcess = 0;
       export default (inputs) => inputs.flatMap(({ type, node, records, body }) => {
         if (type === 'start') [data, writes] = [Object.assign({}, ...records), 0];
         if (type !== 'request') return [];
@@ -103,6 +103,38 @@ describe('the step loop', () => {
     });
   }
 
+  it('fails a Raft whose followers never learn the commit index', async () => {
+    const { dissent, schedule, edit } = project('typescript');
+    schedule();
+    edit('raft.ts', 'this.commitTo(Math.min(commit, prevIndex + entries.length));', '');
+    assert.match(
+      await dissent(`${test} --time 1 --recovery-timeout 10 ${inLoop}`, 3),
+      /applied nothing/,
+    );
+  });
+
+  it('delivers a vote again in a later election, after a restart', async () => {
+    const { dissent, schedule, edit } = project('typescript');
+    const restart = { for: 10, target: 'all', fault: 'kill' };
+    schedule(...[500, 2500, 4500, 6500].map((at) => ({ at, ...restart })));
+    const withRate = (rate) =>
+      `${test} --time 9 --rate 3 --sim-options {"stepLoop":{},"network":{"latencyMs":{"min":60,"mean":60},"lateDuplicates":${rate}},"stepMs":20}`;
+    await dissent(withRate(1));
+    edit('raft.ts', "m.term === term && m.type === 'Vote'", "m.type === 'Vote'");
+    await dissent(withRate(0));
+    assert.match(await dissent(withRate(1), 1), /election-quorum[\s\S]*arrive again much later/);
+  });
+
+  it('keeps a minority down at the end of a brief test', async () => {
+    const { dissent, schedule, edit } = project('typescript');
+    schedule();
+    const brief = `${test} --recovery-timeout 10 --sim-options {"stepLoop":{},"shortFinalPhase":true}`;
+    await dissent(`${brief} --final-checks survivors`);
+    edit('raft.ts', '2 * (peers + 1) > this.peers.length + 1', 'peers === this.peers.length');
+    await dissent(brief);
+    assert.match(await dissent(`${brief} --final-checks survivors`, 3), /while only n\d was down/);
+  });
+
   it('finds a state machine that the nodes share', async () => {
     const { dissent, edit } = project('typescript');
     edit(
@@ -112,20 +144,23 @@ describe('the step loop', () => {
     );
     edit('raft.ts', 'class Raft {', 'const store = new Store(); $&');
     edit('raft.ts', 'readonly store = new Store()', 'readonly store = store');
-    const output = await dissent(`${hunt} --workload register --nodes 3 --runs 4`, 1);
+    const output = await dissent(
+      `${hunt} --workload register --nemesis partition --nodes 3 --runs 4`,
+      1,
+    );
     assert.match(output, /linearizable[\s\S]*a process for each start of a node.*globals/);
   });
 
   it('finds data that survives a crash only in a global', async () => {
     const { dissent, edit } = store();
     edit('node.mjs', 'Object.assign({}, ...records)', 'data ?? {}');
-    assert.match(await dissent(`${hunt} --nemesis kill --runs 8`, 1), /globals/);
+    assert.match(await dissent(`${hunt} --nemesis kill --time 1 --rate 20 --runs 8`, 1), /globals/);
   });
 
   it('falls back to the simulated runtime for a program that does not repeat', async () => {
     const { dissent, edit } = store();
     edit('node.mjs', 'record: {', '$& salt: crypto.randomUUID(),');
-    const output = await dissent(`${hunt} --nemesis kill --runs 3`);
+    const output = await dissent(`${hunt} --nemesis kill --time 1 --rate 20 --runs 3`);
     assert.match(output, /3 tests ran in the simulated runtime, which took [\d.]+ times.*`seed`/);
   });
 
@@ -153,11 +188,11 @@ describe('the step loop', () => {
   }
 
   it('keeps the results before a malformed line, and names its cause', async () => {
-    const { dissent } = store(`if (body.value === '') writeSync(1, '[{"type":\\n')`);
+    const { dissent } = store(`if (++writesInProcess === 80) writeSync(1, '[{"type":\\n')`);
     const { runs, undecidedSeeds } = jsonIn(
-      await dissent(`${hunt} --nemesis none --runs 12 --json`, 2),
+      await dissent(`${hunt} --nemesis none --runs 20 --json`, 2),
     );
-    assert.ok(runs === 12 && undecidedSeeds.length < 12);
+    assert.ok(runs === 20 && undecidedSeeds.length < 10);
     assert.match(undecidedSeeds[0].reason, /^\S+: the stepped program returned a malformed line/);
   });
 

@@ -8,34 +8,10 @@ import { needsLeader } from '#nemesis/schedule/targets';
 import { fraction, pick, type Random } from '#packages/core/random/random';
 import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import type { StepLoop } from '../../../system-kind/step-loop.ts';
 import { inTimeOrder } from './compose.ts';
+import { type Draft, type Draw, elected, electionsIn, type LoopSpace } from './loop-draft.ts';
+import { failovers } from './loop-failovers.ts';
 import { crashKinds, holding, isolate } from './sequence.ts';
-
-export interface LoopSpace {
-  readonly kinds: readonly string[];
-  /** The election timeout, in ms. */
-  readonly t: number;
-  readonly stepMs: number;
-  readonly hasOperations: boolean;
-  readonly returns: StepLoop['returns'];
-}
-
-interface Draft extends LoopSpace {
-  readonly random: Random;
-  readonly nodes: readonly string[];
-  readonly steps: number;
-  readonly hasLeader: boolean;
-  /** Scales the rates and shares of all faults but the operator's requests. */
-  readonly intensity: number;
-}
-
-type Draw = (draft: Draft) => ScheduleEntry[];
-
-const elected = { event: 'becomeLeader' };
-
-/** A test has hardly more elections, and each entry costs time even if it never fires. */
-const stepsPerElection = 14;
 
 /** In ms. A kind that is alone in a hunt never has the rate zero. */
 function timesOf(draft: Draft, rates: readonly number[]): number[] {
@@ -78,43 +54,22 @@ function cutsOf({ random, nodes }: Draft): string[][] {
 }
 
 /** Each replaces the one before it, so that a majority is often connected. */
-function randomPartitions(draft: Draft, endsAtElection: boolean): ScheduleEntry[] {
+function randomPartitions(draft: Draft): ScheduleEntry[] {
   const { random, stepMs } = draft;
-  return timesOf(draft, endsAtElection ? [0, 0.01, 0.02] : [0.01, 0.03, 0.08]).flatMap(
-    (at, i, times) => {
-      const cuts = cutsOf(draft);
-      const ms = Math.min(stepMs * (1 + random.below(60)), (times[i + 1] ?? Infinity) - at);
-      const fault = { ...holding(cuts), style: pick(random, ['hold', 'drop']) };
-      const entry = {
-        at,
-        for: ms,
-        ...(endsAtElection && { until: elected }),
-        fault,
-        target: 'all',
-      };
-      return cuts.length > 0 && ms > 0 ? [entry] : [];
-    },
-  );
-}
-
-/** A new leader is cut off, at once or after a few steps, until it has a successor. */
-function depositions({ random, steps, stepMs }: Draft, share: number): ScheduleEntry[] {
-  const entries: ScheduleEntry[] = [];
-  for (let count = 1; count <= steps / stepsPerElection; count += 1) {
-    if (fraction(random) >= share) continue;
-    const fault = { ...isolate, shape: 'halves', style: pick(random, ['hold', 'drop', 'drop']) };
-    const delay = stepMs * pick(random, [0, 0, 1, 2, 3, 5, 8]);
-    const on = { ...elected, count, delay };
-    entries.push({ at: 0, on, for: 100 * stepMs, until: elected, fault, target: 'trigger' });
-  }
-  return entries;
+  return timesOf(draft, [0.02, 0.04, 0.08]).flatMap((at, i, times) => {
+    const cuts = cutsOf(draft);
+    const ms = Math.min(stepMs * (1 + random.below(30)), (times[i + 1] ?? Infinity) - at);
+    const fault = { ...holding(cuts), style: pick(random, ['hold', 'drop']) };
+    return cuts.length > 0 && ms > 0 ? [{ at, for: ms, fault, target: 'all' }] : [];
+  });
 }
 
 /** A candidate is cut off before its requests arrive. */
-function lostCandidates({ random, steps, stepMs }: Draft): ScheduleEntry[] {
+function lostCandidates(draft: Draft): ScheduleEntry[] {
+  const { random, stepMs, hasLeader, intensity } = draft;
   const entries: ScheduleEntry[] = [];
-  if (random.below(3) > 0) return entries;
-  for (let count = 1; count <= (2 * steps) / stepsPerElection; count += 1) {
+  if (!hasLeader || fraction(random) > intensity / 2) return entries;
+  for (let count = 1; count <= electionsIn(draft); count += 1) {
     const entry = { at: 0, on: { event: 'becomeCandidate', count }, fault: isolate };
     if (random.below(5) < 2)
       entries.push({ ...entry, for: stepMs * pick(random, [3, 10, 40]), target: 'trigger' });
@@ -122,28 +77,35 @@ function lostCandidates({ random, steps, stepMs }: Draft): ScheduleEntry[] {
   return entries;
 }
 
-const partitions: Draw = (draft) => {
-  if (draft.nodes.length < 2) return [];
-  if (!draft.hasLeader) return randomPartitions(draft, false);
-  const share = draft.intensity * pick(draft.random, [0, 0.5, 1]);
-  return [
-    ...randomPartitions(draft, share > 0),
-    ...depositions(draft, share),
-    ...lostCandidates(draft),
-  ];
-};
+const partitions: Draw = (draft) =>
+  draft.nodes.length < 2 ? [] : [...randomPartitions(draft), ...lostCandidates(draft)];
 
 /** Both kinds share their rate. */
 const crashes: Draw = (draft) => {
   const faults = crashKinds.filter(({ kind }) => draft.kinds.includes(kind));
   if (faults.length === 0) return [];
   const targets = ['one', 'one', 'one', 'one', 'majority', 'all'];
-  return poisson([0, 0.01, 0.05], [0.5, 1, 1, 5], () => pick(draft.random, faults), targets)(draft);
+  const crash = (): FaultSpec => pick(draft.random, faults);
+  const downtimes = [0.5, 1, 1, 5];
+  const ofFollowers =
+    draft.theme === 'restarts'
+      ? poisson([0.05, 0.1], downtimes, crash)({ ...draft, intensity: 1 })
+      : [];
+  return [
+    // A brief crash costs a cluster little time, so no theme makes it rare.
+    ...poisson(
+      [0, 0.01, 0.05],
+      downtimes,
+      crash,
+      targets,
+    )({ ...draft, intensity: Math.max(0.5, draft.intensity) }),
+    ...ofFollowers.map((entry) => ({ ...entry, ...(draft.hasLeader && { withLeader: false }) })),
+  ];
 };
 
 /** A jump makes a node time out at once. The target `follower` would wait for a leader. */
 const prematureTimeouts: Draw = (draft) =>
-  timesOf(draft, [0.04, 0.08, 0.16]).map((at) => ({
+  timesOf(draft, [0.06, 0.12, 0.2]).map((at) => ({
     at,
     for: 1,
     fault: { kind: 'clock', mode: 'jump', offsetMs: 2 * draft.t },
@@ -152,24 +114,27 @@ const prematureTimeouts: Draw = (draft) =>
   }));
 
 /** The removal of one of two voters can stall a correct cluster. */
-const change = (name: string): FaultSpec => ({
+const change = (name: string, once = false): FaultSpec => ({
   kind: 'membership',
   change: name,
   overlap: true,
-  ...((name === 'remove' || name === 'demote') && { minMembers: 2 }),
+  ...((name === 'remove' || name === 'demote') && { minMembers: 2, ...(once && { once }) }),
 });
 
 /**
  * A new leader is asked for two changes at once. It may not know yet whether its predecessor's
  * change has committed, and few other moments have a leader at all.
  */
-function changesAtElections({ random, steps, stepMs }: Draft, names: readonly string[]) {
+function changesAtElections(draft: Draft, names: readonly string[]): ScheduleEntry[] {
+  const { random, stepMs } = draft;
   const entries: ScheduleEntry[] = [];
-  for (let count = 1; count <= steps / stepsPerElection; count += 1) {
+  for (let count = 1; count <= (2 * electionsIn(draft)) / 3; count += 1) {
     if (random.below(2) === 0) continue;
     const on = { ...elected, count, delay: stepMs * pick(random, [0, 1, 2, 4]) };
+    // A retry at the next leader would hide a node that keeps a truncated configuration.
+    const isAbandoned = random.below(2) === 0;
     for (const name of [pick(random, names), pick(random, names)])
-      entries.push({ at: 0, on, for: stepMs, fault: change(name), target: 'one' });
+      entries.push({ at: 0, on, for: stepMs, fault: change(name, isAbandoned), target: 'one' });
   }
   return entries;
 }
@@ -197,7 +162,7 @@ const membershipChanges: Draw = (draft) => {
   ];
 };
 
-const transfers = poisson([0, 0, 0.02, 0.1], [1], () => ({
+const transfers = poisson([0, 0, 0, 0.02, 0.02, 0.1], [1], () => ({
   kind: 'transfer',
   overlap: true,
   once: true,
@@ -229,12 +194,19 @@ export const loopKinds: readonly string[] = [...Object.keys(draws), 'kill', 'pow
 
 export function loopFaults(spec: TestSpec, space: LoopSpace, random: Random): ScheduleEntry[] {
   const steps = (1000 * spec.time) / space.stepMs;
-  // A membership change needs a leader that lasts. A kind that is alone must not be missing.
-  const intensities = space.hasOperations ? [0.3, 0.6, 1] : [0.5, 1, 1.3];
-  const intensity = space.kinds.length > 1 ? pick(random, intensities) : 1;
   const [nodes, hasLeader] = [nodesOf(spec), !isLeaderless(spec)];
+  const hasFailovers = space.theme === 'failovers' && hasLeader && nodes.length > 2;
+  // A membership change needs a leader that lasts. A kind that is alone must not be missing.
+  const intensities =
+    hasFailovers || space.theme === 'restarts'
+      ? [0.05, 0.25]
+      : space.hasOperations
+        ? [0.3, 0.6, 1]
+        : [0.6, 1, 1.5];
+  const intensity = space.kinds.length > 1 ? pick(random, intensities) : 1;
   const draft = { ...space, random, steps, nodes, hasLeader, intensity };
   return inTimeOrder([
+    ...(hasFailovers ? failovers(draft) : []),
     ...space.kinds.flatMap((kind) => draws[kind]?.(draft) ?? []),
     ...crashes(draft),
   ]);

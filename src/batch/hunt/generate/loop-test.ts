@@ -5,6 +5,8 @@
 
 import { independentStream, pick, type Random, shuffle } from '#packages/core/random/random';
 import type { HuntSpace } from '../../../adapter/system.ts';
+import { usesOneKey } from '../../../run/recovery/sentinel.ts';
+import { mayLoseVoters } from '../../../run/recovery/survivors.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { defaultSimOptions, type SimOptions } from '../../../sim/test-options.ts';
 import type { StepLoop } from '../../../system-kind/step-loop.ts';
@@ -13,17 +15,27 @@ import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes } from './build.ts';
 import { variedOptions } from './declared.ts';
 import { applicableChecks } from './final-checks.ts';
+import type { Theme } from './loop-draft.ts';
 import { loopFaults } from './loop-faults.ts';
 import { agendaOf, planOf } from './plan.ts';
 import { electionTimeoutOf } from './space.ts';
-import { drawWorkload, usualWorkload } from './workload.ts';
+import { drawNonIdempotent, drawWorkload, usualWorkload } from './workload.ts';
+
+const themes: readonly Theme[] = [
+  'failovers',
+  'failovers',
+  'failovers',
+  'random',
+  'random',
+  'restarts',
+];
 
 const stepsPerTimeout = [10, 20, 50];
-const stepCounts = [30, 60, 120];
+const stepCounts = [25, 45, 90];
 
 // Per step, or in steps.
-const requestRates = [0.05, 0.15, 0.4];
-const latencies = [0.1, 0.4, 1];
+const requestRates = { usual: [0.05, 0.15, 0.4], restarts: [0.5] };
+const latencies = [0.1, 0.1, 0.3, 1];
 const fsyncTimes = [0.02, 0.02, 0.3];
 /** About an election or two, so that responses of earlier terms arrive. */
 const stragglerDelays = [10, 30];
@@ -37,15 +49,17 @@ const fewestRequests = 10;
 /** Some are still free while others wait for an isolated leader. */
 const clientsPerNode = 3;
 /** A later write would hide a lost one. */
-const keyLifetimes = [3, 12];
+const keyLifetimes = [4, 12];
 const emptyValuesOneIn = 6;
-/** The others apply an entry twice visibly, but their checks cost more. */
-const otherWorkloadOneIn = 5;
+/** Beside the usual and the non-idempotent ones. They cost more, and seldom show more. */
+const otherWorkloadOneIn = 10;
 /**
  * These have the whole final phase and one final check, which cost more than the test before.
  * A long outage would cost as much as ten tests, and is left to the other situations.
  */
-const finalCheckOneIn = 30;
+const finalCheckOneIn = 40;
+/** This check costs only an election. */
+const survivorsOneIn = 2;
 /** The others count once. */
 const finalCheckWeights: Partial<Record<FinalCheck, number>> = {
   failover: 3,
@@ -54,40 +68,69 @@ const finalCheckWeights: Partial<Record<FinalCheck, number>> = {
   'long-outage': 0,
 };
 
-function networkOf(random: Random, stepMs: number, isLossy: boolean, needsFifo: boolean) {
-  const hasDatagrams = isLossy && !needsFifo && random.below(3) > 0;
+function networkOf(random: Random, stepMs: number, theme: Theme, mayReorder: boolean) {
+  const hasDatagrams = mayReorder && (theme === 'restarts' || random.below(3) > 0);
   const network: SimOptions['network'] = {
     ...defaultSimOptions.network,
     latencyMs: { min: 0, mean: stepMs * pick(random, latencies) },
-    loss: hasDatagrams ? pick(random, [0, 0.03, 0.15]) : 0,
+    loss: hasDatagrams ? pick(random, [0, 0, 0.03, 0.15]) : 0,
   };
   if (!hasDatagrams) return network;
   return {
     ...network,
     transport: 'datagram' as const,
     duplicates: pick(random, [0, 0, 0.1]),
-    stragglers: pick(random, [0.02, 0.1, 0.2]),
+    lateDuplicates: theme === 'restarts' ? 0.8 : pick(random, [0, 0, 0.2, 0.8]),
+    stragglers: pick(random, [0.02, 0.02, 0.1, 0.2]),
     stragglerMs: { min: 0, mean: Math.min(60_000, stepMs * pick(random, stragglerDelays)) },
   };
 }
 
 function workloadOf(subject: HuntSubject, random: Random) {
   const isUsual = random.below(otherWorkloadOneIn) > 0;
-  const focus = isUsual ? { workloadName: usualWorkload(subject) } : {};
+  const focus = isUsual
+    ? { workloadName: drawNonIdempotent(subject, random) ?? usualWorkload(subject) }
+    : {};
   const drawn = drawWorkload(subject, random, focus);
   const declared = defaultsOf(subject)?.workloadOptions?.[drawn.workload];
+  const activeKeys = pick(random, [1, 1, 2]);
+  const others = {
+    ...drawn.workloadOptions,
+    ...(isUsual && 'activeKeys' in drawn.workloadOptions && { activeKeys }),
+  };
   const keys = drawn.workload === 'register' && {
-    activeKeys: pick(random, [1, 1, 2]),
+    activeKeys,
     operationsPerKey: pick(random, keyLifetimes),
-    readShare: 0.5,
+    readShare: 0.4,
     dedicatedReaders: false,
     ...(random.below(emptyValuesOneIn) === 0 && { emptyValues: true }),
   };
-  return { ...drawn, workloadOptions: { ...(keys || drawn.workloadOptions), ...declared } };
+  return { ...drawn, workloadOptions: { ...(keys || others), ...declared } };
 }
 
-function finalChecksOf(spec: TestSpec, kinds: readonly string[], random: Random) {
-  if (random.below(finalCheckOneIn) > 0) return undefined;
+/** Its write needs a key of its own, which a node with a single register lacks. */
+function allowsSurvivors(subject: HuntSubject, spec: TestSpec, kinds: readonly string[]): boolean {
+  const fixed = {
+    ...defaultsOf(subject)?.workloadOptions?.[spec.workload],
+    ...subject.workloadOptions,
+  };
+  return (
+    !usesOneKey({ ...spec, workloadOptions: fixed }) &&
+    !mayLoseVoters(spec) &&
+    applicableChecks(spec, kinds).includes('failover')
+  );
+}
+
+function finalChecksOf(
+  subject: HuntSubject,
+  spec: TestSpec,
+  random: Random,
+): FinalCheck[] | undefined {
+  const { kinds } = agendaOf(subject, 'sim');
+  if (random.below(finalCheckOneIn) > 0) {
+    const isDue = random.below(survivorsOneIn) === 0 && allowsSurvivors(subject, spec, kinds);
+    return isDue ? ['survivors'] : undefined;
+  }
   const weighted = applicableChecks(spec, kinds).flatMap((check) =>
     Array<FinalCheck>(finalCheckWeights[check] ?? 1).fill(check),
   );
@@ -110,6 +153,8 @@ export function loopTest(
   // Without clock jumps, only timeouts cause elections.
   const fewestSteps = kinds.includes('clock') ? 0 : (fewestTimeouts * t) / stepMs;
   const steps = Math.max(pick(random, stepCounts), Math.round(fewestSteps));
+  const theme = pick(random, themes);
+  const rates = requestRates[theme === 'restarts' ? theme : 'usual'];
   const draft = buildTest(subject, seed, {
     name: `hunt-${subject.system}`,
     world: 'sim',
@@ -119,7 +164,7 @@ export function loopTest(
     schedule: [],
     nodes,
     clients: clientsPerNode * nodes,
-    rate: (1000 * Math.max(pick(random, requestRates), fewestRequests / steps)) / stepMs,
+    rate: (1000 * Math.max(pick(random, rates), fewestRequests / steps)) / stepMs,
     time: (steps * stepMs) / 1000,
     opTimeoutMs: defaultsOf(subject)?.opTimeoutMs ?? Math.ceil(timeouts.request * t),
     recoveryTimeoutMs: Math.max(timeouts.recovery * t, defaultsOf(subject)?.recoveryTimeoutMs ?? 0),
@@ -127,7 +172,7 @@ export function loopTest(
     sim: {
       stepLoop: {},
       stepMs,
-      network: networkOf(random, stepMs, kinds.includes('partition'), loop.needsFifo),
+      network: networkOf(random, stepMs, theme, kinds.includes('partition') && !loop.needsFifo),
       disk: { fsyncMs: { min: 0, mean: stepMs * pick(random, fsyncTimes) } },
       clients: { retryPauseMs: Math.min(60_000, timeouts.retry * t) },
       shortFinalPhase: true,
@@ -135,14 +180,16 @@ export function loopTest(
     },
   });
   const { sentinel: _, ...spec } = draft;
-  const checks = finalChecksOf(spec, kinds, random);
   const hasOperations = focus === 'operations' && nodes > 2;
+  const faults = { theme, kinds, t, stepMs, hasOperations, returns: loop.returns };
+  const schedule = loopFaults(spec, faults, random);
+  const checks = finalChecksOf(subject, { ...spec, schedule }, random);
   return {
     ...spec,
     focus,
     nemesis: [],
     ...(subject.opTimeoutMs === undefined && { longOpTimeoutMs: timeouts.patientRequest * t }),
-    schedule: loopFaults(spec, { kinds, t, stepMs, hasOperations, returns: loop.returns }, random),
+    schedule,
     ...(checks && { finalChecks: checks }),
   };
 }
