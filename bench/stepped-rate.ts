@@ -116,7 +116,7 @@ async function identicalRuns(system: string): Promise<string> {
     tests < count && seed < end;
     seed += 1
   ) {
-    const { sim, ...spec } = drawTest({ system }, seed);
+    const { sim, ...spec } = drawTest({ system, workload: 'register' }, seed);
     if (!sim?.stepLoop) continue;
     const hashOf = async (isolated: boolean) =>
       (

@@ -7,7 +7,10 @@ import { BadInput, Interrupted } from '#packages/core/errors';
 import { invocation } from '#packages/core/invocation';
 import { shellWord } from '#packages/core/shell-word';
 import { plainLines } from '#reports/kit/text';
+import type { SystemKind } from '../system-kind/system.ts';
 import type { System } from './system.ts';
+
+type Variables = SystemKind['buildVariables'];
 
 export class BuildFailure extends BadInput {}
 
@@ -24,13 +27,12 @@ export function forgetBuild(file: string): void {
   builds().delete(resolve(file));
 }
 
-async function run(line: string, file: string, isStepped: boolean): Promise<void> {
+async function run(line: string, file: string, variables: Variables): Promise<void> {
   const { execa } = await import('execa');
   const { stderr, signal: interruption } = invocation();
   stderr.write(`Building: ${plainLines(line)}\n`);
   const warn = (text: string): void => void stderr.write(`warning: ${plainLines(text)}\n`);
-  const go = isStepped ? await import('./stepped/go/build.ts') : undefined;
-  const env = (await go?.asyncGoVariables(dirname(file), warn)) ?? {};
+  const env = (await variables?.(warn)) ?? {};
   // The build has its own process group, so that stopping it also stops the compilers.
   const stopped = new AbortController();
   const stop = (): void => stopped.abort();
@@ -62,11 +64,15 @@ async function run(line: string, file: string, isStepped: boolean): Promise<void
 }
 
 /** The build's output goes to stderr. Rejects with BuildFailure or Interrupted. */
-export async function buildOnce({ build }: System, file: string, isStepped = false): Promise<void> {
+export async function buildOnce(
+  { build }: System,
+  file: string,
+  variables?: Variables,
+): Promise<void> {
   if (build === undefined || settings().isSkipping) return;
   const line =
     typeof build === 'string' ? build.trim() : build.map(String).map(shellWord).join(' ');
-  const building = builds().get(resolve(file)) ?? run(line, file, isStepped);
+  const building = builds().get(resolve(file)) ?? run(line, file, variables);
   builds().set(resolve(file), building);
   await building;
 }

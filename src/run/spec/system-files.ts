@@ -26,7 +26,7 @@ export async function registerSystemFile(path: string): Promise<string> {
 export async function prepareSystemFile(path: string): Promise<string> {
   const name = await registerSystemFile(path);
   const adapter = adapterOf(name);
-  if (adapter !== undefined) await buildOnce(adapter, path, systems.get(name)?.hasOwnIo === false);
+  if (adapter !== undefined) await buildOnce(adapter, path, systems.get(name)?.buildVariables);
   return name;
 }
 
