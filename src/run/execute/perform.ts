@@ -97,12 +97,8 @@ export interface Performed {
  * it settles.
  */
 export async function perform(run: Performance): Promise<Performed> {
-  const { stage, recorder, control, onSamples } = run;
-  const usage = run.onUsage && startUsageSampler(stage, run.onUsage);
-  const sampler =
-    onSamples &&
-    startSampler(stage.system, stage.clock, onSamples, stage.sampleEveryMs, usage?.tick);
-  const throttling = throttlingOf(run, usage);
+  const { stage, recorder, control } = run;
+  const { usage, sampler, throttling } = startMeters(run);
   const beforeFaults = stage.system.loggedProgress?.();
   const nemesis = startNemesis(run);
   const stopSentinel = run.sentinel?.keepWriting(stage);
@@ -159,6 +155,15 @@ export async function perform(run: Performance): Promise<Performed> {
   }
   recordServedWhileDown(run);
   return { faults: await nemesis.over, ended: interpreted.ended, probes };
+}
+
+function startMeters(run: Performance) {
+  const { stage, onSamples } = run;
+  const usage = run.onUsage && startUsageSampler(stage, run.onUsage);
+  const sampler =
+    onSamples &&
+    startSampler(stage.system, stage.clock, onSamples, stage.sampleEveryMs, usage?.tick);
+  return { usage, sampler, throttling: throttlingOf(run, usage) };
 }
 
 function runClients(

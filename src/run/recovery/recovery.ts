@@ -114,7 +114,10 @@ function startRecovery(run: Performance, nodes: readonly string[]): Recovery {
 
 /** Heals the faults. With the final check `survivors`, the final reads must wait for the result. */
 export function healFaults(run: Performance, nemesis: Nemesis): Promise<Survival> | undefined {
-  if (!run.spec.finalChecks?.includes('survivors')) return void nemesis.healNow();
+  if (!run.spec.finalChecks?.includes('survivors')) {
+    nemesis.healNow();
+    return undefined;
+  }
   const early = startRecovery({ ...run, onProbe: () => undefined }, run.stage.system.world.nodes);
   return probeSurvivors(early, nemesis).finally(() => nemesis.healNow());
 }

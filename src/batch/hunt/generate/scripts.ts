@@ -16,6 +16,7 @@ const onAll = (at: number, ms: number, fault: Slot['fault']): Slot => ({
 /** The default of Kubernetes. */
 const terminate = { kind: 'kill', graceMs: 30_000 };
 const full = { kind: 'disk', mode: 'error', code: 'ENOSPC', once: false };
+const blackout = { kind: 'power-loss', unsynced: 'lost' };
 const noClients = { kind: 'client-cut' };
 
 /** In the end no replica is left to repair what a shutdown has lost. */
@@ -52,8 +53,15 @@ export const tornWrites = relative((_, { t, nodes }) => {
     }),
   );
   const at = endOf(tears) + 6.5 * t;
-  return [...tears, onAll(at, 10, { ...fault, unsynced: 'lost' }), onAll(at, t, noClients)];
+  return [...tears, onAll(at, 10, blackout), onAll(at, t, noClients)];
 });
+
+/** Many servers replace a file when they restart, and others after enough writes. */
+export const restartAndBlackout = relative((_, { t }) => [
+  onAll(0, 10, { kind: 'kill' }),
+  onAll(10 * t, 10, blackout),
+  onAll(10 * t, t, noClients),
+]);
 
 /** The final reads come from a node that has recovered the data as a follower. */
 export const restartAndFailover = relative((random, { t }) => [

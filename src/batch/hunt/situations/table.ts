@@ -198,7 +198,11 @@ const table = {
   // for a snapshot or a new segment.
   'directory-sync': {
     needs: [need.simulation, need.swarm, need.ownAdapter, need.ownIo, need.fault('power-loss')],
-    focus: scripted('torn-writes', { diskProfile: 'posix', operations: 500, limits: 'lowest' }),
+    focus: scripted('restart-and-blackout', {
+      diskProfile: 'posix',
+      operations: 400,
+      limits: 'lowest',
+    }),
   },
   shutdown: {
     title: 'a completed shutdown',
