@@ -28,6 +28,7 @@ interface Pending {
   lastCall: number;
 }
 
+// oxlint-disable typescript/no-misused-promises -- the stepped glue never calls these writes
 export class IO<Message = unknown, Stored = unknown> extends SteppedIO<Message, Stored> {
   readonly #pending: Pending;
 

@@ -192,9 +192,10 @@ describe('a library that init connects', () => {
     }
     edit('dissent-node/src/main.rs', marker, '');
     const calls =
-      'assert_eq!(dissent_threads::call("n2", 7, std::time::Duration::from_millis(50)).unwrap_or(7.into()), 7);';
+      'while !dissent_threads::call("n2", 7, std::time::Duration::from_millis(50)).is_ok_and(|echo| echo == 7) {}';
     const passed = await testWith('write(&request);', `$& println!("noise"); ${calls}`, 0);
     assert.match(passed, /power-loss +tested/);
+    assert.match(await testWith('write(&request);', '', 1), /✗/);
     const binds = 'drop(std::net::TcpListener::bind("127.0.0.1:0"));';
     assert.match(await testWith(calls, binds, 254), /opened its own socket.*as a server/);
   });

@@ -145,7 +145,7 @@ describe('the glue that init writes', () => {
       ])
         assert.match(
           await dissent(`${test} --schedule s.json --workload ${workload}`),
-          /✓.*`apply` effect/s,
+          /✓.*no node reported an applied entry/s,
         );
       assert.match(await dissent(`init --stepped ${language}`, 254), /is there already/);
       edit(`dissent-node/${file}`, write, panic);
