@@ -78,10 +78,12 @@ export const freeRate: Need = ({ subject }) => (subject.rate ?? subject.closedLo
 /** An emulated operation never reaches the server's own code for it. */
 export const operation =
   (name: string): Need =>
-  ({ subject: { ownOperations, workload } }) =>
+  ({ subject: { system, ownOperations, workload } }) =>
     ownOperations !== undefined &&
     (ownOperations.includes(name) ||
-      (workload === undefined && 'declare the operation in the client, if the server has it'));
+      (workload === undefined &&
+        (systems.get(system)?.remedies?.operation ??
+          'declare the operation in the client, if the server has it')));
 
 function shows({ subject: { system, systemOptions = {} }, world }: Setting, event: string) {
   const kind = systems.get(system);
