@@ -22,6 +22,7 @@ const documented: Readonly<Record<string, string>> = {
   differences: 'compare.md',
   downtime: 'compare.md',
   trend: 'compare.md',
+  shrinksWithinBudget: 'hunt-reference.md',
   excuses: 'verdicts.md',
   stepLoop: 'options.md',
   fallbacks: 'stepped-nodes.md',

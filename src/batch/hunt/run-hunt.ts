@@ -52,7 +52,7 @@ export interface HuntLimits {
   readonly runs?: number | undefined;
   /** No new seed starts after this time. Default: no limit. */
   readonly timeBudgetSeconds?: number | undefined;
-  /** Whether shrinking must also fit into the time budget. Default: false. */
+  /** Whether the hunt's start and shrinking must also fit into the time budget. Default: false. */
   readonly shrinksWithinBudget?: boolean | undefined;
   /**
    * This hunt runs every `of`th seed, starting with the `index`th (from 1). Default: every seed.
@@ -125,7 +125,7 @@ export interface HuntWorld extends FailureKeeper {
 
 /**
  * Throws HarnessFailure if the harness finishes no test. Aborting returns the results so far.
- * `preparedSeconds`: the time that opening the world took, which the time budget excludes.
+ * `preparedSeconds`: the time that opening the world took.
  */
 export async function runHunt(
   options: Options,
@@ -230,14 +230,14 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
       ...options,
       world: where,
       workers: where.workers,
-      leftSeconds: () => (options.timeBudgetSeconds ?? Infinity) - this.watch.seconds,
+      leftSeconds: () => this.#budgetSeconds - this.watch.seconds,
       onProgress: (tried) => this.#reportProgress(tried),
     });
   }
 
   next(): readonly number[] | undefined {
-    if (this.#triage.isFull || this.#triage.needsRestOfTime || this.errors.isHopeless)
-      return undefined;
+    const isLate = this.#started > 0 && this.#triage.needsRestOfTime;
+    if (this.#triage.isFull || isLate || this.errors.isHopeless) return undefined;
     const seeds: number[] = [];
     for (let left = this.#where.seedsPerJob(this.#started); left > 0; left -= 1) {
       const { value } = this.#seeds.next();
@@ -324,13 +324,19 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     return sumOf(counts, found);
   }
 
+  /** On the clock of `watch`. */
+  get #budgetSeconds(): number {
+    const { timeBudgetSeconds = Infinity, shrinksWithinBudget } = this.#options;
+    return timeBudgetSeconds - (shrinksWithinBudget ? this.#preparedSeconds : 0);
+  }
+
   #leftSeconds(): number | undefined {
-    const { timeBudgetSeconds = Infinity, runs = Infinity, shard } = this.#options;
+    const { runs = Infinity, shard } = this.#options;
     const { seconds } = this.watch;
     // The first tests say little about the rate.
     const perRun = this.#counts.runs < 5 ? Infinity : seconds / this.#counts.runs;
     const forAllRuns = (perRun * runs) / (shard?.of ?? 1);
-    const left = Math.min(timeBudgetSeconds, forAllRuns) - seconds;
+    const left = Math.min(this.#budgetSeconds, forAllRuns) - seconds;
     return Number.isFinite(left) && !this.#triage.isFull ? Math.max(0, left) : undefined;
   }
 

@@ -238,8 +238,9 @@ describe('a hunt', () => {
       },
     };
     const budgets = { timeBudgetSeconds: 240, shrinkBudgetMs: 180_000, shrinksWithinBudget: true };
-    const { seconds } = await runHunt({ ...limits(), runs: undefined, ...budgets }, slow);
+    const { seconds } = await runHunt({ ...limits(), runs: undefined, ...budgets }, slow, 30);
     assert.deepEqual([seconds, shares], [240, [25_000, 25_000]]);
+    assert.equal((await runHunt({ ...limits(), ...budgets }, world(), 300)).runs, 2);
   });
 
   it('separates failures of one signature by the faults that shrinking leaves, also if it waits', async () => {
