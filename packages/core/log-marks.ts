@@ -15,3 +15,6 @@ export const whileStopping = (line: string): string =>
   mayBeDeliberate(fatalKindOf(stripVTControlCharacters(line.slice(0, 8192)).trimEnd()))
     ? `${stoppingMark}\n${line}`
     : line;
+
+/** Begins the last message of a real stepped node whose glue, not its algorithm, is at fault. */
+export const contractViolationMark = 'stopped by Dissent:';

@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
+import { contractViolationMark } from '#packages/core/log-marks';
 import type { NodeConfig } from '../../builtin/node/config.ts';
 import { RunningNode } from '../../builtin/node/node.ts';
 import { ContractError } from './contract-error.ts';
@@ -58,9 +59,11 @@ async function startProgram(): Promise<(line: string) => void> {
 }
 
 process.on('exit', flushLog);
-process.on('uncaughtException', (error) =>
-  exit(error instanceof ContractError ? error.message : String(error.stack ?? error)),
-);
+process.on('uncaughtException', (error) => {
+  if (!(error instanceof ContractError)) exit(String(error.stack ?? error));
+  log(`${contractViolationMark} ${error.message}`);
+  process.exit(1);
+});
 process.on('SIGTERM', () => process.exit(0));
 process.stdin.on('close', () => process.exit(0)).resume();
 

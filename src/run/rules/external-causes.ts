@@ -3,6 +3,7 @@
 import { fieldOf } from '#packages/core/fields';
 import { remarksIn } from '#packages/core/history/long';
 import type { History, Operation } from '#packages/core/history/operation';
+import { contractViolationMark } from '#packages/core/log-marks';
 
 const externalSignals: readonly unknown[] = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'];
 
@@ -17,7 +18,8 @@ const stored = {
 
 const hasExternalCause = ({ value, error = '' }: Operation): boolean =>
   externalSignals.includes(fieldOf(value, 'signal') ?? stored.signal.exec(error)?.[1]) ||
-  exhaustedHost.test(error);
+  exhaustedHost.test(error) ||
+  error.includes(contractViolationMark);
 
 export const isCrash = (op: Operation): boolean => op.f === 'node-exit' && !hasExternalCause(op);
 

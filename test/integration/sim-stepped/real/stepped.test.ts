@@ -17,4 +17,20 @@ describe('real stepped nodes', () => {
       assert.match(output, /invariant state-machine-safety +tested/);
     });
   }
+
+  it('are not blamed for a socket of their own', async () => {
+    const { dissent, edit } = project('typescript');
+    edit('raft.ts', 'export default', 'const step =');
+    edit(
+      'raft.ts',
+      /$/,
+      `let requests = 0;
+      export default (inputs) => inputs.some(({ type }) => type === 'request') && ++requests > 8
+        ? [{ node: 'n1', type: 'unsupported', what: 'socket', text: ':80' }]
+        : step(inputs);`,
+    );
+    const line =
+      'test --world real --nodes 1 --nemesis none --time 3 --rate 20 --recovery-timeout 2';
+    assert.match(await dissent(line, 2), /opened its own socket/);
+  });
 });
