@@ -102,6 +102,11 @@ export class SteppedReplica implements Replica, Receiver {
     return this.#status;
   }
 
+  /** Whether the program waits for a `synced`. */
+  get awaitsSync(): boolean {
+    return this.#asyncWrites.length > 0;
+  }
+
   quietUntilMs(): number {
     return this.#received.length > 0 ? -Infinity : this.#nextTickMs;
   }

@@ -55,7 +55,7 @@ export class LoopClients {
   }
 
   abandonAll(): void {
-    for (const request of [...this.#pending]) request.abandon(timedOut);
+    for (const request of this.#pending) request.abandon(timedOut);
   }
 
   connect(home: string): Connection {

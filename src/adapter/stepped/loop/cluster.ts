@@ -121,6 +121,7 @@ export class StepLoopCluster implements LoopCluster {
         for (const node of this.#nodes) node.perform();
       },
       idleMs: () => Math.max(program.timing.heartbeatMs, this.#idleStep * this.#electionTimeoutMs),
+      awaitsSync: () => this.#nodes.some((node) => node.isResponsive && node.replica?.awaitsSync),
       isStopped: () => this.#checkTraffic(),
     });
     const shared = { program, context, options, network: this.#network, steps: this.#steps };

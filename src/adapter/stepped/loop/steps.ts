@@ -17,9 +17,16 @@ export interface StepParts {
   tick(): void;
   /** Has every node perform its effects. */
   perform(): void;
+  awaitsSync(): boolean;
   /** Called before each step. */
   isStopped(): boolean;
 }
+
+/**
+ * While a node waits for a write, steps are this much shorter. An election takes several writes in
+ * turn, and a whole step for each would leave a test few commits.
+ */
+const syncStep = 1 / 4;
 
 export class Steps {
   readonly output = new ProgramOutput();
@@ -105,7 +112,8 @@ export class Steps {
 
   #scheduleNext(): void {
     const { timeline } = this.#context;
-    timeline.push(timeline.nowNs() + Math.ceil(this.stepMs * 1e6), this);
+    const ms = this.stepMs * (this.#parts.awaitsSync() ? syncStep : 1);
+    timeline.push(timeline.nowNs() + Math.ceil(ms * 1e6), this);
   }
 
   #onResponse(): void {
