@@ -84,7 +84,7 @@ const fallbackLines = ({ fallbacks = {} }: HuntSummary): string[] =>
     const head = `${plural(tests, 'test')} ran ${how}`;
     if (tests === 0) return [];
     if (plainMs === 0)
-      return `${head}, which is several times slower, because the program does not start as an ordinary process; for a module, use only TypeScript that Node runs`;
+      return `${head}, which is several times slower, because the program does not start as an ordinary process`;
     return `${head}, which took ${(ms / plainMs).toFixed(1)} times as long, because ${why}; ${remedy}`;
   });
 

@@ -84,7 +84,7 @@ class LoopModes {
   /** Undefined if the program does not start as an ordinary process. */
   async #plain(run: (mode: Mode) => Promise<LoopRun>): Promise<LoopRun | undefined> {
     const shared = await run({}).catch((error: unknown) => {
-      // The simulated runtime also loads TypeScript that Node does not.
+      // The simulated runtime has its own loader, in which a module may still start.
       if (
         this.#tests === 1 &&
         error instanceof SeedFailure &&
