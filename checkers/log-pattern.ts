@@ -4,7 +4,7 @@
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
-import { excuse, excused } from '#packages/core/excuse';
+import { type Excuse, excuse, excused, sumOfExcuses } from '#packages/core/excuse';
 import { forEachLine } from '#packages/core/history/index';
 import { logFileMark } from '#packages/core/log-marks';
 import { missed } from '#packages/core/observation';
@@ -113,13 +113,16 @@ async function search(context: CheckContext, pattern?: RegExp): Promise<LogPatte
   const { fatal = [], ignore = [], hasFiles = false } = context.logRules ?? {};
   const isExcused = excusesIn(context.history);
   const unreadable: string[] = [];
-  const disconnected = new Set<string>();
+  let excuses: Excuse[] = [];
   let done = 0;
   for (const [node, log] of logs) {
     const reader = new ReportReader(pattern ? [pattern, ...fatal] : fatal, !pattern, (report) => {
       const isIgnored = report.lines.some((line) => ignore.some((one) => one.test(line)));
-      if (isIgnored || isExcused(node, report)) return;
-      if (report.mayBeHandler) disconnected.add(node);
+      if (isIgnored) return;
+      const name = isExcused(node, report)
+        ? 'disk-fault'
+        : report.mayBeHandler && 'disconnected-task';
+      if (name) excuses = sumOfExcuses([...excuses, excuse(name, node)]);
       else keep(matchOf(node, report), found);
     });
     try {
@@ -137,9 +140,7 @@ async function search(context: CheckContext, pattern?: RegExp): Promise<LogPatte
     matchCount: found.count,
     matches: found.matches,
     lines: found.lines,
-    ...(disconnected.size > 0 && {
-      observation: excused([excuse('disconnected-task', ...disconnected)]),
-    }),
+    ...(excuses.length > 0 && { observation: excused(excuses) }),
     ...(hasFiles && logs.size > 0 && !found.hasFile && { observation: noFile }),
   };
   if (found.count > 0) return { ...violation(found), ...figures };

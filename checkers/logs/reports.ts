@@ -5,7 +5,6 @@ import {
   type FatalKind,
   fatalKindOf,
   isDisconnect,
-  pythonConnectionEnd,
   pythonThreadEnd,
 } from '#packages/core/fatal-lines';
 import { stoppingMark } from '#packages/core/log-marks';
@@ -82,7 +81,7 @@ export class ReportReader {
     if (open === undefined) return;
     const isDeclared = this.#patterns.some((one) => open.lines.some((line) => one.test(line)));
     if (isDeclared || !isDisconnect(open.lines)) this.#onReport(open);
-    else if (!pythonConnectionEnd.test(open.text)) this.#onReport({ ...open, mayBeHandler: true });
+    else this.#onReport({ ...open, mayBeHandler: true });
   }
 
   #kindOf(line: string): FatalKind | undefined {

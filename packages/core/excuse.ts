@@ -48,6 +48,10 @@ export const excuseTable = {
     cause: 'a node violated the rule after a fault had damaged its files',
     remedy: 'also hunt without such faults',
   },
+  'disk-fault': {
+    cause: 'a node logged a fatal error after a fault of its disk',
+    remedy: 'a node may stop then; check in its log that this was the cause',
+  },
   witness: {
     cause: 'a node was sent only entries without their commands, as a witness is',
     remedy: 'if the system has no witnesses, its leader drops commands',

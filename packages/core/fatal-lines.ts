@@ -19,7 +19,7 @@ const beamProcessEnd =
   /^=CRASH REPORT====|\bError in process (?:#PID)?<[\d.]+> .{0,200}exit value:|\[error\] +(?:(?:GenServer|Task|:gen_statem) .{1,200} terminating|Process .{1,200} raised an exception)$/;
 
 /** Here the runtime itself says that the task was a connection's handler. */
-export const pythonConnectionEnd = /client_connected_cb|callback StreamReaderProtocol\./;
+const pythonConnectionEnd = /client_connected_cb|callback StreamReaderProtocol\./;
 const pythonDisconnect =
   /^[\w.]*(?:Connection\w*|BrokenPipe|IncompleteRead|Timeout|Cancelled)Error\b/;
 const beamDisconnect =

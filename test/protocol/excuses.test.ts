@@ -190,6 +190,18 @@ const rows: Record<
     'log-pattern: disconnected-task (n1)',
     'log-pattern',
   ],
+  'disk-fault': [
+    async (isBug) => {
+      const value = { index: 0, resolved: [isBug ? 'n2' : 'n1'], outcome: { kind: 'installed' } };
+      const fault = { process: 'nemesis', f: 'disk', time: 0, value };
+      const history = ['invoke', 'info'].map((type, index) => ({ ...fault, type, index }));
+      const logs = new Map([['n1', (visit) => visit('FATAL sync wal: input/output error', 1)]]);
+      const result = await logPattern().check(Object({ history, logs, timeLimitMs: Infinity }));
+      return outcomeOf({ ...Object(result), observations: { 'log-pattern': result.observation } });
+    },
+    'log-pattern: disk-fault (n1)',
+    'log-pattern',
+  ],
   'loading-snapshot': [
     (isBug) =>
       played(({ n1, send }) => {
