@@ -6,7 +6,7 @@ stepped:
   operations: [read, write, cas, delete, add, append, transfer, membership, learners, rejoin]
 electionTimeoutMs: 1000
 events: { messages: hashicorp-raft }
-options: { snapshotEvery: 1000, trailingLogs: 10240, batch: 64, preVote: true, fastPath: true }
+options: { snapshotEvery: 1000, trailingLogs: 10240, batch: 64, preVote: true, fastPath: true, oldSnapshots: true }
 hunt:
   faults: [power-loss, clock]
   options: { snapshotEvery: [4, 1000], trailingLogs: [2, 10240], batch: [4, 64], preVote: [false, true] }

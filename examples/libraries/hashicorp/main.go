@@ -2,6 +2,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"log"
@@ -18,6 +19,8 @@ type node struct {
 	raft   *raft.Raft
 	state  state
 	voters []string
+
+	takesOldSnapshots bool
 }
 
 // state is the state machine, and as JSON its snapshot.
@@ -39,6 +42,7 @@ func start(a *Async, s Start) AsyncNode {
 	config.Logger = hclog.New(&hclog.LoggerOptions{Output: log.Writer(), Level: hclog.Warn, DisableTime: true})
 
 	n := &node{Async: a, transport: &transport{io: a, rpcs: make(chan raft.RPC), hasFastPath: s.Options["fastPath"] == true}}
+	n.takesOldSnapshots = s.Options["oldSnapshots"] != false
 	disk := &storage{io: a, InmemStore: raft.NewInmemStore()}
 	// Bootstrapping takes two writes and is not crash-safe, so it is repeated in memory at each start.
 	var first raft.Configuration
@@ -53,6 +57,17 @@ func start(a *Async, s Start) AsyncNode {
 	}
 	n.raft = Must(raft.NewRaft(config, n, disk, disk, disk, n.transport))
 	return n
+}
+
+// Handle can work around a bug: the library installs a snapshot that is older than its state.
+func (n *node) Handle(from, method string, body json.RawMessage) any {
+	if method == "InstallSnapshot" && !n.takesOldSnapshots {
+		m, term := Decode[snapshotRequest](body), n.raft.CurrentTerm()
+		if m.Term == term && m.LastLogIndex <= n.raft.AppliedIndex() {
+			return &raft.InstallSnapshotResponse{Term: term, Success: true}
+		}
+	}
+	return n.transport.Handle(from, method, body)
 }
 
 func (n *node) Request(r Request) {
