@@ -74,7 +74,7 @@ const facadeSuffix = '?exports';
 const facadeOf = (file: string, names: readonly string[]): string =>
   [
     "import { createRequire } from 'node:module';",
-    `const all = createRequire(import.meta.url)(${JSON.stringify(file)});`,
+    `const all = createRequire(${JSON.stringify(file)})(${JSON.stringify(file)});`,
     'export default all.default;',
     ...[...new Set(names)].map(
       (name, i) => `const _${i} = all.${name}; export { _${i} as ${name} };`,
