@@ -52,6 +52,7 @@ const checks = [
   'clientRestartMs',
   'continuesPast',
   'followsEvents',
+  'network.lateDuplicates',
   'shortFinalPhase',
   'startDate',
   'stepLoop',

@@ -66,7 +66,7 @@ describe('simulated stepped nodes', () => {
       /^events:[\s\S]*/m,
       'events: { messages: { prepare: { type: RequestVote, ballot: term }, promise: { type: Vote, ballot: term } } }',
     );
-    assert.match(await run(), /neither stored nor applied/);
+    assert.match(await run(), /stayed at index \d+, although the other voters applied/);
     edit('raft.ts', "io.role('follower', this.term)", "io.role('follower', 999)");
     assert.match(await run(), /kept failing.*paused/);
   });
