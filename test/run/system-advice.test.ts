@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { loadSystemFile } from 'dissent';
+import { excuse, excused } from '#packages/core/excuse';
 import { eventOfferOf } from '#src/adapter/events';
 import { claimsOfSystem } from '#src/run/analyze/claims';
 import { eventKinds } from '#src/system-kind/events/events';
@@ -26,6 +27,14 @@ describe('advice', () => {
     assert.match(remedies(stepped, { [eventKinds.apply.ev]: 1 }), /^usual\|test your server/);
     assert.match(remedies(stepped, {}, false), /^usual\|/);
     assert.equal(remedies('raft', {}), 'usual|usual');
+  });
+
+  it("keeps an excuse in a stepped node's log visible", async () => {
+    const system = await loadSystemFile('examples/libraries/typescript/dissent.yaml');
+    const observation = excused([excuse('disconnected-task', 'n1')]);
+    const claim = { ...missed('checker', 'log-pattern'), observation };
+    const spec = Object({ system, systemOptions: {}, world: 'sim' });
+    assert.ok(claimsOfSystem([claim], spec, undefined).includes(claim));
   });
 
   it('asks for the lines of elections only if the system has a leader', () => {

@@ -148,7 +148,9 @@ export function claimsOfSystem(
   if (hasOwnIo(spec.system)) return own;
   return [
     ...own.filter(
-      (one) => !(one.name === 'log-pattern' && isMissed(one) && one.observation.isOptional),
+      (one) =>
+        isExcused(one) ||
+        !(one.name === 'log-pattern' && isMissed(one) && one.observation.isOptional),
     ),
     { kind: 'scenario', name: 'own-io', observation: ownIo, tests: 1 },
   ];
