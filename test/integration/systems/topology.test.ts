@@ -171,6 +171,9 @@ describe('the topology of an adapter', () => {
       'test',
       'examples/systems/etcd-gateway.yaml',
       '--serializable',
+      // In so short a run, no compare-and-set may succeed, which is inconclusive.
+      '--workload-options={"cas":false}',
+      '--seed=1',
       ...size,
     ]);
     assert.equal(run.exitCode, 0, String([run.stdout, run.stderr]));
