@@ -7,7 +7,7 @@ import { shortPath } from '#packages/core/short-path';
 import { readUserText } from '#packages/core/user-files/text';
 import { exampleFile } from '../batch/example-file.ts';
 import { maelstromWorkloads } from '../maelstrom/workloads/index.ts';
-import { proposeEvents } from '../run/doctor/maelstrom-proposal.ts';
+import { proposeEvents, proveEvents } from '../run/doctor/maelstrom-proposal.ts';
 import { runTest } from '../run/run-test.ts';
 import { buildSpec, type TestRequest } from '../run/spec/build-spec.ts';
 import type { Outcome, Shell } from './shell.ts';
@@ -147,6 +147,8 @@ async function runOnce(flags: Flags, args: readonly string[], shell: Shell): Pro
   const code = results.exitCode;
   shell.line(`  results.edn, history.edn, messages.svg and node-logs are in ${shortPath(folder)}`);
   if (flags.events === undefined) for (const line of proposeEvents(folder)) shell.line(`  ${line}`);
+  else if (code !== exitCodes.violation)
+    for (const line of proveEvents(folder, flags.events)) shell.line(`  ${line}`);
   if (flags.rate === 0) shell.line('\nWith --rate 0 no request was sent, so none was checked.');
   shell.line(`\n${lastLines[code] ?? 'Analysis invalid!'}`);
   return code === exitCodes.notRecovered ? exitCodes.violation : code;

@@ -47,11 +47,20 @@ function declaredIn(source: string | undefined): Declared {
 }
 
 /** Undefined if there are none. */
-export function eventSourcesIn(file: string | undefined): EventSources | undefined {
+export function eventSourcesIn(
+  file: string | undefined,
+  tolerates?: Options['tolerates'],
+): EventSources | undefined {
   const { events } = declaredIn(file);
   const [patterns, mapped] = [patternsOf(events), mappedIn(events)];
   return patterns.length + mapped.length > 0
-    ? { patterns, mapped, file, skipRules: events?.skipRules }
+    ? {
+        patterns,
+        mapped,
+        file,
+        skipRules: events?.skipRules,
+        toleratesMinority: tolerates === 'minority',
+      }
     : undefined;
 }
 
@@ -68,7 +77,7 @@ export function followEvents(
   readonly onStart: (node: string) => void;
   readonly messages?: MessageHooks | undefined;
 } {
-  const sources = eventSourcesIn(options.events);
+  const sources = eventSourcesIn(options.events, options.tolerates);
   if (sources === undefined) return { leaders: () => [], onStart: () => undefined };
   const traceFileOf = (node: string) =>
     trace ? join(dirname(logFileOf(folder, node)), 'trace.jsonl') : undefined;

@@ -116,7 +116,7 @@ function startNodeIn(
 export async function startMaelstrom(context: SimulatedContext): Promise<SimulatedSystem> {
   const { simulation, seed, signal } = context;
   const options = context.options as Options;
-  const sources = eventSourcesIn(options.events);
+  const sources = eventSourcesIn(options.events, options.tolerates);
   const events = new SimulatedEvents(
     context,
     sources ?? { patterns: [] },
