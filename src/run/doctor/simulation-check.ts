@@ -3,8 +3,12 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessageSummary } from '#checkers/invariants/log-event';
+import { huntSpaceOf } from '../../adapter/hunt-space.ts';
+import { earlySnapshots } from '../../adapter/snapshot-options.ts';
+import type { Options } from '../../adapter/system.ts';
 import type { Mapped } from '../../system-kind/messages/mapping.ts';
 import type { SystemKind } from '../../system-kind/system.ts';
+import { adapterOf } from '../../systems/index.ts';
 import { findings } from '../analyze/findings.ts';
 import type { Verdict } from '../analyze/verdict.ts';
 import type { SimulatedRun } from '../execute/simulated-run.ts';
@@ -51,6 +55,14 @@ function failoversOf(kind: SystemKind, options: unknown, nodes: number) {
     fault: { kind: fault },
   }));
   return { time: 1 + Math.ceil(((nodes + 0.25) * forMs) / 1000), schedule };
+}
+
+function failoverSpec(kind: SystemKind, base: TestRequest & { nodes: number }, options: Options) {
+  const sim = { ...Object(base.sim), shortFinalPhase: true };
+  const adapter = adapterOf(kind.name);
+  const lowered = adapter && earlySnapshots(huntSpaceOf(adapter, options), options);
+  const systemOptions = { ...lowered, ...Object(base.systemOptions) };
+  return buildSpec({ ...base, sim, systemOptions, ...failoversOf(kind, options, base.nodes) }, 1);
 }
 
 /** `liveness` also passes a run that ended before its probes, as at the work budget. */
@@ -124,9 +136,11 @@ export async function checkSimulation(
   const deposing = (): Promise<SimulatedRun> => {
     const files = { folder: join(folder, 'election') };
     mkdirSync(files.folder, { recursive: true });
-    const sim = { ...Object(request.sim), shortFinalPhase: true };
-    const failovers = buildSpec({ ...base, nodes, sim, ...failoversOf(kind, options, nodes) }, 1);
-    return runInMemory(failovers, { by: [], files, signal });
+    return runInMemory(failoverSpec(kind, { ...base, nodes }, Object(options)), {
+      by: [],
+      files,
+      signal,
+    });
   };
   const { isNative, supported } = await simulatedTrial(spec, signal);
   const workloads = supported?.workloads ?? declared;

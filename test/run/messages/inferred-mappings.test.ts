@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
+import { earlySnapshots } from '#src/adapter/snapshot-options';
 import { proposalChecks } from '#src/run/doctor/message-check';
 import { withProposal } from '#src/run/doctor/save-mapping';
 import { proposalFor } from '#src/run/messages/propose/propose';
@@ -252,6 +253,23 @@ describe('a mapping that is inferred from behaviour', () => {
   it('has a snapshot that names its leader', () => {
     const snapshot = { type: 'Snapshot', term: 3, leaderId: 3, lastIndex: 9, lastTerm: 3 };
     assert.equal(propose([...raft(), ['n3', 'n2', snapshot]]).installSnapshot.type, 'Snapshot');
+  });
+
+  it("finds a snapshot's position under any name, and takes it for no append", () => {
+    const proposed = (fields) =>
+      propose([...raft(), ['n3', 'n2', { type: 'Snapshot', term: 3, ...fields }]]);
+    const nested = proposed({ base: { index: 9, term: 3, config: { index: 1 } } });
+    assert.equal(nested.installSnapshot.lastIndex, 'base.index');
+    assert.deepEqual(nested.appendEntries, propose(raft()).appendEntries);
+    assert.equal(proposed({ cutIdx: 9, cutTerm: 3 }).installSnapshot.lastTerm, 'cutTerm');
+    assert.match(proposed({ upTo: 9 }).text, /omitted installSnapshot: no field/);
+  });
+
+  it('lowers the declared thresholds of snapshots for its run', () => {
+    const options = { snapshotEvery: [0, 20, 5], batch: [1], snappy: ['on'] };
+    const defaults = { snapshotEvery: 1000, batch: 64, snappy: 'off' };
+    const limits = { 'snapshot-count': [2] };
+    assert.deepEqual(earlySnapshots({ options, limits }, defaults), { snapshotEvery: 5 });
   });
 
   it('lists forwarded client requests as stateless, but nothing that has a position', () => {

@@ -4,6 +4,7 @@ import { faults, isOffered, shippedKinds } from '#nemesis/index';
 import { independentStream, pick } from '#packages/core/random/random';
 import { defaultOptions } from '../../../adapter/groups.ts';
 import { huntSpaceOf } from '../../../adapter/hunt-space.ts';
+import { isSnapshotOption, lowestOf } from '../../../adapter/snapshot-options.ts';
 import type { HuntSpace, Options } from '../../../adapter/system.ts';
 import { known } from '../../../run/spec/known.ts';
 import {
@@ -125,10 +126,6 @@ export const freeLimits = (subject: HuntSubject, { limits = {} }: HuntSpace) =>
  */
 export type Limits = 'default' | 'lowest';
 
-/** The smallest positive number, since 0 often turns a feature off. */
-const lowestOf = (values: readonly Options[string][]) =>
-  values.filter((value) => Number(value) > 0).toSorted((a, b) => Number(a) - Number(b))[0];
-
 /**
  * A number sets every limit to its value of that index. One limit can keep a test from reaching
  * another, so `some` leaves several or all at their defaults.
@@ -180,7 +177,7 @@ export function variedOptions(
   const adapter = adapterOf(subject.system);
   const defaults = limits === 'default' && adapter ? defaultOptions(adapter) : {};
   const preferred = (name: string, values: readonly Options[string][]) =>
-    limits === 'lowest' && /snap/i.test(name)
+    limits === 'lowest' && isSnapshotOption(name)
       ? lowestOf(values)
       : values.find((value) => value === defaults[name]);
   const varied = Object.entries(space.options ?? {}).map(([name, values]) => [

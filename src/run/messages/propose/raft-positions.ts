@@ -8,6 +8,7 @@ import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { type Matched, matchesOf, type NoteOmission } from './matches.ts';
 import { numberIn, shifted, withAbsence } from './raft-log.ts';
 import {
+  type Fields,
   fieldNamed,
   isBoolean,
   isNumeric,
@@ -79,6 +80,17 @@ function matchIndexOf(
       2 * filled.filter(({ own }) => own === one).length > filled.length,
   );
   return offset === undefined ? undefined : shifted(paths.join(' + '), offset);
+}
+
+/** The only index that has a term of its own, such as `base.index` with `base.term`. */
+function positionIn(all: readonly Fields[], { term }: MessageMapping): string[] {
+  const paths = pathsIn(all, isNumeric).filter((path) => path !== term);
+  const pairs = paths.flatMap((index) => {
+    const wanted = index.toLowerCase().replace(/(index|idx)$/, 'term');
+    const own = paths.find((path) => path !== index && path.toLowerCase() === wanted);
+    return own === undefined ? [] : [[index, own]];
+  });
+  return sole(pairs) ?? [];
 }
 
 export class Positions {
@@ -255,10 +267,13 @@ export class Positions {
   /** A snapshot ends at an entry of the leader's log. */
   snapshot(mapping: MessageMapping): MessageMapping | undefined {
     const requests = matchesOf('installSnapshot', mapping, this.#samples);
-    const [lastIndex, lastTerm] = [names.snapshotIndex, names.snapshotTerm].map((one) =>
-      fieldNamed(fieldsOf(requests), one),
-    );
-    if (lastIndex === undefined) return undefined;
+    const all = fieldsOf(requests);
+    const named = [names.snapshotIndex, names.snapshotTerm].map((one) => fieldNamed(all, one));
+    const [lastIndex, lastTerm] = named[0] ? named : positionIn(all, mapping);
+    if (lastIndex === undefined) {
+      this.#omit('installSnapshot', 'no field is known to be its last index');
+      return undefined;
+    }
     const fits = Map.groupBy(requests, (one) => leadershipOf(one))
       .values()
       .every((own) => {

@@ -250,7 +250,8 @@ export function raftMappings(all: readonly MessageType[], omit: NoteOmission): M
   const others = requests.filter((one) => one !== named);
   const byName = others.filter(
     (one) =>
-      /app(end|$)|heartbeat$|replicate|logrequest/.test(one.name) || has(one, [prevIndexName]),
+      /app(end|$)|heartbeat$|replicate|logrequest/.test(one.name) ||
+      (has(one, [prevIndexName]) && !one.name.includes('snap')),
   );
   const unnamed = byName.some(carriesEntries) ? undefined : sole(others.filter(carriesEntries));
   const appends = [...byName, ...(unnamed ? [unnamed] : [])]
