@@ -26,8 +26,6 @@ function mappingCauses({ events }: Conflict, rule: Rule, later: LogEvent): strin
   return [
     events.some(isOfElection) &&
       'If one of these is a pre-vote, exclude it with `when` in events.messages.',
-    rule.value === 'candidate' &&
-      'A vote that states the previous term of its voter looks like this too. A candidate that counts it also counts late votes.',
     rule.value === 'ballot' &&
       index !== undefined &&
       'If an acceptor responds to any ballot once a slot is decided, map `decide`, or exclude those responses with `when`.',

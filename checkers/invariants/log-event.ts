@@ -91,6 +91,8 @@ export interface Matched extends Captured {
   readonly isDurable?: boolean;
   /** Of a snapshot: a stepped node reported it, in order with what it applied. */
   readonly isEffect?: true;
+  /** Of a vote: it may grant a later request, and state the previous term of its voter. */
+  readonly mayBeStale?: true;
   /** Another thread's text may have joined its last value. */
   readonly mayBeSpliced?: true;
   /** False if the program may apply entries out of order. */

@@ -255,6 +255,8 @@ export class LogInvariants {
     const name = nameOf(fact);
     if (this.conflicts.some((known) => known.name === name)) return;
     if (this.#decided.excuses(fact)) return this.#excuse(name, excuse('decided-slot'));
+    if (event.mayBeStale && rule.value === 'candidate')
+      return this.#excuse(name, excuse('stale-grant', event.node));
     const erasure = rule.per !== 'cluster' && this.#erasureBefore(event);
     if (erasure) return this.#excuse(name, excuse('damaged-disk', erasure.kind));
     const explanation = `${rule.explain(earlier.event, event)}${inGroup(event)}`;

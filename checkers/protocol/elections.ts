@@ -5,6 +5,7 @@
  */
 
 import { getOrCreate } from '#packages/core/maps';
+import { precedes } from '../invariants/rank.ts';
 import type { Step } from './step.ts';
 import type { Uncertainty } from './uncertainty.ts';
 
@@ -36,6 +37,8 @@ export class Elections {
   readonly #votes = new Map<string, string>();
   /** By candidate: the last vote that has reached it, for any term. */
   readonly lastVotes = new Map<string, Step>();
+  /** By candidate and voter: the term of the last request that has arrived. */
+  readonly #lastAsked = new Map<string, string>();
   /** By candidate: the most nodes that it has asked at once. */
   readonly #widest = new Map<string, ReadonlySet<string>>();
   /** The same before anything was replicated, when all nodes have the same configuration. */
@@ -80,12 +83,19 @@ export class Elections {
       if (slot !== undefined)
         getOrCreate(this.#promisers, `${to} ${ballot}`, () => new Set()).add(from);
     } else if (kind === 'requestVote' || kind === 'prepare') {
+      if (kind === 'requestVote') this.#lastAsked.set(`${from} ${to}`, ballot);
       const { requests } = this.of(from, ballot, slot) as Election;
       const known = getOrCreate(requests, to, () => []);
       const last = known.at(-1);
       if (!last || last.lastIndex !== step.lastIndex || last.lastTerm !== step.lastTerm)
         known.push(step);
     }
+  }
+
+  /** Whether a vote may respond to a request of a higher term than it states. */
+  mayBeStale({ kind, from, to, ballot, request }: Step): boolean {
+    if (kind !== 'vote' || request !== undefined) return false;
+    return precedes(ballot, this.#lastAsked.get(`${to} ${from}`) ?? ballot);
   }
 
   /** Pass the result to `count`. */

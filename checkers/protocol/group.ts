@@ -14,6 +14,8 @@ import { paxosRules, raftRules } from './all.ts';
 import { Elections } from './elections.ts';
 import { type LogChange, noChange } from './leader-log.ts';
 import { PaxosState } from './paxos/state.ts';
+import { commitOwnTerm, commitQuorum } from './raft/commit-rules.ts';
+import { candidateLog } from './raft/election-rules.ts';
 import { RaftState } from './raft/state.ts';
 import type { RuleChecker } from './rule-checker.ts';
 import { Statements } from './statements.ts';
@@ -27,6 +29,8 @@ const arrivalKey = (
   to: string,
   ballot: string,
 ): string => `${kind} ${kind === 'requestVote' ? from : ''} ${to} ${ballot}\n`;
+
+const rulesOfReceivedEntries = [candidateLog, commitQuorum, commitOwnTerm];
 
 export class Group {
   readonly raft: RaftState;
@@ -77,13 +81,17 @@ export class Group {
       change = this.raft.show(step, entries, commit || -1);
     else if (kind !== 'rejected') this.raft.catchUp(from);
     this.#rules.check(raftRules, step, this.raft);
+    // `acknowledged-match` cannot judge it, so nothing has yet allowed for an unmapped snapshot.
+    if (kind === 'appended' && !(step.isSuccess && (step.request ?? step.lastIndex) !== undefined))
+      this.#rules.assume(rulesOfReceivedEntries, () => this.raft.catchUp(from));
     this.raft.sent(step);
     return change;
   }
 
   /** The protocol events of a message that `sent` has recorded. */
   eventsOf(step: Step, change: LogChange): Matched[] {
-    return getOrCreate(this.#statements, step.from, () => new Statements()).of(step, change);
+    const statements = getOrCreate(this.#statements, step.from, () => new Statements());
+    return statements.of(step, change, this.#elections.mayBeStale(step));
   }
 
   /** `now`: how many messages have been sent. */

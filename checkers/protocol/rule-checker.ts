@@ -100,6 +100,14 @@ export class RuleChecker {
     if (this.#held.length > 0) this.#release(step.timeNs);
   }
 
+  /** If `update` changes the state by an assumption, these rules rely on it from then on. */
+  assume(rules: readonly RuleDescription[], update: () => boolean): void {
+    const assumed = new Map<string, Excuse>();
+    if (!this.#uncertainty.assuming(update, assumed) || assumed.size === 0) return;
+    for (const tally of rules.flatMap(({ name }) => this.#tallies.get(name) ?? []))
+      this.#excuse(tally, ...assumed.values());
+  }
+
   /** By rule, at the end of a run. */
   tallies(): Record<string, RuleTally> {
     for (const { rule } of this.#held)
@@ -125,7 +133,7 @@ export class RuleChecker {
       state.reconsider?.();
       return rule.check(step, state);
     }, assumed);
-    if (isExcuse(found)) this.#excuse(tally, excuse(found));
+    if (isExcuse(found)) this.#excuse(tally, excuse(found), ...assumed.values());
     else if (!isViolation(found)) {
       // The second check also searches what is too costly for every message.
       if (assumed.size === 0) count(tally, found);

@@ -15,7 +15,8 @@ export class Statements {
   readonly #proposed = new Map<string, string>();
   #highestTerm = '';
 
-  of(step: Step, change: LogChange): Matched[] {
+  /** `mayBeStale`: see `Matched`. */
+  of(step: Step, change: LogChange, mayBeStale: boolean): Matched[] {
     const { kind, from, to, ballot, slot: index, value } = step;
     switch (kind) {
       case 'requestVote':
@@ -23,7 +24,8 @@ export class Statements {
         // A candidate may ask for votes while it persists its own.
         return [{ ev: 'becomeCandidate', ballot }, this.#vote(ballot, from, false)];
       case 'vote':
-        return this.#isNew(kind, ballot, to) ? [this.#vote(ballot, to, true)] : [];
+        if (!this.#isNew(kind, ballot, to)) return [];
+        return [{ ...this.#vote(ballot, to, true), ...(mayBeStale && { mayBeStale }) }];
       case 'appendEntries':
       case 'installSnapshot':
         return this.#append(ballot, change);

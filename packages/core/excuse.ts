@@ -27,6 +27,22 @@ export const excuseTable = {
     cause: 'a smaller quorum or an erased log was justified only by a membership change',
     remedy: 'this is usual; invariants and checkers still cover those steps',
   },
+  'configured-leader': {
+    cause: 'a node led term 1 without requesting votes',
+    remedy: 'check that only the configured first leader can do so',
+  },
+  'stale-grant': {
+    cause: "a second vote in a term may have granted a later request, with its voter's old term",
+    remedy: 'let a vote state the term of its request',
+  },
+  'unprepared-ballot': {
+    cause: 'a proposal replaced the value of a lower ballot without a `prepare` of its own',
+    remedy: 'map every message that asks for a promise, and omit `slot` if it covers later slots',
+  },
+  'unproposed-slot': {
+    cause: 'a slot was decided without a proposal',
+    remedy: 'unless the owner of a slot may skip it, map every message that proposes a value',
+  },
   'decided-slot': {
     cause: 'an acceptor granted a lower ballot for a slot that it may know to be chosen',
     remedy: 'exclude the responses that carry the chosen value with `when`',
@@ -55,6 +71,10 @@ export const excuseTable = {
   witness: {
     cause: 'a node was sent only entries without their commands, as a witness is',
     remedy: 'if the system has no witnesses, its leader drops commands',
+  },
+  'log-only-voter': {
+    cause: 'a voter acknowledged every committed entry but never applied one, as a witness does',
+    remedy: 'if it has a state machine, it ignores the commit index',
   },
   'single-applier': {
     cause: 'a voter did not apply the last entry, which only one node had applied',

@@ -26,6 +26,7 @@ export interface Stage {
     | 'hasLog'
     | 'loggedProgress'
     | 'appliedIndices'
+    | 'isCaughtUp'
     | 'replicaEvidence'
     | 'startClients'
     | 'clientStartupMs'

@@ -11,6 +11,7 @@ import { excuse, excused, excusesOf, excuseTable } from '#packages/core/excuse';
 import { excusedLines } from '#reports/hunt/coverage-lines';
 import { coverageFields } from '#src/batch/formats/hunt-coverage';
 import { refusalIn } from '#src/batch/hunt/situations/refusal';
+import { probeIdleReplica } from '#src/run/recovery/replication';
 import { finalClaims } from '#src/run/rules/claims';
 import { leasesExpire } from '#src/run/rules/leases';
 import { nodesEndAlike } from '#src/run/rules/replication';
@@ -33,8 +34,8 @@ function played(scenario, options = {}): string[] {
   return outcomeOf(Object(cluster.result()));
 }
 
-async function afterCatchingUp(applied, promised = {}): Promise<string[]> {
-  const run = await probedVoters(applied, promised);
+async function afterCatchingUp(applied, promised = {}, options = {}): Promise<string[]> {
+  const run = await probedVoters(applied, promised, options);
   const claims = finalClaims(run).map(({ name, observation }) => [name, observation]);
   const lagging = nodesEndAlike.check(run).map(() => nodesEndAlike);
   return outcomeOf({ anomalies: lagging, observations: Object.fromEntries(claims) });
@@ -77,6 +78,46 @@ function afterGrantAt(seconds: number): string[] {
     anomalies: leasesExpire.check(run).map(() => leasesExpire),
     observations: Object.fromEntries(finalClaims(run).map((one) => [one.name, one.observation])),
   });
+}
+
+/** n1 commits index 2 with n2, and then calls `toN3` with its function that sends appends. */
+function withIdleVoter(toN3, applied = { n1: 2, n2: 2, n3: -1 }): Promise<string[]> {
+  const { n1, recorder } = raft();
+  n1('n2', '11', 1)();
+  n1('n2', '11', 2, 2)();
+  toN3(n1);
+  return afterCatchingUp(applied, {}, { isCaughtUp: (node) => recorder.isCaughtUp(node) });
+}
+
+/** n3 campaigns in term 2, and then grants n2 a vote that states this term. */
+const afterSecondVote = (askedTerms: readonly number[], then?) =>
+  played(
+    (cluster) => {
+      cluster.elect('n3', 2, '1', []);
+      for (const term of askedTerms) cluster.ask('n2', 'n3', term, '1');
+      cluster.send('n3', 'n2', 'grant', { term: 2 });
+      then?.(cluster);
+    },
+    { messages: { vote: [paired.vote, { type: 'grant', term: 'term' }] } },
+  );
+
+/** n2 has accepted n1's value for slot 1 in ballot 1. */
+function playedPaxos(scenario): string[] {
+  const [ballot, slot, value, granted] = ['n', 'slot', 'value', { when: { ok: true } }];
+  const { send, result } = scriptedCluster({
+    messages: {
+      prepare: { type: 'prepare', ballot },
+      promise: granted,
+      accept: { type: 'accept', ballot, slot, value },
+      accepted: granted,
+      decide: { type: 'decide', slot, value },
+    },
+    toleratesMinority: true,
+  });
+  for (const peer of ['n2', 'n3']) send('n1', peer, 'prepare', { n: 1 })({ ok: true });
+  send('n1', 'n2', 'accept', { n: 1, slot: 1, value: 'a' })({ ok: true });
+  scenario(send);
+  return outcomeOf(Object(result()));
 }
 
 const undecoded = (route?: string) => ({ isUndecoded: true, route });
@@ -146,6 +187,46 @@ const rows: Record<
       }),
     'rules-after-reconfiguration: reconfigured-node (acknowledged-durable)',
     'acknowledged-durable',
+  ],
+  'configured-leader': [
+    (isBug) =>
+      played(
+        ({ elect }) => {
+          elect('n2', 3, '', ['n3']);
+          elect('n1', isBug ? 2 : 1, '', [], [])('n2', '', 0);
+        },
+        { isFounded: false },
+      ),
+    'election-quorum: configured-leader ()',
+    'election-quorum',
+  ],
+  'stale-grant': [
+    (isBug) => afterSecondVote(isBug ? [3, 2] : [2, 3]),
+    'I26 promise-respected: stale-grant (n3)',
+    'I26 promise-respected',
+  ],
+  'unprepared-ballot': [
+    (isBug) =>
+      playedPaxos((send) => {
+        if (isBug) send('n3', 'n2', 'prepare', { n: 2 });
+        send('n3', 'n2', 'accept', { n: 2, slot: 1, value: 'b' });
+      }),
+    'proposal-quorum: unprepared-ballot ()',
+    'proposal-quorum',
+  ],
+  'unproposed-slot': [
+    (isBug) =>
+      playedPaxos((send) => {
+        if (isBug) send('n1', 'n2', 'accept', { n: 1, slot: 2, value: 'b' });
+        send('n1', 'n2', 'decide', { slot: 2, value: 'b' });
+      }),
+    'decision-quorum: unproposed-slot ()',
+    'decision-quorum',
+  ],
+  'log-only-voter': [
+    (isBug) => withIdleVoter((n1) => n1('n3', '11', 1, isBug ? 0 : 2)()),
+    'catch-up: log-only-voter (n3)',
+    'nodes-end-alike',
   ],
   'decided-slot': [
     (isBug) => {
@@ -326,6 +407,30 @@ describe('excuses', () => {
   });
 });
 
+describe('a voter that applies nothing', () => {
+  it('is excused by name in the final check replication too', async () => {
+    const probe = (recovery) => probeIdleReplica(recovery, 'n2', ['n1']);
+    const outcome = (n2) => afterCatchingUp({ n1: 0, n2: 0 }, { n1: '2', n2 }, { probe });
+    assert.deepEqual(await outcome('3'), ['catch-up: higher-ballot (n2)']);
+    assert.deepEqual(await outcome('2'), ['catch-up: single-applier (n2)']);
+  });
+
+  it('is no witness if it lacks an entry, or has applied earlier ones', async () => {
+    const violated = ['violated nodes-end-alike'];
+    assert.deepEqual(await withIdleVoter((n1) => n1('n3', '11', 2, 2)(false)), violated);
+    const stopped = { n1: 2, n2: 2, n3: 1 };
+    assert.deepEqual(await withIdleVoter((n1) => n1('n3', '11', 1, 2)(), stopped), violated);
+  });
+});
+
+describe("a vote with its voter's previous term", () => {
+  it('is blamed on the candidate that counts it', () =>
+    assert.deepEqual(
+      afterSecondVote([2, 3], ({ elect }) => elect('n2', 3, '1', [])('n3', '1', 1)),
+      ['violated election-quorum', 'I26 promise-respected: stale-grant (n3)'],
+    ));
+});
+
 describe('a quorum after a membership change', () => {
   it('counts as checked only if it is a majority of all nodes', () => {
     const outcomes = [['n3', 'n4'], ['n3']].map((voters) => {
@@ -416,6 +521,33 @@ describe('an unmapped message', () => {
     });
     assert.deepEqual(outcome, ['acknowledged-match: unmapped-message (Ping)']);
   });
+
+  for (const [title, when] of [
+    ['also matches rejections', undefined],
+    ['has neither an index nor a request', { ok: true }],
+  ] as const) {
+    it(`is named as a possible snapshot if \`appended\` ${title}`, () => {
+      const scenario =
+        (receiver) =>
+        ({ n1, send }) => {
+          const append = (to, ...rest) => {
+            n1(to, ...rest);
+            send(to, 'n1', 'ack', { term: 1, ok: true });
+          };
+          append('n3', '111', 1);
+          append('n3', '111', 3, 3);
+          send('n1', receiver, 'Chunk', {});
+          append('n2', '1111', 3, 3);
+          n1('n2', '1111', 4, 4);
+        };
+      const messages = { appended: { type: 'ack', term: 'term', when }, rejected: undefined };
+      const options = { messages, skipRules: ['commit-own-term', 'candidate-log'] };
+      assert.deepEqual(played(scenario('n2'), options), [
+        'commit-quorum: unmapped-message (Chunk)',
+      ]);
+      assert.deepEqual(played(scenario('n3'), options), ['violated commit-quorum']);
+    });
+  }
 
   it('is what an undecoded request to another HTTP route counts as', () => {
     const messages = {

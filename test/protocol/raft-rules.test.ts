@@ -82,15 +82,6 @@ describe('the rule election-quorum', () => {
     },
     { size: 5 },
   );
-
-  contrast(
-    'allows a configured first leader that starts late',
-    ({ elect }, isBug) => {
-      elect('n2', 3, '', ['n3']);
-      elect('n1', isBug ? 2 : 1, '', [], [])('n2', '', 0);
-    },
-    { isFounded: false },
-  );
 });
 
 describe('the rule up-to-date-vote', () => {

@@ -46,6 +46,13 @@ export const completePromise: ProtocolRule<PaxosState> = {
   },
 };
 
+/** Otherwise a first phase could have told nothing, as for the owner of a slot's first ballot. */
+const replacesValue = ({ slot, ballot, value }: Step, state: PaxosState): boolean =>
+  state
+    .slot(slot)
+    .proposals.values()
+    .some(({ first }) => precedes(first.ballot, ballot) && (!value || first.value !== value));
+
 export const proposalQuorum: ProtocolRule<PaxosState> = {
   name: 'proposal-quorum',
   source: 'Paxos Made Simple, 2.2',
@@ -56,9 +63,9 @@ export const proposalQuorum: ProtocolRule<PaxosState> = {
   check(step, state) {
     const { from, ballot, slot } = step;
     const { elections } = state;
-    // The owner of a slot's first ballot needs no first phase.
-    const election = isNewProposal(step, state) && elections.of(from, ballot, slot);
-    if (!election) return undefined;
+    if (!isNewProposal(step, state)) return undefined;
+    const election = elections.of(from, ballot, slot);
+    if (!election) return replacesValue(step, state) ? 'unprepared-ballot' : undefined;
     const [supporters, voters] = [elections.supporters(from, election), state.voters(from)];
     if (voters < 2) return 'voters';
     const sufficiency = elections.sufficiency('election', supporters.length, voters);
@@ -145,7 +152,7 @@ export const highestValue: ProtocolRule<PaxosState> = {
 function checkDecision(node: string, slot: string, state: PaxosState): Finding {
   const proposals = [...state.slot(slot).proposals.values()];
   // The owner of a slot may skip it without a proposal.
-  if (proposals.length === 0) return undefined;
+  if (proposals.length === 0) return state.voters(node) < 2 ? 'voters' : 'unproposed-slot';
   if (proposals.some(({ first }) => state.voters(first.from) < 2)) return 'voters';
   const support = proposals.map((one) => state.replication(one, node));
   if (support.includes('majority')) return 'holds';
@@ -178,7 +185,7 @@ export const decisionQuorum: ProtocolRule<PaxosState> = {
     const findings = state.announced.map((slot) => checkDecision(from, slot, state));
     return (
       findings.find((one) => typeof one === 'object') ??
-      findings.find((one) => one === 'flexible-quorum') ??
+      findings.find((one) => one === 'flexible-quorum' || one === 'unproposed-slot') ??
       findings[0]
     );
   },

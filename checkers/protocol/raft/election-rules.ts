@@ -38,7 +38,7 @@ export const electionQuorum: ProtocolRule<RaftState> = {
     if (voters < 2) return 'voters';
     const election = elections.of(from, ballot);
     // The configuration may name the first leader.
-    if (election === undefined && leadership.term === 1) return undefined;
+    if (election === undefined && leadership.term === 1) return 'configured-leader';
     const supporters = elections.supporters(from, election);
     if (2 * supporters.length > voters) return 'holds';
     const last = elections.lastVotes.get(from);

@@ -38,6 +38,8 @@ class Replica {
   leadership: Leadership | undefined;
   /** The highest term of the messages that it has sent or received. */
   term = 0;
+  /** The highest commit index that has reached it. */
+  commit = 0;
   /** It has led without peers, so it may have committed entries that it never sent. */
   wasAlone = false;
 
@@ -180,6 +182,13 @@ export class RaftState {
     return this.elections.hasQuorum(this.recent.map((one) => this.replication(one, index)));
   }
 
+  /** Whether a follower has acknowledged every committed entry, and was told that they are. */
+  isCaughtUp(node: string): boolean {
+    const { leadership, commit } = this.replica(node);
+    const index = leadership?.followers.get(node)?.reported.index ?? 0;
+    return this.committed > 0 && Math.min(index, commit) >= this.committed;
+  }
+
   /** Records the entries of an append or a snapshot, before the rules check it. */
   show(step: Step, entries: readonly Entry[], commit: number): LogChange {
     const { from, prevIndex, number } = step;
@@ -206,8 +215,8 @@ export class RaftState {
     return change;
   }
 
-  /** Accepts the appends whose previous entry the node may have received meanwhile. */
-  catchUp(node: string): void {
+  /** Accepts the appends whose previous entry the node may have received meanwhile, if any. */
+  catchUp(node: string): boolean {
     const replica = this.replica(node);
     const { waiting, parked } = replica;
     if (this.uncertainty.isAssuming) {
@@ -215,14 +224,17 @@ export class RaftState {
         if (steps.some((one, i) => one.ballot !== steps[i - 1]?.ballot && this.#fits(one)))
           replica.unpark([index]);
     }
+    const { length } = waiting;
     while (waiting.length > 0) {
       const at = waiting.findIndex((one) => this.#fits(one));
       if (at < 0) break;
       for (const step of waiting.splice(at, 1)) this.#accept(step);
     }
-    if (waiting.length <= waitingMax) return;
+    const hasAccepted = waiting.length < length;
+    if (waiting.length <= waitingMax) return hasAccepted;
     for (const step of waiting.splice(0, waiting.length - waitingMax))
       pushTo(parked, step.prevIndex ?? 0, step);
+    return hasAccepted;
   }
 
   reconsider(): void {
@@ -257,6 +269,7 @@ export class RaftState {
     if (kind !== 'appendEntries' && kind !== 'installSnapshot') return;
     const [replica, leadership] = [this.replica(to), this.leadership(from, ballot) as Leadership];
     if (leadership.term >= (replica.leadership?.term ?? 0)) replica.leadership = leadership;
+    replica.commit = Math.max(replica.commit, step.commit ?? 0);
     const progress = this.#progress(leadership, to);
     if (lastIndex && lastIndex < progress.received.index) progress.stale = step;
     if (kind === 'installSnapshot') {
@@ -342,8 +355,6 @@ export class RaftState {
     const { from, lastIndex, request } = step;
     const { received, acknowledged, reported } = this.#progress(leadership, from);
     const claimed = this.acknowledgedBy(step) ?? 0;
-    // Without `acknowledged-match`, no second check has accepted the appends after a snapshot.
-    if (!step.isSuccess) this.uncertainty.assuming(() => this.catchUp(from));
     // An unmapped field may report all that the follower has, even beyond its request.
     const bound =
       lastIndex !== undefined && !request ? lastIndex : Math.max(claimed, received.index);

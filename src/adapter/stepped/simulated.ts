@@ -112,6 +112,7 @@ export async function startStepped(
     statuses: () => statusesOf(stepped),
     threads: () => observer.threads(),
     appliedIndices: () => observer.applied,
+    isCaughtUp: (node) => events.recorder.isCaughtUp(node),
     loggedProgress: () => new Map(events.recorder.progress),
     linkTraffic: () => cluster.linkTraffic(),
     async usage() {

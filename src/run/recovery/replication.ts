@@ -8,6 +8,7 @@ import type { Miss } from '#packages/core/observation';
 import type { LoggedProgress } from '../../system-kind/events/logged-progress.ts';
 import { mappedIn } from '../../system-kind/messages/mapping.ts';
 import { adapterOf } from '../../systems/index.ts';
+import type { RecordOf } from '../rules/probes.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { longestOutageMs, withRecoveryLimit } from './limit.ts';
 import { probeWrite, wait } from './node-probes.ts';
@@ -62,7 +63,7 @@ export async function hasHigherPromise(
  * Writes through the node, which may catch up only on demand, until it stores or commits something.
  * Resolves with whether to go on.
  */
-async function probeIdleReplica(
+export async function probeIdleReplica(
   recovery: Recovery,
   node: string,
   active: readonly string[],
@@ -75,16 +76,19 @@ async function probeIdleReplica(
     commitsOf(system.loggedProgress?.(), one) > commitsOf(logged, one);
   const fromNs = core.clock.nowNs();
   let writes = 0;
+  const end = (excuse?: RecordOf<'idle-replica'>['excuse']): boolean => {
+    const time = { fromNs, untilNs: core.clock.nowNs() };
+    recovery.record({ kind: 'idle-replica', node, writes, ...(excuse && { excuse }), ...time });
+    return excuse !== undefined;
+  };
   for (; core.clock.nowNs() - fromNs < patient.patience.recoveryTimeoutMs * 1e6; writes += 1) {
-    if (await hasHigherPromise(run, node, active)) return true;
+    if (await hasHigherPromise(run, node, active)) return end('higher-ballot');
     if (core.signal.aborted || !(await probeWrite(patient, 'healed', node))) return false;
     await wait(recovery, longWait);
     if (hasCommitted(node) || (await diskCounts(recovery))(node) !== stored(node)) return true;
   }
   // Perhaps only the proposer logs a commit, or the lines are sampled.
-  if (active.filter(hasCommitted).length < 2) return true;
-  recovery.record({ kind: 'idle-replica', node, writes, fromNs, untilNs: core.clock.nowNs() });
-  return false;
+  return end(active.filter(hasCommitted).length < 2 ? 'single-applier' : undefined);
 }
 
 /** Resolves with whether to go on, or with why it had nothing to check. */

@@ -5,6 +5,7 @@
 
 import { mappedIn } from '../../system-kind/messages/mapping.ts';
 import { adapterOf } from '../../systems/index.ts';
+import type { RecordOf } from '../rules/probes.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { probeWrite, wait } from './node-probes.ts';
 import type { Recovery } from './recovery.ts';
@@ -54,8 +55,15 @@ async function excuseOf(
   node: string,
   voters: readonly string[],
   goal: number,
-): Promise<'single-applier' | 'higher-ballot' | undefined> {
+): Promise<RecordOf<'applied'>['excuse']> {
   const applied = run.stage.system.appliedIndices?.();
+  const idle = voters.filter((one) => !applied?.has(one));
+  // A defect in all followers, or in the nodes that join, would otherwise pass for witnesses.
+  const mayBeWitness =
+    idle.includes(node) &&
+    2 * idle.length <= voters.length &&
+    rolesOf(run.spec).voters.includes(node);
+  if (mayBeWitness && run.stage.system.isCaughtUp?.(node)) return 'log-only-voter';
   const ahead = voters.filter((one) => (applied?.get(one) ?? -1) >= goal);
   // Raft's followers learn the commit index with the next entry at the latest.
   const mapped = mappedIn(adapterOf(run.spec.system)?.events);

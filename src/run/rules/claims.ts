@@ -86,7 +86,7 @@ function memberClaims(probes: readonly ProbeRecord[]): Claim[] {
 }
 
 function catchUpClaims({ spec, probes }: Evidence): Claim[] {
-  const voters = recordsOf(probes, 'applied');
+  const voters = [...recordsOf(probes, 'applied'), ...recordsOf(probes, 'idle-replica')];
   const excuses = voters.flatMap((one) => (one.excuse ? excuse(one.excuse, one.node) : []));
   const own = systems.get(spec.system)?.remedies?.progress;
   if (requestsOf(probes, 'return').length + voters.length === 0) return [];

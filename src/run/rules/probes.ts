@@ -9,6 +9,8 @@ import { livenessRules } from '../../system-kind/stall.ts';
 import { finalChecks, toleranceSchema } from '../../system-kind/tolerance.ts';
 
 const nodes = z.array(z.string()).readonly();
+/** Why a correct voter may lag for ever. */
+const lagExcuse = z.enum(['single-applier', 'higher-ballot', 'log-only-voter']).optional();
 const interval = { fromNs: z.number(), untilNs: z.number() };
 
 /** The traits that a system or its environment states. The others are inferred (traits.ts). */
@@ -111,7 +113,13 @@ export const probeSchema = z.discriminatedUnion('kind', [
     ...interval,
   }),
   /** A replica that neither stored nor committed anything during these acknowledged writes. */
-  z.object({ kind: z.literal('idle-replica'), node: z.string(), writes: z.number(), ...interval }),
+  z.object({
+    kind: z.literal('idle-replica'),
+    node: z.string(),
+    writes: z.number(),
+    excuse: lagExcuse,
+    ...interval,
+  }),
   /** The voters as each member reported them, when they agreed or the time was up. */
   z.object({ kind: z.literal('members'), views: z.record(z.string(), nodes), ...interval }),
   /** The leader before and after a period without requests. */
@@ -152,8 +160,7 @@ export const probeSchema = z.discriminatedUnion('kind', [
     node: z.string(),
     index: z.number(),
     goal: z.number(),
-    /** Why it need not reach the goal. */
-    excuse: z.enum(['single-applier', 'higher-ballot']).optional(),
+    excuse: lagExcuse,
     ...interval,
   }),
   /** `nodes`: the new leader, or the new members. It was confirmed unless it has an error. */

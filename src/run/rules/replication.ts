@@ -29,11 +29,13 @@ export const nodesEndAlike: Rule = {
       const explanation = `${behind.join(', ')} did not reach the highest commit index`;
       return behind.length === 0 ? [] : { explanation, fromNs, untilNs };
     }),
-    ...recordsOf(probes, 'idle-replica').map(({ node, writes, fromNs, untilNs }) => ({
-      explanation: `${node} neither stored nor applied any of ${writes} writes that were acknowledged`,
-      fromNs,
-      untilNs,
-    })),
+    ...recordsOf(probes, 'idle-replica')
+      .filter(({ excuse }) => excuse === undefined)
+      .map(({ node, writes, fromNs, untilNs }) => ({
+        explanation: `${node} neither stored nor applied any of ${writes} writes that were acknowledged`,
+        fromNs,
+        untilNs,
+      })),
     ...recordsOf(probes, 'applied')
       .filter(({ index, goal, excuse }) => index < goal && excuse === undefined)
       .map(({ node, index, goal, fromNs, untilNs }) => ({

@@ -127,6 +127,11 @@ export class EventRecorder {
     this.#reader?.reconfigure(node);
   }
 
+  /** See `MessageReader`. */
+  isCaughtUp(node: string): boolean {
+    return this.#reader?.isCaughtUp(node) === true;
+  }
+
   hasStarted(node: string): boolean {
     return this.#starts.has(node);
   }

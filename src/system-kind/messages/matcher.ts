@@ -220,16 +220,16 @@ export class Matcher {
   }
 
   /** A misspelt field with `?` must not state an empty log, so it counts once a message had it. */
+  #stated(fields: readonly Field[] | undefined, message: unknown): number | undefined {
+    const value = this.#integer(fields, message);
+    return fields?.every(({ wasFound }) => wasFound) ? value : undefined;
+  }
+
   #position(message: unknown): Pick<Content, 'entries' | 'prevIndex' | 'lastIndex' | 'lastTerm'> {
     const fields = this.#fields;
-    const [prevIndex, lastIndex, lastTerm] = [
-      fields.prevIndex,
-      fields.index ?? fields.lastIndex,
-      fields.lastTerm,
-    ].map((one) => {
-      const value = this.#integer(one, message);
-      return one?.every(({ wasFound }) => wasFound) ? value : undefined;
-    });
+    const prevIndex = this.#stated(fields.prevIndex, message);
+    const lastIndex = this.#stated(fields.index ?? fields.lastIndex, message);
+    const lastTerm = this.#stated(fields.lastTerm, message);
     const isEntry = this.mapped.kind === 'installSnapshot' && lastIndex && lastTerm;
     const entries = isEntry ? [{ index: lastIndex, term: lastTerm, value: undefined }] : [];
     return { entries, prevIndex, lastIndex, lastTerm };
@@ -263,10 +263,10 @@ export class Matcher {
   /** Undefined if it is not mapped, and null if the message lacks it. */
   #identifier(fields: readonly Field[] | undefined, root: unknown): string | undefined | null {
     if (fields === undefined) return undefined;
-    const parts = fields.map((field) =>
-      this.#read(field, root, field.isDescending ? reversedOf : identifierOf),
-    );
-    const text = parts.length === 1 ? parts[0] : identifierOf(parts);
+    const textOf = (field: Field): string | undefined =>
+      this.#read(field, root, field.isDescending ? reversedOf : identifierOf);
+    const text =
+      fields.length === 1 ? textOf(fields[0] as Field) : identifierOf(fields.map(textOf));
     return text === undefined ? null : abridged(text);
   }
 

@@ -1,14 +1,20 @@
 import { probeVoters } from '#src/run/recovery/voters';
 import { buildSpec } from '#src/run/spec/build-spec';
 
-/** The final phase of voters that stay at these indices, with these promised ballots. */
-export async function probedVoters(applied, promised) {
+/** The final phase of voters that stay at these indices (-1: none), with these promised ballots. */
+export async function probedVoters(
+  applied,
+  promised,
+  { isCaughtUp = (_node): boolean => false, probe = probeVoters } = {},
+) {
   const nodes = Object.keys(applied);
   const spec = buildSpec({ system: 'raft', world: 'sim', nodes: nodes.length }, 1);
   const progress = new Map(nodes.map((node) => [node, { promised: promised[node] }]));
   const system = {
     world: { nodes },
-    appliedIndices: () => new Map(Object.entries(applied)),
+    appliedIndices: () =>
+      new Map(Object.entries<number>(applied).filter(([, index]) => index >= 0)),
+    isCaughtUp,
     loggedProgress: () => progress,
   };
   let nowNs = 0;
@@ -19,14 +25,15 @@ export async function probedVoters(applied, promised) {
     },
   };
   const probes = [];
-  await probeVoters({
+  await probe({
     core: { nodes, clock, signal: new AbortController().signal, learnMembers: async () => nodes },
     run: { spec, stage: { system } },
     patience: { recoveryTimeoutMs: 10_000 },
     electionTimeoutMs: 100,
+    evidence: { history: [] },
     requests: [],
     own: { lastAcknowledged: () => undefined },
-    record: (probe) => probes.push(probe),
+    record: (one) => probes.push(one),
   });
   return { spec, history: [], probes };
 }

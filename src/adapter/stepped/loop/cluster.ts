@@ -342,6 +342,7 @@ export class StepLoopCluster implements LoopCluster {
         }),
       threads: () => this.#observer.threads(),
       appliedIndices: () => this.#observer.applied,
+      isCaughtUp: (node) => recorder.isCaughtUp(node),
       loggedProgress: () => new Map(recorder.progress),
       linkTraffic: async () => ({ unit: 'message', sent: this.#network.sentMessages() }),
       usage: async () => ({
