@@ -1,27 +1,16 @@
 /** Signatures as lines for a file of known failures. */
 
+import { needsFaults, parseSignature } from '#packages/core/failure-identity';
 import { isAnonymousCrash } from '#packages/core/stable-text';
 import { plain, plural } from '../kit/text.ts';
 import type { FailureRow, SignatureRow } from './types.ts';
-
-/**
- * The message of a crash or an assertion identifies its bug. Many bugs can cause one anomaly, so
- * there the faults must tell them apart.
- */
-export const needsFaults = (signature: string): boolean => !/^(?:crash|assertion):/.test(signature);
-
-/** A violated invariant is closer to the cause than whatever follows it. */
-export const isRule = (signature = ''): boolean => signature.startsWith('invariant:');
-
-/** An anomaly or a stall, which says little about its cause. */
-export const isVague = (signature: string): boolean => needsFaults(signature) && !isRule(signature);
 
 export const simplestFirst = <F extends FailureRow>(failures: readonly F[]): F[] =>
   failures.toSorted((a, b) => a.faults - b.faults || a.operations - b.operations);
 
 export function entryOf(signature: string, kinds: readonly string[] = []): string {
   if (isAnonymousCrash(signature)) return `${signature} | log: <text that only this crash logs>`;
-  return needsFaults(signature) && kinds.length > 0
+  return needsFaults(parseSignature(signature)) && kinds.length > 0
     ? `${signature} | fault: ${kinds.join(', ')}`
     : signature;
 }

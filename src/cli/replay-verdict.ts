@@ -8,14 +8,14 @@ import { type KnownFailure, newSymptoms } from '../batch/hunt/known/match.ts';
 import { outcomeIn } from '../batch/hunt/run-real.ts';
 import type { ReproRuns } from '../batch/replay/repro-runs.ts';
 import type { CheckedFolder } from '../run/analyze/analyze.ts';
-import { exitCodeOf, symptomsIn, type Verdict, validityOf } from '../run/analyze/verdict.ts';
+import { exitCodeOf, storedSymptoms, type Verdict, validityOf } from '../run/analyze/verdict.ts';
 import { writeWhole } from '../run/folder/folder.ts';
 import { runFiles } from '../run/folder/run-files.ts';
 import type { Shell } from './shell.ts';
 
 /** The results with the verdict that remains without the known failures. */
 export function withoutKnown(shell: Shell, results: Results, verdict: Verdict): Results {
-  const failures = symptomsIn(verdict);
+  const failures = storedSymptoms(verdict);
   const muted = failures.filter(({ known }) => known !== undefined);
   if (verdict.kind !== 'failed' || muted.length === 0) return results;
   for (const { signature, known } of muted) shell.line(`known (${known}): ${signature}`);
@@ -27,21 +27,37 @@ export function withoutKnown(shell: Shell, results: Results, verdict: Verdict): 
 
 /**
  * A shrunk test alone lacks the operations and faults that a single test needs to pass, so its
- * variations count too. The files that CI reads get the same verdict.
+ * variations count too.
  */
 export async function simulatedVerdict(
   shell: Shell,
   checked: CheckedFolder,
-  runs: ReproRuns | undefined,
+  runs: ReproRuns,
   known: readonly KnownFailure[],
 ): Promise<Results> {
   const { folder, results: own } = checked;
   const results =
     known.length === 0 ? own : withoutKnown(shell, own, (await outcomeIn(checked, known)).verdict);
-  if (runs === undefined || runs.failed !== undefined || shell.signal.aborted) return results;
+  return concluded(shell, runs, { folder, results });
+}
+
+/**
+ * The results of the reported run, with the verdict of all runs. The files that CI reads get the
+ * same verdict.
+ */
+export function concluded(
+  shell: Shell,
+  runs: ReproRuns,
+  { folder, results }: Pick<CheckedFolder, 'folder' | 'results'>,
+): Results {
+  if (runs.failed !== undefined) return results;
   if (results.valid === false) {
     shell.line(`Failed in the complete run: ${results.reasons.join('; ')}`);
     return results;
+  }
+  if (shell.signal.aborted) {
+    const reasons = ['the replay was interrupted'];
+    return { ...results, valid: 'unknown', exitCode: exitCodes.unknown, reasons };
   }
   const row = { ...runs.conclude(), file: runs.file, runs: runs.runs.size, seconds: 0 };
   const { exitCode, detail, status } = row;
@@ -49,7 +65,7 @@ export async function simulatedVerdict(
   const files = suiteFiles({
     valid,
     exitCode,
-    systems: [own.system],
+    systems: [results.system],
     ended: 'complete',
     seconds: (performance.now() - invocation().startedMs) / 1000,
     notes: [],

@@ -28,7 +28,7 @@ import {
   describeReplay,
   type ReplayOptions,
   replayAfter,
-  replayReal,
+  runAttempts,
   runStored,
 } from '../batch/hunt/repro/replay.ts';
 import {
@@ -37,17 +37,11 @@ import {
   reproOf,
   shrinkLine,
 } from '../batch/hunt/repro/repro.ts';
-import {
-  defaultAttempts,
-  isTooRare,
-  tooRareReason,
-} from '../batch/hunt/repro/reproduction-rate.ts';
-import { runForReport, runSimulated } from '../batch/hunt/run-simulated.ts';
+import { defaultAttempts } from '../batch/hunt/repro/reproduction-rate.ts';
+import { runForReport } from '../batch/hunt/run-simulated.ts';
 import { findRepros } from '../batch/replay/find-repros.ts';
 import { ReproRuns } from '../batch/replay/repro-runs.ts';
 import { requireIntegers } from '../batch/require-integers.ts';
-import { whyUnchecked } from '../run/analyze/claims.ts';
-import { isSameFailure } from '../run/analyze/verdict.ts';
 import { readResults, readTest, writeWhole } from '../run/folder/folder.ts';
 import { runFiles } from '../run/folder/run-files.ts';
 import { finishTest, runTest } from '../run/run-test.ts';
@@ -69,7 +63,7 @@ import { envOption } from './env-option.ts';
 import { milliseconds, number, seconds } from './options.ts';
 import { enterProject } from './project.ts';
 import { reproFolderOf } from './project-repros.ts';
-import { simulatedVerdict, withoutKnown } from './replay-verdict.ts';
+import { concluded, simulatedVerdict, withoutKnown } from './replay-verdict.ts';
 import {
   diskProfileOption,
   nodeCpuOption,
@@ -168,7 +162,7 @@ const outcomeOf = (results: Results): Outcome => ({ result: results, exitCode: r
 /** A repro to report, and how its execution differs from the recorded one. */
 type Shown = Repro & {
   readonly warning?: string | undefined;
-  readonly runs?: ReproRuns;
+  readonly runs: ReproRuns;
   /** Its run, if that is recorded already. */
   readonly folder?: string | undefined;
 };
@@ -180,15 +174,17 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
   }
   const options = { ...runOptions(flags, shell), inspectPort: flags.inspectPort };
   const isDeterministic = repro.traceHash !== undefined;
-  const compared = isDeterministic ? compareExecution : tryRealRepro;
-  const shown = await compared(shell, repro, flags).catch((error: unknown) => {
+  const simulated: Repro = isDeterministic
+    ? repro
+    : { ...repro, spec: { ...repro.spec, world: 'sim' } };
+  const shown = await compareExecution(shell, simulated, flags).catch((error: unknown) => {
     // An error that only running the test reveals, such as an unknown operation, is still an error
     // in the file.
     if (!(error instanceof BadInput)) throw error;
     throw new BadInput(`${flags.path}: ${error.message}`, { cause: error });
   });
   const spec = { ...shown.spec, trace: true };
-  const summary = shown.runs?.conclude().exitCode !== exitCodes.valid;
+  const summary = shown.runs.conclude().exitCode !== exitCodes.valid;
   const checked = await (shown.folder === undefined
     ? runTest(spec, { ...options, summary, core: 'some' })
     : finishTest(shown.folder, { ...options, summary }));
@@ -221,15 +217,6 @@ function printIfOther(shell: Shell, { evidence }: Pick<Results, 'evidence'>, who
   for (const step of evidence.steps) shell.line(`  ${stepText(step)}`);
 }
 
-async function tryRealRepro(shell: Shell, repro: Repro): Promise<Shown> {
-  const spec: TestSpec = { ...repro.spec, world: 'sim' };
-  const { verdict } = await runSimulated(spec, { signal: shell.signal });
-  shell.signal.throwIfAborted();
-  const fails = isSameFailure(verdict, repro.failure) ? 'fails' : 'does not fail';
-  shell.line(`Found on a real cluster. In simulation it ${fails} in the same way.`);
-  return { ...repro, spec };
-}
-
 /** Returns the test to report: the stored one, or the variation of it that fails. */
 async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): Promise<Shown> {
   const status = statusLine(shell.stream);
@@ -254,7 +241,7 @@ async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): 
   shell.line(describeReplay(replayed, repro));
   if (replayed.warning !== undefined) shell.line(replayed.warning);
   const { variation: spec } = replayed;
-  if (spec !== undefined && replayed.kind === 'same-failure') {
+  if (spec !== undefined && replayed.kind === 'same-failure' && repro.traceHash !== undefined) {
     shell.line(`to save that variation as the repro: ${shrinkLine(flags.path)}`);
   }
   if (spec === undefined)
@@ -271,7 +258,8 @@ async function replayOnCluster(shell: Shell, repro: Repro, flags: ReproFlags): P
   if (attempts > 1 && untilFailure)
     shell.line(`Running the test until it fails, at most ${attempts} times.`);
   const { toxiproxy, knownFailures } = flags;
-  const replayed = await replayReal(repro, {
+  const runs = ReproRuns.real(flags.path, repro, attempts);
+  const replayed = await runAttempts(runs, {
     ...runOptions(flags, shell),
     toxiproxy,
     knownFailures,
@@ -284,16 +272,7 @@ async function replayOnCluster(shell: Shell, repro: Repro, flags: ReproFlags): P
   if (shown === undefined) throw new Interrupted('stopped before there was anything to compare');
   shell.line(`its run folder: ${shown.folder}`);
   const results = withoutKnown(shell, shown.results, shown.verdict);
-  if (results.valid !== true || replayed.failed > 0) return outcomeOf(results);
-  const gap = replayed.passed === 0 ? whyUnchecked(repro.failure, shown.claims) : undefined;
-  if (gap === undefined && !isTooRare(repro.again, replayed.passed)) return outcomeOf(results);
-  shell.line(`Inconclusive: ${gap ?? `${tooRareReason}. Raise --attempts.`}`);
-  return outcomeOf({
-    ...results,
-    valid: 'unknown',
-    exitCode: exitCodes.unknown,
-    reasons: [gap ?? tooRareReason],
-  });
+  return outcomeOf(concluded(shell, runs, { folder: shown.folder, results }));
 }
 
 function replayFolder(shell: Shell, folder: string, flags: Flags): Promise<Outcome> {

@@ -1,9 +1,10 @@
 /** Simulates a test and checks it without a run folder, for commands that run many tests. */
 
 import { assertionsReached } from '#checkers/assertions';
+import { ruleIdentity } from '#packages/core/failure-identity';
 import { systems } from '../systems/index.ts';
 import { type CheckOptions, checkRun, detectors, type FinishedRun } from './analyze/check.ts';
-import type { FoundBy, Symptom } from './analyze/verdict.ts';
+import { type FoundBy, type Symptom, signed } from './analyze/verdict.ts';
 import { type SimulateOptions, simulate } from './execute/simulate.ts';
 import type { SimulatedRun } from './execute/simulated-run.ts';
 import { logsInMemory } from './folder/node-logs.ts';
@@ -48,7 +49,11 @@ export async function runInMemory(
         events += 1;
         const first = monitor?.observe(event);
         if (first !== undefined) {
-          violation = { by: 'invariant', ...first, signature: `invariant: ${first.name}` };
+          violation = {
+            by: 'invariant',
+            ...first,
+            ...signed(ruleIdentity('invariant', first.name)),
+          };
           found.abort();
         }
         options.observe?.(event);

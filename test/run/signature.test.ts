@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { mock } from 'node:test';
 import { linearizable } from '#checkers/index';
 import { logPattern } from '#checkers/log-pattern';
+import { parseSignature } from '#packages/core/failure-identity';
 import { withKnown } from '#src/batch/hunt/known/match';
 import { crashIn } from '#src/run/analyze/crash';
 import { findings } from '#src/run/analyze/findings';
@@ -37,6 +38,9 @@ async function checked(texts, { history = [], others = {}, stalls = [], times = 
     ...stalls,
   ];
   const verdict = await withSymptoms(verdictOf(checkers, found), run, checkers, found);
+  // A resumed hunt has only the signatures, and must group them in the same way.
+  for (const { signature, identity } of verdict.symptoms)
+    assert.deepEqual(parseSignature(signature), identity);
   return { run, checkers, verdict, signatures: verdict.symptoms.map((one) => one.signature) };
 }
 

@@ -8,11 +8,12 @@ import { z } from 'zod';
 import { sumOfCounts } from '#packages/core/claim';
 import { maskOptions } from '#packages/core/credentials';
 import { BadInput, exitCodes } from '#packages/core/errors';
+import { type FailureIdentity, parseSignature } from '#packages/core/failure-identity';
 import { formatFields, modelList } from '#packages/core/format-fields';
 import { missingEvidence } from '#reports/hunt/coverage';
-import { isVague, simplestFirst } from '#reports/hunt/entries';
+import { simplestFirst } from '#reports/hunt/entries';
 import { exitCodeOf, validityOf } from '../../run/analyze/verdict.ts';
-import { bugOf, familiesOf } from '../hunt/grouping.ts';
+import { bugOf, familiesOf, isVague } from '../hunt/grouping.ts';
 import type { HuntSubject } from '../hunt/subject.ts';
 import { coverageFields, type HuntCoverage, sumOfCoverage } from './hunt-coverage.ts';
 
@@ -213,6 +214,13 @@ const worldNames = { sim: 'in simulation', real: 'on real clusters' };
 export const newSignatures = ({ signatures = [] }: HuntCoverage): string[] =>
   signatures.flatMap(({ signature, known }) => (known === undefined ? signature : []));
 
+export const newIdentities = (coverage: HuntCoverage): FailureIdentity[] =>
+  newSignatures(coverage).map(parseSignature);
+
+/** Beginning with the one that the repro preserves. Empty in results of early versions. */
+export const identitiesOf = ({ signatures = [] }: HuntFailure): FailureIdentity[] =>
+  signatures.map(parseSignature);
+
 /**
  * False if a test showed a new failure. Otherwise unknown if a test was inconclusive, all were
  * idle, evidence is missing, or the hunt was interrupted.
@@ -258,7 +266,7 @@ export function huntExitCode({ valid, failures, signatures, harnessErrors }: Hun
   if (valid === 'unknown') return harnessErrors ? exitCodes.harnessFailure : exitCodes.unknown;
   const isStall =
     failures.every(({ by }) => by === 'liveness') &&
-    newSignatures({ signatures }).every((one) => one.startsWith('liveness:'));
+    newIdentities({ signatures }).every(({ detector }) => detector === 'liveness');
   return exitCodeOf({ kind: 'failed', by: isStall ? 'liveness' : 'checker' });
 }
 
@@ -318,8 +326,12 @@ export function merge(parts: readonly { readonly file: string; readonly result: 
 
 /** Several shards may have found the same failure. */
 function smallestOfEach(failures: readonly HuntFailure[]): HuntFailure[] {
-  const keyOf = ({ signatures: [first] = [], faultKinds }: HuntFailure): string | undefined =>
-    first && [bugOf(first), ...new Set(isVague(first) ? familiesOf(faultKinds).sort() : [])].join();
+  const keyOf = (failure: HuntFailure): string | undefined => {
+    const [first] = identitiesOf(failure);
+    if (first === undefined) return undefined;
+    const families = isVague(first) ? familiesOf(failure.faultKinds).sort() : [];
+    return [bugOf(first), ...new Set(families)].join();
+  };
   const groups = Map.groupBy(failures, (one) => keyOf(one) ?? one);
   return [...groups.values()].flatMap((same) => simplestFirst(same).slice(0, 1));
 }

@@ -27,7 +27,6 @@ import {
   type HuntIdentity,
   type HuntResult,
   huntCountsSchema,
-  newSignatures,
   noCounts,
   resultOf,
   sumOf,
@@ -314,7 +313,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     const counts = { ...countsOf(tried, this.#where.space), ...(!isListed && { seeds: [] }) };
     this.#counts = sumOf(before, counts);
     const isFirstOfItsKind = this.#counts.signatures?.length !== before.signatures?.length;
-    const found = await this.#triage.take(tried, newSignatures(before), runMs);
+    const found = await this.#triage.take(tried, before, runMs);
     if (found === undefined) {
       // The first run of every signature is kept, also of a known one.
       if (!isFirstOfItsKind) this.#where.discard?.(tried);

@@ -5,10 +5,16 @@
  * another workload and only under faults, if its repro needs none.
  */
 
+import { type FailureIdentity, needsFaults } from '#packages/core/failure-identity';
 import { getOrCreate } from '#packages/core/maps';
-import { isRule, isVague, needsFaults } from '#reports/hunt/entries';
 import { hasAll, signaturesOf } from '../formats/hunt-coverage.ts';
-import { type HuntCounts, type HuntFailure, noCounts } from '../formats/hunt-result.ts';
+import {
+  type HuntCounts,
+  type HuntFailure,
+  identitiesOf,
+  newIdentities,
+  noCounts,
+} from '../formats/hunt-result.ts';
 import { runBatch } from '../run-batch.ts';
 import type { Attempt } from './attempt.ts';
 import { Recurrences } from './avoidance.ts';
@@ -16,6 +22,9 @@ import {
   bugOf,
   causeBeyond,
   familiesOf,
+  isAnomaly,
+  isInvariant,
+  isVague,
   protocolRuleOf,
   showsSame,
   wrongStepBehind,
@@ -71,11 +80,12 @@ const doubtfulMax = 10;
  * Whether clients see a divergence depends on the workload and on which keys are read, so it is the
  * better signature to preserve.
  */
-function newSignaturesOf({ verdict }: Attempt): readonly string[] {
-  const divergence = 'checker replicas: diverged-replicas';
-  const all = newSymptoms(verdict).map(({ signature }) => signature);
-  const isCause = all.includes(divergence) && all[0]?.startsWith('checker ') === true;
-  return isCause ? [divergence, ...all] : all;
+function newFailuresOf({ verdict }: Attempt): readonly FailureIdentity[] {
+  const all = newSymptoms(verdict).map(({ identity }) => identity);
+  const divergence = all.find(
+    ({ rule, anomaly }) => rule === 'replicas' && anomaly === 'diverged-replicas',
+  );
+  return divergence && isAnomaly(all[0]) ? [divergence, ...all] : all;
 }
 
 const kindsOf = ({ facts }: Attempt): string[] => Object.keys(facts.faults).sort();
@@ -132,8 +142,8 @@ export class Triage {
 
   /** The protocol rules that are violated without faults, and so would end most tests. */
   get faultlessRules(): string[] {
-    return [...this.#saved.values()].flatMap(({ signatures = [], faultKinds }) =>
-      faultKinds?.length === 0 ? (protocolRuleOf(signatures[0]) ?? []) : [],
+    return [...this.#saved.values()].flatMap((saved) =>
+      saved.faultKinds?.length === 0 ? (protocolRuleOf(identitiesOf(saved)[0]) ?? []) : [],
     );
   }
 
@@ -144,14 +154,10 @@ export class Triage {
   /**
    * Returns the counts of the test's failure, or undefined if its run is not needed. One bug often
    * has several signatures, so a test is a duplicate if its first fits a saved failure, unless it
-   * has a crash or an assertion that was not `seen` before. `runMs`: how long the test took.
+   * has a crash or an assertion that the counts `before` it lack. `runMs`: how long the test took.
    */
-  async take(
-    tried: Attempt,
-    seen: readonly string[],
-    runMs: number,
-  ): Promise<HuntCounts | undefined> {
-    const [first, ...others] = this.#signaturesOf(tried);
+  async take(tried: Attempt, before: HuntCounts, runMs: number): Promise<HuntCounts | undefined> {
+    const [first, ...others] = this.#failuresOf(tried);
     if (first === undefined || this.isFull) return undefined;
     this.#runMs.set(tried, runMs);
     const kinds = kindsOf(tried);
@@ -161,8 +167,9 @@ export class Triage {
     if (this.isFull) return undefined;
     const alike = this.#alike(first, tried, needsItsFaults);
     if (alike.length === 0) return this.#save(tried, first, this.#searchesFirst());
-    const isNew = (one: string): boolean =>
-      !isRule(first) && !needsFaults(one) && !seen.map(bugOf).includes(bugOf(one));
+    const seen = newIdentities(before).map(bugOf);
+    const isNew = (one: FailureIdentity): boolean =>
+      !isInvariant(first) && !needsFaults(one) && !seen.includes(bugOf(one));
     const further = others.find((one) => bugOf(one) !== bugOf(first) && isNew(one));
     if (further !== undefined) return this.#save(tried, further, this.#searchesFirst());
     for (const { seed } of alike) this.recurrences.add(seed, tried.facts, kinds);
@@ -186,8 +193,8 @@ export class Triage {
   }
 
   /** The likeliest cause first. */
-  #signaturesOf(tried: Attempt): readonly string[] {
-    const [all, rules] = [newSignaturesOf(tried), this.faultlessRules];
+  #failuresOf(tried: Attempt): readonly FailureIdentity[] {
+    const [all, rules] = [newFailuresOf(tried), this.faultlessRules];
     const step = wrongStepBehind(all);
     if (step !== undefined && this.#alike(step, tried).length > 0) return [step, ...all];
     const cause = rules.includes(protocolRuleOf(all[0]) ?? '') && causeBeyond(rules, all);
@@ -195,32 +202,34 @@ export class Triage {
   }
 
   /** The saved failures that may have the same bug. */
-  #alike(signature: string, tried: Attempt, needsItsFaults = false): HuntFailure[] {
+  #alike(failure: FailureIdentity, tried: Attempt, needsItsFaults = false): HuntFailure[] {
     const families = familiesOf(kindsOf(tried));
     const { workload } = tried.facts;
-    return [...this.#saved.values()].filter(({ seed, signatures = [], faultKinds = [] }) => {
+    return [...this.#saved.values()].filter((saved) => {
+      const { seed, faultKinds = [] } = saved;
+      const symptoms = identitiesOf(saved);
+      const [main] = symptoms;
       // Which anomaly of one bug comes first is chance, but a second panic is a second bug.
-      if (!isVague(signature)) return bugOf(signatures[0] ?? '') === bugOf(signature);
+      if (!isVague(failure)) return main !== undefined && bugOf(main) === bugOf(failure);
       const sharesFault = familiesOf(faultKinds).some((one) => families.includes(one));
       // Each workload has its own names for the anomalies of one bug.
       const isRenamed =
-        (this.#workloads.get(seed) ?? workload) !== workload &&
-        [signature, signatures[0]].every((one) => one?.startsWith('checker '));
-      const isShown = showsSame(signatures, [signature, ...newSignaturesOf(tried)]);
+        (this.#workloads.get(seed) ?? workload) !== workload && [failure, main].every(isAnomaly);
+      const isShown = showsSame(symptoms, [failure, ...newFailuresOf(tried)]);
       if (faultKinds.length === 0) return isShown || (isRenamed && !needsItsFaults);
       return (isRenamed || isShown) && sharesFault;
     });
   }
 
   /** Whether it resembles a failure only if it needs none of its faults. */
-  #isLikeFaultless(signature: string, tried: Attempt): boolean {
+  #isLikeFaultless(failure: FailureIdentity, tried: Attempt): boolean {
     const isAlike = (needsItsFaults: boolean): boolean =>
-      this.#alike(signature, tried, needsItsFaults).length > 0;
+      this.#alike(failure, tried, needsItsFaults).length > 0;
     return kindsOf(tried).length > 0 && isAlike(false) && !isAlike(true);
   }
 
   /** One run decides for all similar tests, because a failure without faults ends most of them. */
-  #needsItsFaults(signature: string, tried: Attempt): Promise<boolean> {
+  #needsItsFaults({ signature }: FailureIdentity, tried: Attempt): Promise<boolean> {
     const families = new Set(familiesOf(kindsOf(tried)));
     const key = [tried.facts.workload, signature, ...families].join('\n');
     const { world } = this.#options;
@@ -228,15 +237,15 @@ export class Triage {
     return getOrCreate(this.#needingFaults, key, decide);
   }
 
-  #keepForLater(tried: Attempt, signature: string): HuntCounts | undefined {
+  #keepForLater(tried: Attempt, failure: FailureIdentity): HuntCounts | undefined {
     const kinds = kindsOf(tried);
-    const key = [signature, ...kinds].join('\n');
+    const key = [failure.signature, ...kinds].join('\n');
     if (this.#doubtful.has(key) || this.#doubtful.size >= doubtfulMax) return undefined;
     const run = async (): Promise<HuntCounts> => {
       const needsItsFaults =
-        this.#isLikeFaultless(signature, tried) && (await this.#needsItsFaults(signature, tried));
-      const isNew = !this.isFull && this.#alike(signature, tried, needsItsFaults).length === 0;
-      if (isNew) return this.#save(tried, signature, false);
+        this.#isLikeFaultless(failure, tried) && (await this.#needsItsFaults(failure, tried));
+      const isNew = !this.isFull && this.#alike(failure, tried, needsItsFaults).length === 0;
+      if (isNew) return this.#save(tried, failure, false);
       this.#options.world.discard?.(tried);
       return noCounts;
     };
@@ -259,9 +268,13 @@ export class Triage {
     return Math.max(0, shareMs - finalRuns * (this.#runMs.get(tried) ?? 0));
   }
 
-  async #save(tried: Attempt, signature: string, isDeferred: boolean): Promise<HuntCounts> {
+  async #save(
+    tried: Attempt,
+    { signature }: FailureIdentity,
+    isDeferred: boolean,
+  ): Promise<HuntCounts> {
     const { onFailure, onProgress } = this.#options;
-    let signatures = [...new Set([signature, ...newSignaturesOf(tried)])];
+    let signatures = [...new Set([signature, ...newFailuresOf(tried).map((one) => one.signature)])];
     const keep = (saved: HuntFailure): HuntFailure => {
       // A repro may still plan faults that took no effect.
       const faultKinds = kindsOf(tried).filter((kind) => saved.faultKinds?.includes(kind));

@@ -1,10 +1,17 @@
-/** The runs of one repro of a suite, and what they show together. */
+/** The runs of one repro, and what they show together: alone or in a suite, in either world. */
 
 import { BadInput, exitCodes, messageOf, Undecided } from '#packages/core/errors';
 import { plural } from '#reports/kit/text';
 import type { ReplayedRepro } from '#reports/replay/types';
+import { whyUnchecked } from '../../run/analyze/claims.ts';
 import { overBudgetIn } from '../../run/analyze/over-budget.ts';
-import { exitCodeOf, isSameFailure, symptomsIn, type Verdict } from '../../run/analyze/verdict.ts';
+import {
+  exitCodeOf,
+  isSameFailure,
+  symptomsIn,
+  type Verdict,
+  withoutNumbers,
+} from '../../run/analyze/verdict.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { worldKindOf } from '../../run/spec/worlds.ts';
 import { newSymptoms } from '../hunt/known/match.ts';
@@ -17,7 +24,7 @@ import {
   verdictFor,
 } from '../hunt/repro/evidence.ts';
 import { conditionalRate, unreachedText } from '../hunt/repro/preconditions.ts';
-import type { Repro } from '../hunt/repro/repro.ts';
+import { type Repro, realTestOf } from '../hunt/repro/repro.ts';
 import {
   isProven,
   isTooRare,
@@ -26,6 +33,8 @@ import {
   tooRareReason,
 } from '../hunt/repro/reproduction-rate.ts';
 import { ScenarioObserver } from '../hunt/repro/scenario-observer.ts';
+import type { RealOutcome } from '../hunt/run-real.ts';
+import { claimsOfTest } from '../hunt/test-claims.ts';
 
 export interface ReplayRun extends ReplayEvidence {
   readonly verdict: Verdict;
@@ -51,6 +60,29 @@ export const storedRun = (repro: Repro, outcome: Outcome): ReplayRun => ({
   ...evidenceOf(repro, outcome),
   isLast: !needsVariations(repro, outcome),
 });
+
+export function realRun({ spec, failure }: Repro, outcome: RealOutcome): ReplayRun {
+  const { verdict, results, claims, folder } = outcome;
+  if (newSymptoms(verdict).length > 0) return { verdict, isEvidence: true, folder };
+  const isOpen = results.valid === 'unknown';
+  return {
+    verdict,
+    isEvidence: !isOpen && !claimsOfTest({ spec, outcome }).isCutShort,
+    gap: whyUnchecked(failure, claims) ?? (isOpen ? results.reasons[0] : undefined),
+  };
+}
+
+/**
+ * A simulation names a crash by its message and place. A real run quotes the node's log, which
+ * contains the message.
+ */
+function quotesCrash(verdict: Verdict, simulated: Repro['failure']): boolean {
+  const [message = ''] = simulated.name.split(/ at \S+ \(| \(exit code/);
+  if (simulated.by !== 'crash' || message === '') return false;
+  return symptomsIn(verdict).some(
+    ({ by, explanation }) => by === 'crash' && withoutNumbers(explanation).includes(message),
+  );
+}
 
 type Conclusion = Pick<ReplayedRepro, 'status' | 'exitCode' | 'detail' | 'explanation'>;
 
@@ -105,6 +137,8 @@ export class ReproRuns {
   error: unknown;
   #seeksRecorded = false;
   #isOver = false;
+  /** It runs on real clusters, but was found in simulation. */
+  #wasSimulated = false;
 
   constructor(file: string, repro: Repro, runsMax: number, passesMax = Infinity) {
     this.file = file;
@@ -128,6 +162,13 @@ export class ReproRuns {
   static single(file: string, repro: Repro, variations: number | undefined): ReproRuns {
     const runs = ReproRuns.simulated(file, repro, variations);
     runs.#seeksRecorded = true;
+    return runs;
+  }
+
+  /** `repro` may be of either world. */
+  static real(file: string, repro: Repro, attempts: number): ReproRuns {
+    const runs = new ReproRuns(file, { ...repro, spec: realTestOf(repro) }, attempts);
+    runs.#wasSimulated = !worldKindOf(repro.spec).hasHosts;
     return runs;
   }
 
@@ -164,6 +205,11 @@ export class ReproRuns {
     return (this.spentMs * this.started) / Math.max(1, this.runs.size);
   }
 
+  showsRecorded(verdict: Verdict): boolean {
+    const { failure } = this.repro;
+    return isSameFailure(verdict, failure) || (this.#wasSimulated && quotesCrash(verdict, failure));
+  }
+
   /** For a stored test that has run elsewhere. */
   addStored(outcome: Outcome): void {
     this.started = 1;
@@ -174,8 +220,7 @@ export class ReproRuns {
     this.runs.set(number, run);
     if (number > 0 && isFullPass(run) && !run.missing?.length) this.#passes += 1;
     if (newSymptoms(run.verdict).length > 0) this.failed = Math.min(number, this.failed ?? number);
-    if (isSameFailure(run.verdict, this.repro.failure))
-      this.recurred = Math.min(number, this.recurred ?? number);
+    if (this.showsRecorded(run.verdict)) this.recurred = Math.min(number, this.recurred ?? number);
     this.#isOver ||=
       run.isLast === true ||
       this.recurred !== undefined ||
@@ -218,9 +263,7 @@ export class ReproRuns {
   #failure(number: number): Conclusion {
     const { verdict } = this.runs.get(number) as ReplayRun;
     const symptoms = newSymptoms(verdict);
-    const recorded = symptoms.find((one) =>
-      isSameFailure({ kind: 'failed', ...one }, this.repro.failure),
-    );
+    const recorded = symptoms.find((one) => this.showsRecorded({ kind: 'failed', ...one }));
     const variation = number === 0 ? '' : ` in variation ${number}`;
     const where = this.isReal ? ` in attempt ${number + 1}` : variation;
     const what = recorded ? 'the recorded failure' : 'another failure';
@@ -238,7 +281,7 @@ export class ReproRuns {
     const sources = muted.flatMap(({ verdict }) => symptomsIn(verdict).map(({ known }) => known));
     const where = [...new Set(sources)].sort().join(', ');
     const exitCode = exitCodes.valid;
-    if (muted.some(({ verdict }) => isSameFailure(verdict, this.repro.failure))) {
+    if (muted.some(({ verdict }) => this.showsRecorded(verdict))) {
       return { status: 'known', exitCode, detail: `the recorded failure (${where})` };
     }
     const shown = decided.filter((run) => couldFail(run) && run.verdict.kind !== 'idle');
@@ -247,7 +290,7 @@ export class ReproRuns {
       return inconclusive(doubtIn(first.verdict) ?? decided.find(({ gap }) => gap)?.gap ?? reason);
     }
     if (this.isReal && isTooRare(this.repro.again, shown.length))
-      return inconclusive(tooRareReason);
+      return inconclusive(`${tooRareReason}; raise --attempts`);
     const hasChanged = !this.isReal && !this.#isOver;
     if (hasChanged && this.#runsMax > 1 && decided.length === 1) {
       return inconclusive('the execution has changed, and no variation reached a verdict');

@@ -2,7 +2,6 @@
 
 import { rmSync } from 'node:fs';
 import { messageOf } from '#packages/core/errors';
-import { whyUnchecked } from '../../run/analyze/claims.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { newSymptoms } from '../hunt/known/match.ts';
 import { parallelClusters } from '../hunt/real.ts';
@@ -11,9 +10,8 @@ import { otherCloneWarning } from '../hunt/repro/load-repro.ts';
 import { discard, type RealOptions } from '../hunt/run-real.ts';
 import { inconclusive } from '../hunt/run-simulated.ts';
 import { variationOf } from '../hunt/shrink/variations.ts';
-import { claimsOfTest } from '../hunt/test-claims.ts';
 import { ignoreInterruption, Workers } from '../worker/workers.ts';
-import { type ReplayRun, type ReproRuns, storedRun } from './repro-runs.ts';
+import { type ReplayRun, type ReproRuns, realRun, storedRun } from './repro-runs.ts';
 import { runVariation } from './run-variations.ts';
 import type { Runner } from './share.ts';
 
@@ -77,16 +75,9 @@ export const realRunner = (
   async run({ repro }) {
     const outcome = await runRealInProcess(repro.spec, options);
     if (outcome === undefined) return undefined;
-    const { verdict, results, folder } = outcome;
-    if (newSymptoms(verdict).length > 0) return { verdict, isEvidence: true, folder };
-    if (results.valid !== 'unknown') discard(outcome);
-    return options.signal?.aborted
-      ? undefined
-      : {
-          verdict,
-          isEvidence:
-            results.valid !== 'unknown' && !claimsOfTest({ spec: repro.spec, outcome }).isCutShort,
-          gap: whyUnchecked(repro.failure, outcome.claims),
-        };
+    const run = realRun(repro, outcome);
+    if (newSymptoms(run.verdict).length > 0) return run;
+    if (outcome.results.valid !== 'unknown') discard(outcome);
+    return options.signal?.aborted ? undefined : run;
   },
 });

@@ -18,7 +18,6 @@ import { budgetClock, timerMaxMs } from '../budget-clock.ts';
 import { replayFile } from '../file-names.ts';
 import { knownFailuresOf } from '../hunt/known/file.ts';
 import { loadRepro, type Overrides, testedLine } from '../hunt/repro/load-repro.ts';
-import { realTestOf } from '../hunt/repro/replay.ts';
 import { defaultAttempts } from '../hunt/repro/reproduction-rate.ts';
 import type { RealOptions } from '../hunt/run-real.ts';
 import { concludeFromError, ReproRuns } from './repro-runs.ts';
@@ -48,7 +47,7 @@ async function load(file: string, options: SuiteOptions): Promise<ReproRuns | Re
       return ReproRuns.simulated(file, { ...repro, spec }, options.variations);
     }
     const attempts = options.attempts ?? defaultAttempts(repro.again);
-    return new ReproRuns(file, { ...repro, spec: realTestOf(repro) }, attempts);
+    return ReproRuns.real(file, repro, attempts);
   } catch (error) {
     if (error instanceof BuildFailure || error instanceof Interrupted) throw error;
     return { file, ...concludeFromError(error), runs: 0, seconds: 0 };

@@ -27,7 +27,7 @@ import { type Explained, explainRun } from './evidence.ts';
 import { dataOf, writeReports } from './render.ts';
 import { narrowedTo } from './signature.ts';
 import { silenceText } from './silent-nodes.ts';
-import { outcomeOf, symptomsIn, type Verdict } from './verdict.ts';
+import { outcomeOf, storedSymptoms, type Verdict } from './verdict.ts';
 
 export interface AnalyzeOptions {
   /** The time limit of each checker, in ms; by default that of the test. */
@@ -164,6 +164,6 @@ function clientsIn({ history, circumstances: { client } }: Recorded): Partial<Re
 }
 
 function failureIn(verdict: Verdict): Pick<Results, 'failure' | 'failures'> {
-  const failures = symptomsIn(verdict);
+  const failures = storedSymptoms(verdict);
   return failures[0] === undefined ? {} : { failure: failures[0], failures };
 }

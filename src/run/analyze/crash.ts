@@ -3,6 +3,7 @@
 import { basename, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { type LogMatch, type LogPatternResult, logsInFolder } from '#checkers/log-pattern';
+import { crashIdentity, type FailureIdentity } from '#packages/core/failure-identity';
 import { fatalKindOf } from '#packages/core/fatal-lines';
 import { remarksIn } from '#packages/core/history/long';
 import type { Operation } from '#packages/core/history/operation';
@@ -27,6 +28,7 @@ import { isCrash } from '../rules/external-causes.ts';
 import { callsBehindCrashes } from '../rules/unsupported-calls.ts';
 import type { FinishedRun } from './check.ts';
 import { type Excerpt, excerptBefore, excerptsAround } from './log-excerpts.ts';
+import { signed } from './verdict.ts';
 
 /** The lines after a message that are searched for the program's innermost frame. */
 const traceLines = 40;
@@ -34,6 +36,7 @@ const traceLines = 40;
 export interface SignedCrash {
   readonly crash: Crash;
   readonly signature: string;
+  readonly identity: FailureIdentity;
   readonly formerSignature?: string;
   /** As the log check or the finding of the exit words them. */
   readonly reason: string;
@@ -42,7 +45,10 @@ export interface SignedCrash {
   readonly unsupported?: readonly UnsupportedCall[];
 }
 
-export const crashSignature = (message: string): string => `crash: ${stableText(message)}`;
+export const signedCrash = (message: string): Pick<SignedCrash, 'signature' | 'identity'> =>
+  signed(crashIdentity(stableText(message)));
+
+export const crashSignature = (message: string): string => signedCrash(message).signature;
 
 /** In a checkout, and in the package's bundle. */
 const simulatorFrame =
@@ -75,13 +81,14 @@ function withPlace(
 function quoted(node: string, panic: Panic, excerpt: Excerpt) {
   const { message, asRaised = message, from, to } = panic;
   const placed = withPlace(panic, excerpt);
-  const signature = crashSignature(placed);
+  const { signature, identity } = signedCrash(placed);
   const formerSignature = crashSignature(
     withPlace({ ...panic, message: asRaised }, excerpt, frameByName, (trace) => trace),
   );
   const lines = [excerpt.first + from, excerpt.first + to] as const;
   return {
     signature,
+    identity,
     ...(formerSignature !== signature && { formerSignature }),
     crash: { node, message: crashStart.test(message) ? placed : message, lines },
   };
@@ -151,7 +158,7 @@ async function exited(
   const excerpt = await excerptBefore(logOf(run, node), error);
   const panic = exceptionsIn(excerpt.lines).at(-1);
   const isCause = panic !== undefined && precedesExit(excerpt.lines, panic.to);
-  const bare = { crash: { node, message: error }, signature: crashSignature(causeOf(error)) };
+  const bare = { crash: { node, message: error }, ...signedCrash(causeOf(error)) };
   const found = isCause ? quoted(node, panic, excerpt) : bare;
   // The simulator has already extracted the error and its place.
   const { crash } = run.logs !== undefined && error.includes(panic?.message ?? '') ? bare : found;

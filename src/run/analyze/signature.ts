@@ -13,33 +13,39 @@
 
 import type { Anomaly, CheckResult } from '#checkers/checker';
 import { exitCodes } from '#packages/core/errors';
+import {
+  anomalyIdentity,
+  type FailureIdentity,
+  ruleIdentity,
+} from '#packages/core/failure-identity';
 import { asLine, stableText } from '#packages/core/stable-text';
 import type { Results } from '#reports/run/results';
 import type { NodeEnd } from '../../sim/process.ts';
 import { oldDataSurvives } from '../rules/old-data.ts';
 import type { FinishedRun } from './check.ts';
-import { crashesIn, crashSignature } from './crash.ts';
+import { crashesIn, signedCrash } from './crash.ts';
 import type { Finding } from './findings.ts';
 import {
   type CheckResults,
   type Symptom,
   sameCrash,
+  signed,
   symptomsIn,
   type Verdict,
   verdictOf,
 } from './verdict.ts';
 
-function signatureOf(checker: string, anomaly: Anomaly): string {
+function identityOf(checker: string, anomaly: Anomaly): FailureIdentity {
   const { name, signature = name, explanation } = anomaly;
-  if (checker === 'invariants') return `invariant: ${name}`;
+  if (checker === 'invariants') return ruleIdentity('invariant', name);
   if (checker === 'assertions')
-    return `assertion: ${asLine(/^"(.*?)" was /s.exec(explanation)?.[1])}`;
-  return asLine(`checker ${checker}: ${signature}`);
+    return ruleIdentity('assertion', asLine(/^"(.*?)" was /s.exec(explanation)?.[1]));
+  return anomalyIdentity(checker, signature);
 }
 
 /** A known failure of the workload's keys also covers the sentinel. */
 const signatureInHistory = (anomaly: Anomaly): string =>
-  signatureOf(anomaly.name === 'lost-write' ? 'lost-writes' : 'linearizable', anomaly);
+  identityOf(anomaly.name === 'lost-write' ? 'lost-writes' : 'linearizable', anomaly).signature;
 
 function symptomsOf(checker: string, result: CheckResult): Symptom[] {
   const { reason = '', anomalies = [] } = result;
@@ -48,7 +54,7 @@ function symptomsOf(checker: string, result: CheckResult): Symptom[] {
     by,
     name: checker,
     explanation: reason,
-    signature: asLine(`checker ${checker}: ${what || 'violation'}`),
+    ...signed(anomalyIdentity(checker, what || 'violation')),
   });
   if (anomalies.length === 0) return [unlisted(stableText(reason.replace(`${checker}: `, '')))];
   return [
@@ -57,7 +63,7 @@ function symptomsOf(checker: string, result: CheckResult): Symptom[] {
         by,
         name: by === 'invariant' ? anomaly.name : checker,
         explanation: anomaly.explanation,
-        signature: signatureOf(checker, anomaly),
+        ...signed(identityOf(checker, anomaly)),
         ...(checker === oldDataSurvives.name && { formerSignature: signatureInHistory(anomaly) }),
       }),
     ),
@@ -73,7 +79,12 @@ const stallSymptoms = (found: readonly Finding[], crashMs: number): Symptom[] =>
   found.flatMap(({ rule, reason, duringNs }) =>
     rule === undefined || (duringNs?.[1] ?? Number.MAX_VALUE) / 1e6 >= crashMs
       ? []
-      : { by: 'liveness', name: rule, explanation: reason, signature: `liveness: ${rule}` },
+      : {
+          by: 'liveness',
+          name: rule,
+          explanation: reason,
+          ...signed(ruleIdentity('liveness', rule)),
+        },
   );
 
 /**
@@ -93,13 +104,13 @@ export async function withSymptoms(
     ...Object.entries(checkers).flatMap(([name, result]) =>
       result.valid === false && name !== 'log-pattern' ? symptomsOf(name, result) : [],
     ),
-    ...blamed.map(({ signature, formerSignature, explanation, reason }): Symptom => {
+    ...blamed.map(({ identity, formerSignature, explanation, reason }): Symptom => {
       const name = explanation === verdict.explanation ? verdict.name : sameCrash(reason);
       return {
         by: 'crash',
         name,
         explanation,
-        signature,
+        ...signed(identity),
         ...(formerSignature && { formerSignature }),
       };
     }),
@@ -145,7 +156,7 @@ const crashSymptom = (
   context: readonly string[] = [],
 ): Symptom => ({
   by: 'crash',
-  signature: crashSignature(error),
+  ...signedCrash(error),
   ...checked.find(({ by }) => by === 'crash'),
   name: sameCrash(error),
   explanation: [
@@ -182,7 +193,9 @@ export function narrowedTo(signature: string | undefined, results: Results): Res
     if (result.valid !== false) return [[name, result] as const];
     if (name === 'log-pattern') return failure.by === 'crash' ? [[name, result] as const] : [];
     if (symptomsOf(name, result).every((one) => one.signature !== signature)) return [];
-    const anomalies = result.anomalies?.filter((one) => signatureOf(name, one) === signature);
+    const anomalies = result.anomalies?.filter(
+      (one) => identityOf(name, one).signature === signature,
+    );
     return [[name, { ...result, ...(anomalies && { anomalies }) }] as const];
   });
   const exitCode = failure.by === 'liveness' ? exitCodes.notRecovered : results.exitCode;

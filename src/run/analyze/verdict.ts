@@ -14,6 +14,7 @@ import { ofEveryRun } from '#checkers/every-run';
 import { checkers as known } from '#checkers/index';
 import { gapsOfRun } from '#packages/core/claim';
 import { exitCodes, messageOf } from '#packages/core/errors';
+import { type FailureIdentity, ruleIdentity } from '#packages/core/failure-identity';
 import { isSameCrash } from '#packages/core/stable-text';
 import { gapTexts } from '#reports/kit/claim-text';
 import type { FoundBy } from '#reports/run/results';
@@ -31,6 +32,8 @@ export interface Symptom {
   readonly explanation: string;
   /** Identifies it across seeds, nodes and shrinking. */
   readonly signature: string;
+  /** The same as fields. */
+  readonly identity: FailureIdentity;
   /**
    * Its signature in older files, such as that of a library's panic without the application's
    * frame.
@@ -185,9 +188,20 @@ export const isSameFailure = (verdict: Verdict, failure: Named): boolean =>
 /** The distinct failures of a run; none unless it failed. */
 export function symptomsIn(verdict: Verdict): readonly Symptom[] {
   if (verdict.kind !== 'failed') return [];
-  const { by, name, explanation, signature = `${by}: ${name}` } = verdict;
-  return verdict.symptoms ?? [{ by, name, explanation, signature }];
+  if (verdict.symptoms !== undefined) return verdict.symptoms;
+  const { by, name, explanation, signature } = verdict;
+  const identity = { ...ruleIdentity(by, name), ...(signature && { signature }) };
+  return [{ by, name, explanation, ...signed(identity) }];
 }
+
+export const signed = (identity: FailureIdentity): Pick<Symptom, 'signature' | 'identity'> => ({
+  signature: identity.signature,
+  identity,
+});
+
+/** The failures as results store them. */
+export const storedSymptoms = (verdict: Verdict): Omit<Symptom, 'identity'>[] =>
+  symptomsIn(verdict).map(({ identity: _, ...stored }) => stored);
 
 /** The untested claims that no other reason explains. */
 function untested({ verdict, claims, checkers, findings: found }: Checked) {

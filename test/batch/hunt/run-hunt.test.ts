@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
+import { parseSignature } from '#packages/core/failure-identity';
 import { stableText } from '#packages/core/stable-text';
 import { huntSummary } from '#reports/hunt/console';
 import { useBudgetClock } from '#src/batch/budget-clock';
@@ -172,6 +173,7 @@ describe('a hunt', () => {
     ...failed,
     symptoms: signatures.map((signature) => ({
       signature,
+      identity: parseSignature(signature),
       ...(signature === 'old' && { known: 'known.txt:1' }),
     })),
   });
@@ -403,11 +405,15 @@ describe('a hunt', () => {
     const past = (...others) => showing('invariant: commit-within-match', ...others);
     const verdicts = {
       1: { ...past(), faults: {} },
-      3: past('checker a', 'invariant: I5 state-machine-safety', 'invariant: candidate-log'),
-      4: past('checker a', 'crash: out of range'),
-      6: past('checker a', 'invariant: election-quorum'),
+      3: past(
+        'checker a: stale-read',
+        'invariant: I5 state-machine-safety',
+        'invariant: candidate-log',
+      ),
+      4: past('checker a: stale-read', 'crash: out of range'),
+      6: past('checker a: stale-read', 'invariant: election-quorum'),
       7: past('invariant: election-quorum', 'invariant: commit-quorum'),
-      8: past('checker b'),
+      8: past('checker b: stale-read'),
       9: past('invariant: acknowledged-durable'),
       10: showing('invariant: I4 leader-completeness', 'invariant: election-quorum'),
       11: past('invariant: I26 promise-respected'),

@@ -6,24 +6,22 @@
 import { setImmediate } from 'node:timers/promises';
 import { plural } from '#reports/kit/text';
 import { failureTitle } from '#reports/verdict/failure-title';
-import { whyUnchecked } from '../../../run/analyze/claims.ts';
-import { type Verdict, withoutNumbers } from '../../../run/analyze/verdict.ts';
+import type { Verdict } from '../../../run/analyze/verdict.ts';
 import type { Outcome, SimulatedOutcome } from '../../../run/outcome.ts';
 import { hostDifferences } from '../../../run/programs/host-differences.ts';
 import { noteExecution } from '../../../run/programs/run-program.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { budgetClock } from '../../budget-clock.ts';
-import { type ReplayRun, ReproRuns } from '../../replay/repro-runs.ts';
+import { type ReplayRun, ReproRuns, realRun } from '../../replay/repro-runs.ts';
 import { runVariations } from '../../replay/run-variations.ts';
 import { Workers } from '../../worker/workers.ts';
 import { type KnownFailure, newSymptoms } from '../known/match.ts';
 import { type RealOptions, type RealOutcome, runReal } from '../run-real.ts';
 import { recordSimulated, runForReport, runSimulated } from '../run-simulated.ts';
-import { repeated, reproduce } from '../runner.ts';
 import { variationOf } from '../shrink/variations.ts';
+import { isFullPass } from './evidence.ts';
 import { otherCloneWarning } from './load-repro.ts';
-import { pinnedSpec, type Repro } from './repro.ts';
+import type { Repro } from './repro.ts';
 import { missText } from './reproduction-rate.ts';
 
 export type Replayed = {
@@ -174,6 +172,10 @@ function compared({ repro, runs, recurred, failed, doubt }: ReproRuns, stored: O
 
 /** Describes the outcome of `replayRepro` in a sentence or two. */
 export function describeReplay(replayed: Replayed, repro: Repro): string {
+  if (repro.traceHash === undefined) {
+    const fails = replayed.kind === 'other' ? 'does not fail' : 'fails';
+    return `Found on a real cluster. In simulation it ${fails} in the same way.`;
+  }
   const [before, now] = [repro.build, replayed.build];
   const outcome = describeOutcome(replayed, repro);
   if (repro.spec.env !== undefined && replayed.traceHash !== repro.traceHash) {
@@ -208,25 +210,6 @@ function describeOutcome(replayed: Replayed, { failure }: Repro): string {
   return `Different outcome: recorded ${recorded}, now nothing fails${also}.`;
 }
 
-/**
- * A simulation names a crash by its message and place. A real run quotes the node's log, which
- * contains the message.
- */
-function quotesCrash(
-  verdict: Verdict,
-  { spec, failure }: Pick<Repro, 'spec' | 'failure'>,
-): boolean {
-  if (worldKindOf(spec).hasHosts || failure.by !== 'crash') return false;
-  if (verdict.kind !== 'failed' || verdict.by !== 'crash') return false;
-  const [message = ''] = failure.name.split(/ at \S+ \(| \(exit code/);
-  return message !== '' && withoutNumbers(verdict.explanation).includes(message);
-}
-
-export function realTestOf(repro: Pick<Repro, 'spec' | 'build'>): TestSpec {
-  const { sim: _, ...spec } = pinnedSpec(repro);
-  return { ...spec, world: 'real' };
-}
-
 export interface RealReplayed {
   /** The runs that finished, and how many of them failed in the same way. */
   readonly attempts: number;
@@ -259,24 +242,32 @@ export async function replayReal(
   repro: Pick<Repro, 'spec' | 'failure' | 'build'>,
   options: RealReplayOptions,
 ): Promise<RealReplayed> {
-  const { failure } = repro;
-  const tests = repeated(realTestOf(repro), options.attempts);
-  const isAborted = (): boolean => options.signal?.aborted === true;
-  const runs = reproduce(failure, tests, (test) => runReal(test, options), isAborted);
-  let [attempts, failed, passed, shownWeight] = [0, 0, 0, 0];
+  // Only the variations of a simulation need the other fields.
+  return runAttempts(ReproRuns.real('', repro as Repro, options.attempts), options);
+}
+
+/** Like `replayReal`, and `runs` can then conclude. */
+export async function runAttempts(
+  runs: ReproRuns,
+  options: RealReplayOptions,
+): Promise<RealReplayed> {
+  let [failed, shownWeight] = [0, 0];
   let shown: RealOutcome | undefined;
-  for await (const { outcome, isSame: hasSameName } of runs) {
-    const isSame = hasSameName || quotesCrash(outcome.verdict, repro);
-    attempts += 1;
+  while (runs.started < options.attempts && options.signal?.aborted !== true) {
+    runs.started += 1;
+    const outcome = await runReal(runs.repro.spec, options);
+    if (outcome === undefined) break;
+    runs.add(runs.started - 1, realRun(runs.repro, outcome));
+    const isSame = runs.showsRecorded(outcome.verdict);
     const isNew = newSymptoms(outcome.verdict).length > 0;
     const weight = 2 * Number(isNew) + Number(isSame);
     if (weight > shownWeight || shownWeight === 0) [shown, shownWeight] = [outcome, weight];
-    if (outcome.results.valid === true && !whyUnchecked(failure, outcome.claims)) passed += 1;
     if (isSame) failed += 1;
     options.onAttempt?.(outcome, isSame);
     if (isSame && options.untilFailure === true) break;
   }
-  return { attempts, failed, passed, shown };
+  const passed = [...runs.runs.values()].filter(isFullPass).length;
+  return { attempts: runs.runs.size, failed, passed, shown };
 }
 
 /** Describes the outcome of `replayReal` in a sentence or two. */

@@ -207,3 +207,8 @@ export function readSimulatedRepro(path: string): Repro {
     `${path} was found on real processes, which cannot be followed event by event.\nnext: give ${wanted}`,
   );
 }
+
+export function realTestOf(repro: Pick<Repro, 'spec' | 'build'>): TestSpec {
+  const { sim: _, ...spec } = pinnedSpec(repro);
+  return { ...spec, world: 'real' };
+}
