@@ -89,6 +89,10 @@ export interface EvidenceStep {
   readonly operation?: number;
   /** The line number in the node's log. */
   readonly line?: number;
+  /** The receiver of the message that it quotes. */
+  readonly to?: string;
+  /** What the failing node received, logged or undid before it failed. */
+  readonly isLeadUp?: true;
 }
 
 /** The requests of one node's clients during a liveness failure. */

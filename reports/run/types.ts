@@ -113,6 +113,8 @@ export interface RunEvent {
   readonly type?: string;
   /** The receiver of a message. */
   readonly to?: string;
+  /** The sender of a message that the node has received again, much later. */
+  readonly duplicateFrom?: string;
   /** When an operation completed or a message arrived, if it did. */
   readonly endMs?: number | undefined;
   /** The line number in the node's log. */

@@ -97,11 +97,14 @@ export const quotedMin = 100;
 
 /** A step may quote one of several lines with the same time. */
 function eventOf(step: EvidenceStep, events: readonly RunEvent[]): RunEvent | undefined {
-  const { timeMs, kind, node = '', text } = step;
-  if (kind === 'message' || kind === 'operation') return undefined;
+  const { timeMs, kind, node = '', to, text } = step;
+  if ((kind === 'message' && to === undefined) || kind === 'operation') return undefined;
   const found = events.filter(
     (one) =>
-      one.timeMs === timeMs && (one.kind === kind || kind === 'liveness') && one.node === node,
+      one.timeMs === timeMs &&
+      (one.kind === kind || kind === 'liveness') &&
+      one.node === node &&
+      (to === undefined || one.to === to),
   );
   return (
     found.find((one) => one.isWitness) ??

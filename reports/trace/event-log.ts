@@ -12,11 +12,12 @@ export interface LoggedEvent {
   /** Virtual time. The workload starts at 0. */
   readonly timeNs: number;
   readonly node: string;
-  /** `discarded`: what a power loss took from the disk. */
+  /** `discarded`: what a power loss took from the disk. `duplicate`: a message arrived again. */
   readonly kind:
     | 'stdout'
     | 'stderr'
     | 'message'
+    | 'duplicate'
     | 'disk'
     | 'discarded'
     | 'process'

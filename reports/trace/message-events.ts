@@ -48,12 +48,28 @@ function textOf({ label, fields, path }: DecodedMessage): string {
     .join(' ');
 }
 
+/** It has no arrow, since that of the original ends at its first arrival. */
+function duplicateEvent({ timeNs, node, to = '' }: LoggedEvent, message: DecodedMessage): RunEvent {
+  return {
+    timeMs: timeNs / 1e6,
+    node: plain(to),
+    kind: 'protocol',
+    label: printable(`${message.label} again`, labelMax),
+    text: printable(`late duplicate from ${node}: ${textOf(message)}`, textMax),
+    duplicateFrom: plain(node),
+  };
+}
+
 /** Returns a function that takes the messages in order of time. */
 export function messageReader(
   nameOf = ({ label }: DecodedMessage): string => label,
 ): (event: LoggedEvent) => RunEvent[] {
   const heartbeats = new Heartbeats();
   return (event) => {
+    if (event.kind === 'duplicate') {
+      const message = undecoded(event);
+      return [duplicateEvent(event, { ...message, label: nameOf(message) })];
+    }
     const { timeNs, node, to = '', latencyNs, text, decoded, connection } = event;
     const endMs = latencyNs === undefined ? undefined : (timeNs + latencyNs) / 1e6;
     const shown = (label: string, words: string): RunEvent => ({

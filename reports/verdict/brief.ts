@@ -14,7 +14,7 @@ const lineMax = 200;
 const ranks: Readonly<Record<EvidenceStep['kind'], number>> = {
   protocol: 0,
   operation: 0,
-  liveness: 0,
+  liveness: 0.2,
   network: 0,
   disk: 1,
   fault: 1,
@@ -26,11 +26,15 @@ const ranks: Readonly<Record<EvidenceStep['kind'], number>> = {
   'final-reads': 3,
 };
 
+/** After the proof, but before the statistics of a stall. */
+const leadUpRank = 0.1;
+
 /** In their order. One step of each kind says more than several of one kind. */
 function keySteps(steps: readonly EvidenceStep[], count: number): EvidenceStep[] {
   const rankOf = (step: EvidenceStep): number => {
+    if (step.isLeadUp) return leadUpRank;
     const later = steps.slice(steps.indexOf(step) + 1).filter(({ kind }) => kind === step.kind);
-    return ranks[step.kind] * (1 + later.length);
+    return step.kind === 'liveness' ? ranks.liveness : ranks[step.kind] * (1 + later.length);
   };
   const kept = steps.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, count);
   return steps.filter((step) => kept.includes(step));
@@ -57,10 +61,15 @@ export function briefEvidence({ results, anomalies }: ReportData): string[] | un
   const lines = explanationLines(explanation, harm, cycle !== undefined);
   // The headline of a crash quotes its cause.
   const others = steps.filter(
-    ({ kind, node }) =>
-      !harm.crash || (kind !== 'log' && (kind !== 'process' || node !== harm.crash.node)),
+    ({ kind, node, isLeadUp }) =>
+      isLeadUp ||
+      !harm.crash ||
+      (kind !== 'log' && (kind !== 'process' || node !== harm.crash.node)),
   );
-  return [...lines, ...keySteps(others, lines.length > 1 ? 2 : stepsMax).map(stepText)];
+  return [
+    ...lines,
+    ...keySteps(others, lines.length > 1 ? 2 : stepsMax + 1 - lines.length).map(stepText),
+  ];
 }
 
 /** How a correct system could have failed in this way. */

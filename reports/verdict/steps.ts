@@ -14,6 +14,7 @@ import { shapeOf } from '../run/event-window.ts';
 import type { EvidenceStep, Harm } from '../run/results.ts';
 import type { EvidenceOperation, RunEvent, RunEvents } from '../run/types.ts';
 import { faultsBefore, type RunContext, restartBefore } from './circumstances.ts';
+import { leadUpSteps, type Outlier } from './lead-up.ts';
 import { logText } from './log-text.ts';
 import { hasMessageChain, type Place } from './message-chain.ts';
 import { withoutTracebacks } from './tracebacks.ts';
@@ -327,6 +328,7 @@ export interface RecordedFacts extends RunContext {
   readonly events: RunEvents;
   /** The end of the run. */
   readonly endMs: number;
+  readonly outliers?: readonly Outlier[];
 }
 
 export function stepsOf(harm: Harm, facts: RecordedFacts): EvidenceStep[] {
@@ -351,10 +353,13 @@ export function stepsOf(harm: Harm, facts: RecordedFacts): EvidenceStep[] {
   // A disk's state is recorded while its fault is being injected, shortly before the fault counts
   // as installed.
   const sinceMs = Math.min(fromMs, ...near.slice(0, 1).map((fault) => onsetMs(fault) - lateMs));
+  const leadUp = leadUpSteps(harm, events, facts.outliers);
+  const isNew = ({ text }: EvidenceStep): boolean => leadUp.every((one) => one.text !== text);
   return [
     ...faultSteps(near, toMs),
     ...leaderSteps(facts, [sinceMs, toMs]),
-    ...eventSteps(earlier, [sinceMs, toMs], harm),
+    ...leadUp,
+    ...eventSteps(earlier, [sinceMs, toMs], harm).filter(isNew),
     ...crashSteps(harm),
     ...protocolSteps(events.list, toMs),
     ...operationSteps(harm, faults),

@@ -110,8 +110,7 @@ export class NodeObserver {
 
   /** The arrow of a message ends at its first arrival. */
   redelivered(from: string, to: string, body: string): void {
-    const line = `event: late duplicate from ${from}: ${shorten(body, loggedCharacters)}\n`;
-    this.#parts.record?.(to, 'stderr', line);
+    this.#parts.record?.(from, 'duplicate', shorten(body, loggedCharacters), to);
   }
 
   #print(node: string, line: string): void {

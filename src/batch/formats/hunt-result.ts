@@ -47,7 +47,7 @@ export const failureSchema = z.strictObject({
   repro: z.string(),
   /** Path of the HTML page, if there is one. */
   page: z.string().optional(),
-  /** Why the repro file is elsewhere, unshrunk or missing. */
+  /** Why the repro file is elsewhere, unshrunk or missing, or has no page. */
   trouble: z.string().optional(),
   /** Shrinking removed no fault and no operation. */
   unshrunk: z.boolean().optional(),

@@ -2,9 +2,10 @@
 
 import { duration, listed } from '#reports/kit/text';
 import type { EvidenceStep } from '#reports/run/results';
+import type { RunEvent } from '#reports/run/types';
 import type { TestSpec } from '../spec/spec.ts';
 
-function backgroundText({ sim }: TestSpec): string | undefined {
+function backgroundText({ sim }: TestSpec, events: readonly RunEvent[]): string | undefined {
   if (sim === undefined) return undefined;
   const { transport, loss, duplicates, reordered, stragglers, stragglerMs } = sim.network;
   const late = `delayed by about ${duration(stragglerMs.mean)}`;
@@ -15,13 +16,17 @@ function backgroundText({ sim }: TestSpec): string | undefined {
   const parts = Object.entries(fractions).flatMap(([what, fraction]) =>
     fraction > 0 ? `${Number((100 * fraction).toPrecision(2))} % are ${what}` : [],
   );
-  if (sim.stepLoop && sim.network.lateDuplicates) parts.push('some arrive again much later');
+  if (events.some(({ duplicateFrom }) => duplicateFrom)) parts.push('some arrive again much later');
   if (parts.length === 0) return undefined;
   return `Background faults: of all messages during the workload, ${listed(parts)}.`;
 }
 
 /** The step takes the time of the first one, so that the viewer still zooms in on the failure. */
-export function withBackgroundFaults(steps: EvidenceStep[], spec: TestSpec): EvidenceStep[] {
-  const text = backgroundText(spec);
+export function withBackgroundFaults(
+  steps: EvidenceStep[],
+  spec: TestSpec,
+  events: readonly RunEvent[] = [],
+): EvidenceStep[] {
+  const text = backgroundText(spec, events);
   return text ? [{ kind: 'network', timeMs: steps[0]?.timeMs ?? 0, text }, ...steps] : steps;
 }

@@ -33,6 +33,7 @@ import { crashIn } from './crash.ts';
 import { type Finding, findings } from './findings.ts';
 import { livenessEvidence } from './liveness.ts';
 import { readRunEvents } from './node-events.ts';
+import { outliersIn } from './outliers.ts';
 
 export interface Explained extends Pick<Measured, 'leaderships'> {
   /** With `evidence` if the run failed. */
@@ -189,11 +190,12 @@ export async function explainRun(
       era,
       events: { ...events, list },
       endMs,
+      outliers: stall?.rule === 'nodes-end-alike' ? outliersIn(recorded) : [],
     }),
     ...(liveness ? livenessSteps(liveness, events) : []),
     ...(threads ? threadSteps(threads) : []),
   ].sort((a, b) => a.timeMs - b.timeMs);
-  const steps = withBackgroundFaults(observed, spec);
+  const steps = withBackgroundFaults(observed, spec, list);
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
   const evidence = { headline, harm, steps, ...(liveness && { liveness }) };
   return {

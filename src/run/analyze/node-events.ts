@@ -48,6 +48,7 @@ function eventsOfProgram({ timeNs, node, kind, text }: LoggedEvent): RunEvent[] 
     case 'disk':
       return [{ ...at, kind, text: printable(text) }];
     case 'message':
+    case 'duplicate':
     case 'fault':
     case 'operation':
       return [];
@@ -81,7 +82,7 @@ export async function readRunEvents(
     await forEachLine(programEvents, ({ text, terminated }) => {
       if (!terminated) return;
       const logged = JSON.parse(text) as LoggedEvent;
-      const read = logged.kind === 'message' ? messagesOf : eventsOfProgram;
+      const read = ['message', 'duplicate'].includes(logged.kind) ? messagesOf : eventsOfProgram;
       for (const event of read(logged)) window.add(event);
     });
   }

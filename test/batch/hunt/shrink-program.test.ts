@@ -3,10 +3,10 @@
  */
 
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Undecided } from '#packages/core/errors';
+import { HarnessFailure, Undecided } from '#packages/core/errors';
 import { fraction, independentStream } from '#packages/core/random/random';
 import { originOf, readRepro, reproOf } from '#src/batch/hunt/repro/repro';
 import { saveFailure } from '#src/batch/hunt/repro/save-failure';
@@ -102,14 +102,28 @@ describe('the repro of a hunt that is shrinking', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
   const original = reproOf(failed, originOf(failed));
-  const save = (shrink) =>
-    saveFailure(join(folder, 'a'), { original, shrink, verify: async () => undefined });
+  const save = (shrink, explain?) =>
+    saveFailure(join(folder, 'a'), { original, shrink, explain, verify: async () => undefined });
 
   it('is the smallest test so far after an interruption', async () => {
     const smaller = { ...original, spec: { ...spec, schedule: [kill(0)] } };
     const { repro, faults, trouble } = await save(async (keep) => keep(smaller)).finish();
     assert.deepEqual([faults, readRepro(repro).spec.schedule.length], [1, 1]);
     assert.match(trouble, /partly shrunk/);
+  });
+
+  it('says why it has no report, and keeps the evidence', async () => {
+    const crashed = () => Promise.reject(new HarnessFailure('out of memory\n  at render'));
+    const { trouble } = await save(async () => undefined, crashed).finish();
+    assert.match(trouble, /saved unshrunk; its report could not be written \(out of memory\)$/);
+    const saved = save(
+      async () => original,
+      async () => ({ html: '', headline: 'Lost write' }),
+    );
+    mkdirSync(saved.unshrunk.repro.replace('.repro.json', '.html'));
+    const unwritten = await saved.finish();
+    assert.deepEqual([unwritten.page, unwritten.headline], [undefined, 'Lost write']);
+    assert.match(unwritten.trouble, /EISDIR/);
   });
 
   it('is deleted if the failure does not repeat', async () => {

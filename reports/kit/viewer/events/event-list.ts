@@ -127,12 +127,12 @@ export class EventList {
     this.#draw();
   }
 
-  eventOf({ timeMs, operation, node, kind, line, text }: EvidenceStep): RunEvent | undefined {
+  eventOf({ timeMs, operation, node, to, kind, line, text }: EvidenceStep): RunEvent | undefined {
     const { events } = this.#options;
     if (operation !== undefined) return events.find((event) => event.operation === operation);
     const near = events
       .slice(firstFrom(events, timeMs), firstFrom(events, timeMs + 1e-6))
-      .filter((event) => event.node === (node ?? ''));
+      .filter((event) => event.node === (node ?? '') && (to === undefined || event.to === to));
     const found = near.filter((event) => event.kind === kind || kind === 'liveness');
     return (
       near.find(({ isWitness }) => isWitness && kind === 'protocol') ??

@@ -5,7 +5,7 @@
 
 import { rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { HarnessFailure, Undecided } from '#packages/core/errors';
+import { HarnessFailure, messageOf, Undecided } from '#packages/core/errors';
 import type { HuntFailure } from '../../formats/hunt-result.ts';
 import type { FailurePage } from './explain.ts';
 import { type Kept, keepRepro, overwrite, replaceRepro } from './keep-repro.ts';
@@ -113,7 +113,7 @@ async function finish(
     ? replaceRepro(first, stem, repro)
     : { trouble: `${shrunk}: the failure is saved ${state}`, ...first };
   const shrinkSeconds = (performance.now() - startedMs) / 1000;
-  const explained = await writePage(kept.path, repro, source);
+  const explained = await writePage(kept, repro, source);
   const isSmaller =
     repro.spec.schedule.length < original.spec.schedule.length ||
     repro.operations < original.operations;
@@ -141,20 +141,23 @@ const failureOf = ({ origin, failure, spec, operations }: Repro, kept: Kept): Hu
   shrinkSeconds: 0,
 });
 
-/** Returns the path of the page and its summary, or undefined if it could not be written. */
+/** Returns the path of the page and its summary, or why it could not be written. */
 async function writePage(
-  path: string,
+  { path, trouble }: Kept,
   repro: Repro,
   source: FailureSource,
-): Promise<(Omit<FailurePage, 'html'> & { readonly page: string }) | undefined> {
+): Promise<Omit<FailurePage, 'html'> & Pick<HuntFailure, 'page' | 'trouble'>> {
+  let brief: Omit<FailurePage, 'html'> = {};
   try {
     const page = await source.explain?.(repro, replayCommand(path));
-    if (page === undefined) return undefined;
+    if (page === undefined) return {};
     const { html, ...summary } = page;
+    brief = summary;
     writeFileSync(pageOf(path), html);
     return { page: pageOf(path), ...summary };
   } catch (error) {
-    if (error instanceof HarnessFailure || 'syscall' in Object(error)) return undefined;
-    throw error;
+    if (!(error instanceof HarnessFailure || 'syscall' in Object(error))) throw error;
+    const missing = `its report could not be written (${messageOf(error).replace(/\n.*/s, '')})`;
+    return { ...brief, trouble: trouble === undefined ? missing : `${trouble}; ${missing}` };
   }
 }
