@@ -38,7 +38,7 @@ function mappingCauses({ events }: Conflict, rule: Rule, later: LogEvent): strin
 /** How a correct system could have printed these lines. */
 function otherCauses({ name }: Conflict, rule: Rule, later: LogEvent): string[] {
   // Dissent prints these for the effects of a stepped node, whose user has written no patterns.
-  if (later.line?.startsWith('event: ')) return [];
+  if (later.isEffect) return [];
   const isCompound = rule.form === 'monotonic' && ranksOf(later[rule.value] ?? '').length > 1;
   return [
     isCompound &&

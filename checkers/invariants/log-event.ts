@@ -89,7 +89,7 @@ export interface Matched extends Captured {
   readonly line?: string;
   /** The program prints the line only when its content is durable. */
   readonly isDurable?: boolean;
-  /** Of a snapshot: a stepped node reported it, in order with what it applied. */
+  /** A stepped node reported it, in order with its other effects. */
   readonly isEffect?: true;
   /** Of a vote: it may grant a later request, and state the previous term of its voter. */
   readonly mayBeStale?: true;

@@ -146,7 +146,9 @@ function lastLines({ message, lines }: Crash, place: Place, list: readonly RunEv
     (one) =>
       isOfReport(one) || (one.timeMs >= place.timeMs - reportMs && reportStart.test(one.text)),
   );
-  const before = (end === -1 ? own : own.slice(0, end)).filter(({ text }) => !isStackFrame(text));
+  const before = (end === -1 ? own : own.slice(0, end)).filter(
+    ({ text }) => text.trim() !== '' && !isStackFrame(text),
+  );
   const byShape = Map.groupBy(before.toReversed(), ({ text }) => shapeOf(text));
   return [...byShape.values()]
     .slice(0, most.lines)

@@ -16,6 +16,7 @@ import { finalClaims } from '#src/run/rules/claims';
 import { leasesExpire } from '#src/run/rules/leases';
 import { nodesEndAlike } from '#src/run/rules/replication';
 import { buildSpec } from '#src/run/spec/build-spec';
+import { EffectPattern } from '#src/system-kind/events/patterns';
 import { probedVoters } from './support/lagging-voters.ts';
 import { scriptedCluster } from './support/scripted-cluster.ts';
 import { commitOldEntry, paired, raft } from './support/scripted-raft.ts';
@@ -46,7 +47,7 @@ function afterApplying(steps: readonly string[], areEffects = true): string[] {
   const { recorder, result } = raft(
     Object({
       apply: /^apply (?<index>\d+) (?<value>v)/,
-      snapshot: /^snapshot (?<index>\d+)/,
+      snapshot: new (areEffects ? EffectPattern : RegExp)(/^snapshot (?<index>\d+)/),
       reported: areEffects ? ['apply', 'snapshot'] : [],
     }),
   );

@@ -5,7 +5,7 @@ import { messageReader } from '#reports/trace/message-events';
 import { briefEvidence } from '#reports/verdict/brief';
 import { stepsOf } from '#reports/verdict/steps';
 import { withBackgroundFaults } from '#src/run/analyze/background-faults';
-import { outliersIn } from '#src/run/analyze/outliers';
+import { outliersIn } from '#src/run/analyze/liveness';
 
 const sent = (timeMs, endMs, text, node = 'n1', to = 'n2') => ({
   kind: 'message',

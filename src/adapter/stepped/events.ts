@@ -5,14 +5,14 @@
 
 import type { Captured } from '#checkers/invariants/log-event';
 import type { Events, PresetName } from '../../system-kind/events/events.ts';
-import { abridged } from '../../system-kind/events/patterns.ts';
+import { abridged, EffectPattern } from '../../system-kind/events/patterns.ts';
 import type { EventRecorder } from '../../system-kind/events/recorder.ts';
 import type { Effect } from './contract.ts';
 
 export type EventEffect = Extract<Effect, { type: 'role' | 'apply' | 'snapshot' | 'members' }>;
 
 /** Its value is data, whatever it looks like. */
-export const appliedLine = /^event: applied (?<index>\d+) "(?<value>.*)"$/s;
+export const appliedLine = new EffectPattern(/^event: applied (?<index>\d+) "(?<value>.*)"$/s);
 
 export function eventLine(effect: EventEffect): string {
   switch (effect.type) {
@@ -41,15 +41,15 @@ export function recordEffect(recorder: EventRecorder, effect: EventEffect, line:
 }
 
 const rolePatterns = {
-  leader: /^event: leader in term (?<term>\d+)$/,
-  candidate: /^event: candidate /,
-  follower: /^event: follower /,
+  leader: new EffectPattern(/^event: leader in term (?<term>\d+)$/),
+  candidate: new EffectPattern(/^event: candidate /),
+  follower: new EffectPattern(/^event: follower /),
 };
 
 const effectPatterns = {
   ...rolePatterns,
   apply: appliedLine,
-  snapshot: /^event: installed snapshot (?<index>\d+)$/,
+  snapshot: new EffectPattern(/^event: installed snapshot (?<index>\d+)$/),
 };
 
 /** The adapter's own `events` take precedence. */

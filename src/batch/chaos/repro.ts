@@ -2,6 +2,7 @@
 
 import { join, relative } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
+import { parseSignature } from '#packages/core/failure-identity';
 import { plural } from '#reports/kit/text';
 import type { Results } from '#reports/run/results';
 import { analyze, type CheckedFolder } from '../../run/analyze/analyze.ts';
@@ -46,7 +47,10 @@ export interface ShrinkOptions {
 
 /** The results of early releases do not list their failures. */
 async function storedFailure(folder: string, results: Results): Promise<CheckedFolder> {
-  const [first, ...others] = results.failures ?? [];
+  const [first, ...others] = (results.failures ?? []).map((one) => ({
+    ...one,
+    identity: parseSignature(one.signature),
+  }));
   return first ? { folder, results, verdict: failedWith(first, others) } : analyze(folder);
 }
 

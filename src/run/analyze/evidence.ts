@@ -31,9 +31,8 @@ import { readThreads } from '../threads/file.ts';
 import { withBackgroundFaults } from './background-faults.ts';
 import { crashIn } from './crash.ts';
 import { type Finding, findings } from './findings.ts';
-import { livenessEvidence } from './liveness.ts';
+import { livenessEvidence, outliersIn } from './liveness.ts';
 import { readRunEvents } from './node-events.ts';
-import { outliersIn } from './outliers.ts';
 
 export interface Explained extends Pick<Measured, 'leaderships'> {
   /** With `evidence` if the run failed. */

@@ -11,10 +11,14 @@ import { isStackFrame } from '#packages/core/panic';
 import { shapeOf } from '#reports/run/event-window';
 import type { LivenessEvidence, NodeService, RepeatedLine } from '#reports/run/results';
 import type { RunEvent } from '#reports/run/types';
+import type { Outlier } from '#reports/verdict/lead-up';
 import { withoutTracebacks } from '#reports/verdict/tracebacks';
 import { trafficIn } from '../execute/link-traffic.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
+import type { Recorded } from '../folder/recorded.ts';
 import { rules } from '../rules/all.ts';
+import { type RecordOf, recordsOf } from '../rules/probes.ts';
+import { laggingNodes } from '../rules/replication.ts';
 import type { Finding } from './findings.ts';
 
 type Interval = Pick<LivenessEvidence, 'fromMs' | 'toMs'>;
@@ -132,4 +136,30 @@ export function livenessEvidence(
     ...(traffic && { traffic }),
     repeated: repeatedIn(events, interval),
   };
+}
+
+function minorityOf({ views }: RecordOf<'members'>): string[] {
+  const groups = Map.groupBy(Object.keys(views), (node) => views[node]?.toSorted().join());
+  return [...groups.values()]
+    .sort((a, b) => b.length - a.length)
+    .slice(1)
+    .flat();
+}
+
+/** The replicas that did not converge. */
+export function outliersIn({ probes = [] }: Pick<Recorded, 'probes'>): Outlier[] {
+  const stuck = [
+    ...recordsOf(probes, 'idle-replica'),
+    ...recordsOf(probes, 'applied').filter(({ index, goal }) => index < goal),
+  ].filter((one) => !('excuse' in one && one.excuse));
+  const behind = [
+    ...recordsOf(probes, 'commits').flatMap(({ indices }) => laggingNodes(Object.entries(indices))),
+    ...stuck.map(({ node }) => node),
+  ];
+  return [
+    ...behind.map((node): Outlier => ({ node, differsIn: 'progress' })),
+    ...recordsOf(probes, 'members')
+      .flatMap(minorityOf)
+      .map((node): Outlier => ({ node, differsIn: 'members' })),
+  ];
 }

@@ -28,6 +28,9 @@ export interface Pattern {
   readonly alternatives: readonly { readonly regex: RegExp; readonly text: string }[];
 }
 
+/** Matches a line that Dissent prints for an effect of a stepped node. */
+export class EffectPattern extends RegExp {}
+
 /** A longer line gives no event: matching only its start could capture part of a value. */
 export const maxLineLength = 64 * 1024;
 const keptLength = { line: 400, capture: 120 };
@@ -44,6 +47,7 @@ function patternOf(
     typeof given === 'object' && 'pattern' in given ? given : { pattern: given };
   const event = {
     ...usual,
+    ...(pattern instanceof EffectPattern && { isEffect: true as const }),
     ...(ordered === false && { isOrdered: false }),
     ...(per && { per }),
     ...(durable !== undefined && { isDurable: durable }),

@@ -82,9 +82,7 @@ export class EventRecorder {
     this.#options = options;
     this.#ofLines = patterns.filter(({ key }) => !reported.includes(key));
     this.#reported = new Map(
-      patterns
-        .filter(({ key }) => reported.includes(key))
-        .map(({ key, event }) => [key, key === 'snapshot' ? { ...event, isEffect: true } : event]),
+      patterns.filter(({ key }) => reported.includes(key)).map(({ key, event }) => [key, event]),
     );
     this.logsLeaders = hasPattern(options.patterns, 'leader');
   }

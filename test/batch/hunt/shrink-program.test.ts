@@ -120,7 +120,7 @@ describe('the repro of a hunt that is shrinking', () => {
       async () => original,
       async () => ({ html: '', headline: 'Lost write' }),
     );
-    mkdirSync(saved.unshrunk.repro.replace('.repro.json', '.html'));
+    mkdirSync(join(folder, 'a.html'));
     const unwritten = await saved.finish();
     assert.deepEqual([unwritten.page, unwritten.headline], [undefined, 'Lost write']);
     assert.match(unwritten.trouble, /EISDIR/);

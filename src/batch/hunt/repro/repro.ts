@@ -208,7 +208,7 @@ export function readSimulatedRepro(path: string): Repro {
   );
 }
 
-export function realTestOf(repro: Pick<Repro, 'spec' | 'build'>): TestSpec {
+export function realTestOf(repro: Pick<Repro, 'spec' | 'build'>): Repro['spec'] {
   const { sim: _, ...spec } = pinnedSpec(repro);
   return { ...spec, world: 'real' };
 }

@@ -54,7 +54,7 @@ describe('a repro and its folder', () => {
       clients: 1,
       time: 1,
       rate: 40,
-      recoveryTimeout: 2,
+      recoveryTimeoutMs: 2000,
       schedule: [],
     };
     const spec = buildSpec({ ...test, world: 'sim' }, 1);
