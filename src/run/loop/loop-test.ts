@@ -11,6 +11,7 @@ import { MessageCapture } from '../../sim/runtime/net/capture.ts';
 import type { SimLog } from '../../sim/runtime/node-log.ts';
 import { SimTimeline } from '../../sim/timeline.ts';
 import { TraceHash } from '../../sim/trace-hash.ts';
+import { roleEvents } from '../../system-kind/events/recorder.ts';
 import type { Stage } from '../../system-kind/stage.ts';
 import { type Stall, stallRemark } from '../../system-kind/stall.ts';
 import type { LoopCluster, LoopContext } from '../../system-kind/step-loop.ts';
@@ -65,6 +66,8 @@ export class LoopTest {
   readonly #features: ProgramFeatures | undefined;
   readonly #cluster: LoopCluster;
   #originNs = 0;
+  /** A node that reports no candidacy has a leader before the test begins. Triggers count it. */
+  #firstElection: NodeEvent | undefined;
   /** Why the test ends as soon as its history has begun. */
   #stopReason: string | undefined;
 
@@ -149,6 +152,8 @@ export class LoopTest {
     this.#originNs = this.#timeline.nowNs();
     this.#cluster.beginFaults();
     if (this.#stopReason !== undefined) this.#control.stop(this.#stopReason);
+    const first = this.#firstElection;
+    if (first) this.#timeline.at(this.#originNs + 1, () => this.#triggers.emit(first));
     const timeline = timelineFrom(this.#timeline, this.#originNs);
     const world: World = Object.create(system.world, { nowNs: { value: () => timeline.nowNs() } });
     // Waiting for their timeouts would take a sixth of a short test.
@@ -179,7 +184,10 @@ export class LoopTest {
   }
 
   #onNodeEvent(event: NodeEvent): void {
-    if (!this.#isRecording) return;
+    if (!this.#isRecording) {
+      if (event.source === 'event' && event.text === roleEvents.leader) this.#firstElection = event;
+      return;
+    }
     const ms = this.#nowMs;
     if (ms < this.#job.spec.time * 1000) this.#features?.add(event, ms);
     if (event.source === 'log') this.#points?.line(event.node, event.text, ms);

@@ -16,6 +16,8 @@ export interface ClientParts {
   readonly maxValueSize: number | undefined;
   /** Without a new leader, the pause after every candidate has refused. */
   readonly retryPauseMs: number;
+  /** After this long without a response, most further requests avoid a node. */
+  readonly overdueMs: number;
   /** Its requests end with an error once it is closed. */
   open(node: string): Client;
   /** The running nodes that may serve a request that another has refused. */
@@ -36,20 +38,30 @@ interface Term {
   readonly retries: (() => void)[];
 }
 
+/**
+ * These go even to a node with an overdue request. If all did, an isolated leader would hold every
+ * client, and its successor would commit nothing.
+ */
+const insistentOneIn = 3;
+
 const timedOut = 'no response in time';
 
 export class LoopClients {
   readonly #parts: ClientParts;
   #term: Term = { refusals: new Map(), retries: [] };
   readonly #pending = new Set<Request>();
+  /** By node: the time of its first request since its last response or election. */
+  readonly #silentSinceNs = new Map<string, number>();
   #opened = 0;
+  #requests = 0;
 
   constructor(parts: ClientParts) {
     this.#parts = parts;
   }
 
-  onNewLeader(): void {
+  onNewLeader(node: string): void {
     const { retries } = this.#term;
+    this.#silentSinceNs.delete(node);
     this.#term = { refusals: new Map(), retries: [] };
     for (const retry of retries) retry();
   }
@@ -61,6 +73,7 @@ export class LoopClients {
   connect(home: string): Connection {
     const [turn, clients] = [this.#opened++, new Map<string, Client>()];
     const term = (): Term => this.#term;
+    const silentSinceNs = this.#silentSinceNs;
     let pending: Request | undefined;
     return {
       call: (call, timeoutMs) =>
@@ -69,7 +82,10 @@ export class LoopClients {
             this.#pending.delete(request);
             resolve(outcome);
           };
-          const request = new Request(this.#parts, { home, turn, clients, call, settle, term });
+          const isInsistent = ++this.#requests % insistentOneIn === 0;
+          const avoids = (node: string): boolean => !isInsistent && this.#isOverdue(node);
+          const own = { home, turn, clients, call, settle, term, avoids, silentSinceNs };
+          const request = new Request(this.#parts, own);
           pending = request;
           this.#pending.add(request);
           request.start(timeoutMs);
@@ -81,6 +97,12 @@ export class LoopClients {
       },
     };
   }
+
+  #isOverdue(node: string): boolean {
+    const { timeline, overdueMs, isCalm } = this.#parts;
+    const sinceNs = this.#silentSinceNs.get(node) ?? Infinity;
+    return !isCalm() && timeline.nowNs() - sinceNs > overdueMs * 1e6;
+  }
 }
 
 interface RequestParts {
@@ -91,6 +113,8 @@ interface RequestParts {
   readonly call: Call;
   settle(outcome: Outcome): void;
   readonly term: () => Term;
+  readonly silentSinceNs: Map<string, number>;
+  avoids(node: string): boolean;
 }
 
 class Request {
@@ -137,12 +161,16 @@ class Request {
   }
 
   #send(node: string): void {
-    const { clients, call } = this.#own;
+    const { clients, call, silentSinceNs } = this.#own;
     const client = clients.get(node) ?? this.#parts.open(node);
     clients.set(node, client);
     this.#at = node;
+    if (!silentSinceNs.has(node)) silentSinceNs.set(node, this.#parts.timeline.nowNs());
     Promise.try(perform, client, call, this.#parts.maxValueSize).then(
-      (result) => this.#end({ kind: 'ok', result }),
+      (result) => {
+        silentSinceNs.delete(node);
+        this.#end({ kind: 'ok', result });
+      },
       (error: Error) => this.#onError(node, error),
     );
   }
@@ -150,6 +178,7 @@ class Request {
   #onError(node: string, error: Error): void {
     const { call, term } = this.#own;
     if (this.#isOver) return;
+    this.#own.silentSinceNs.delete(node);
     if (isRefusal(error)) {
       if (error.message === refusedByNode) term().refusals.set(`${node} ${call.f}`, error.message);
       return this.#onRefused(node, error.message, error.node);
@@ -179,7 +208,7 @@ class Request {
   }
 
   #sendToAnother(candidates: readonly string[]): boolean {
-    const left = candidates.filter((one) => !this.#tried.includes(one));
+    const left = candidates.filter((one) => !this.#tried.includes(one) && !this.#own.avoids(one));
     const node = left[this.#own.turn % left.length];
     if (node !== undefined) this.#send(node);
     return node !== undefined;

@@ -43,6 +43,9 @@ const idleStepAtStart = 0.4;
 /** Another operation soon follows, and an unconfirmed one is a test too. */
 const operatorTiming = { patience: 2, pause: 1 / 10, rejoin: 1 / 2 };
 
+/** A request takes three steps in a healthy cluster. */
+const overdueSteps = 4;
+
 /** A token bucket. Correct nodes send a few messages per step, and more to catch up. */
 const messageBudget = { most: 100_000, perStep: 200 };
 
@@ -120,7 +123,7 @@ export class StepLoopCluster implements LoopCluster {
       perform: () => {
         for (const node of this.#nodes) node.perform();
       },
-      idleMs: () => Math.max(program.timing.heartbeatMs, this.#idleStep * this.#electionTimeoutMs),
+      idleMs: () => this.#idleMs(program.timing.heartbeatMs),
       awaitsSync: () => this.#nodes.some((node) => node.isResponsive && node.replica?.awaitsSync),
       isStopped: () => this.#checkTraffic(),
     });
@@ -194,9 +197,12 @@ export class StepLoopCluster implements LoopCluster {
     return this.#nodes.filter(({ starts }) => starts > 0);
   }
 
-  get #idleStep(): number {
+  /** With several ticks at once, nodes would time out in the same step and split their votes. */
+  #idleMs(tickMs: number): number {
     const isEarly = this.#context.timeline.nowNs() < this.#electionTimeoutMs * 1e6;
-    return isEarly && !this.#hasBegun ? idleStepAtStart : 0;
+    if (isEarly && !this.#hasBegun)
+      return Math.max(tickMs, idleStepAtStart * this.#electionTimeoutMs);
+    return tickMs / this.#nodes.reduce((fastest, { clock }) => Math.max(fastest, clock.rate), 1);
   }
 
   #node(name: string): LoopNode {
@@ -216,7 +222,7 @@ export class StepLoopCluster implements LoopCluster {
 
   #onEvent(event: LogEvent): void {
     if (event.ev === roleEvents.leader && !event.isSecondary)
-      this.#context.timeline.soon(() => this.#clients.onNewLeader());
+      this.#context.timeline.soon(() => this.#clients.onNewLeader(event.node));
     if (!event.message && event.line) this.#context.hash.number(crc32(event.line));
     this.#context.onEvent(event);
   }
@@ -319,6 +325,7 @@ export class StepLoopCluster implements LoopCluster {
       timeline,
       maxValueSize: system.maxValueSize,
       retryPauseMs: Math.max(1, this.#options.clients.retryPauseMs),
+      overdueMs: overdueSteps * (this.#options.stepMs || Infinity),
       open,
       servers: () => (this.#hasLeader ? this.#recorder.leaders() : world.nodes).filter(isUp),
       isUp,

@@ -4,44 +4,22 @@
  */
 
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
-import { needsLeader } from '#nemesis/schedule/targets';
 import { fraction, pick, type Random } from '#packages/core/random/random';
 import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { inTimeOrder } from './compose.ts';
-import { type Draft, type Draw, elected, electionsIn, type LoopSpace } from './loop-draft.ts';
+import {
+  type Draft,
+  type Draw,
+  electionsIn,
+  type LoopSpace,
+  poisson,
+  type Theme,
+  timesOf,
+} from './loop-draft.ts';
 import { failovers } from './loop-failovers.ts';
+import { membershipChanges } from './loop-membership.ts';
 import { crashKinds, holding, isolate } from './sequence.ts';
-
-/** In ms. A kind that is alone in a hunt never has the rate zero. */
-function timesOf(draft: Draft, rates: readonly number[]): number[] {
-  const { random, steps, stepMs, kinds, intensity } = draft;
-  const rate = intensity * pick(random, kinds.length > 1 ? rates : rates.filter(Boolean));
-  const times: number[] = [];
-  for (let step = 0; rate > 0; times.push(Math.round(step * stepMs))) {
-    step -= Math.log(1 - fraction(random)) / rate;
-    if (step >= steps) break;
-  }
-  return times;
-}
-
-const poisson =
-  (
-    rates: readonly number[],
-    durations: readonly number[],
-    faultOf: (draft: Draft) => FaultSpec,
-    targets: readonly string[] = ['one'],
-  ): Draw =>
-  (draft) =>
-    timesOf(draft, rates).map((at) => ({
-      at,
-      for: draft.stepMs * pick(draft.random, durations),
-      fault: faultOf(draft),
-      target: pick(
-        draft.random,
-        targets.filter((one) => draft.hasLeader || !needsLeader(one)),
-      ),
-    }));
 
 function cutsOf({ random, nodes }: Draft): string[][] {
   const sides = nodes.map(() => random.below(2));
@@ -77,8 +55,31 @@ function lostCandidates(draft: Draft): ScheduleEntry[] {
   return entries;
 }
 
+/** Most end before any timeout, so that the leader stays even if it is among the targets. */
+const laggingMinorities = poisson(
+  [0.08, 0.15],
+  [2, 5, 12],
+  ({ random }) => ({
+    ...isolate,
+    direction: pick(random, ['both', 'in', 'out']),
+    style: pick(random, ['hold', 'drop']),
+  }),
+  ['quorum-safe'],
+);
+
 const partitions: Draw = (draft) =>
-  draft.nodes.length < 2 ? [] : [...randomPartitions(draft), ...lostCandidates(draft)];
+  draft.nodes.length < 2
+    ? []
+    : [
+        ...randomPartitions(draft),
+        ...lostCandidates(draft),
+        ...(draft.theme === 'lag' ? laggingMinorities({ ...draft, intensity: 1 }) : []),
+      ];
+
+const followerCrashRates: Partial<Record<Theme, readonly number[]>> = {
+  restarts: [0.05, 0.15],
+  lag: [0, 0.08],
+};
 
 /** Both kinds share their rate. */
 const crashes: Draw = (draft) => {
@@ -87,18 +88,10 @@ const crashes: Draw = (draft) => {
   const targets = ['one', 'one', 'one', 'one', 'majority', 'all'];
   const crash = (): FaultSpec => pick(draft.random, faults);
   const downtimes = [0.5, 1, 1, 5];
-  const ofFollowers =
-    draft.theme === 'restarts'
-      ? poisson([0.05, 0.1], downtimes, crash)({ ...draft, intensity: 1 })
-      : [];
+  const rates = followerCrashRates[draft.theme];
+  const ofFollowers = rates ? poisson(rates, downtimes, crash)({ ...draft, intensity: 1 }) : [];
   return [
-    // A brief crash costs a cluster little time, so no theme makes it rare.
-    ...poisson(
-      [0, 0.01, 0.05],
-      downtimes,
-      crash,
-      targets,
-    )({ ...draft, intensity: Math.max(0.5, draft.intensity) }),
+    ...poisson([0, 0.01, 0.05], downtimes, crash, targets)(draft),
     ...ofFollowers.map((entry) => ({ ...entry, ...(draft.hasLeader && { withLeader: false }) })),
   ];
 };
@@ -113,60 +106,12 @@ const prematureTimeouts: Draw = (draft) =>
     withLeader: false,
   }));
 
-/** The removal of one of two voters can stall a correct cluster. */
-const change = (name: string, once = false): FaultSpec => ({
-  kind: 'membership',
-  change: name,
-  overlap: true,
-  ...((name === 'remove' || name === 'demote') && { minMembers: 2, ...(once && { once }) }),
-});
-
-/**
- * A new leader is asked for two changes at once. It may not know yet whether its predecessor's
- * change has committed, and few other moments have a leader at all.
- */
-function changesAtElections(draft: Draft, names: readonly string[]): ScheduleEntry[] {
-  const { random, stepMs } = draft;
-  const entries: ScheduleEntry[] = [];
-  for (let count = 1; count <= (2 * electionsIn(draft)) / 3; count += 1) {
-    if (random.below(2) === 0) continue;
-    const on = { ...elected, count, delay: stepMs * pick(random, [0, 1, 2, 4]) };
-    // A retry at the next leader would hide a node that keeps a truncated configuration.
-    const isAbandoned = random.below(2) === 0;
-    for (const name of [pick(random, names), pick(random, names)])
-      entries.push({ at: 0, on, for: stepMs, fault: change(name, isAbandoned), target: 'one' });
-  }
-  return entries;
-}
-
-const membershipChanges: Draw = (draft) => {
-  const { random, returns, steps, stepMs, hasOperations } = draft;
-  if (!hasOperations) return [];
-  const changes = [
-    ...(returns.removed ? ['remove', 'restore'] : []),
-    ...(returns.demoted ? ['demote', 'restore'] : []),
-  ];
-  const at = Math.round((steps * stepMs * fraction(random)) / 2);
-  const joins = changes.length === 0 || random.below(10) < 7;
-  const [rates, names] =
-    changes.length > 0
-      ? [[0.01, 0.05], changes]
-      : [
-          [0.01, 0.02],
-          ['remove', 'add'],
-        ];
-  return [
-    ...(joins ? [{ at, for: stepMs, fault: change('add'), target: 'one' }] : []),
-    ...poisson(rates, [1], () => change(pick(random, names)))(draft),
-    ...(draft.hasLeader ? changesAtElections(draft, names) : []),
-  ];
+const transfers: Draw = (draft) => {
+  if (!draft.hasLeader || draft.nodes.length < 2) return [];
+  const rates = draft.theme === 'lag' ? [0, 0.04, 0.12] : [0, 0, 0, 0.02, 0.02, 0.1];
+  const fault = { kind: 'transfer', overlap: true, once: true };
+  return poisson(rates, [1], () => fault)({ ...draft, intensity: 1 });
 };
-
-const transfers = poisson([0, 0, 0, 0.02, 0.02, 0.1], [1], () => ({
-  kind: 'transfer',
-  overlap: true,
-  once: true,
-}));
 
 const rare = [0.02, ...Array<number>(11).fill(0)];
 
@@ -181,8 +126,7 @@ const draws: Readonly<Record<string, Draw>> = {
   clock: (draft) => [...prematureTimeouts(draft), ...clocksSetBack(draft)],
   pause: poisson([0, 0, 0, 0.03], [3, 10, 30], () => ({ kind: 'pause' }), ['leader', 'one']),
   membership: (draft) => membershipChanges({ ...draft, intensity: 1 }),
-  transfer: (draft) =>
-    draft.hasLeader && draft.nodes.length > 1 ? transfers({ ...draft, intensity: 1 }) : [],
+  transfer: transfers,
   'client-cut': poisson(rare, [10, 40], () => ({ kind: 'client-cut' })),
   'slow-link': poisson(rare, [10, 40], ({ t }) => ({ kind: 'slow-link', latencyMs: t / 2 })),
   loss: poisson(rare, [10, 40], () => ({ kind: 'loss' })),
@@ -195,7 +139,7 @@ export const loopKinds: readonly string[] = [...Object.keys(draws), 'kill', 'pow
 export function loopFaults(spec: TestSpec, space: LoopSpace, random: Random): ScheduleEntry[] {
   const steps = (1000 * spec.time) / space.stepMs;
   const [nodes, hasLeader] = [nodesOf(spec), !isLeaderless(spec)];
-  const hasFailovers = space.theme === 'failovers' && hasLeader && nodes.length > 2;
+  const hasFailovers = ['failovers', 'lag'].includes(space.theme) && hasLeader && nodes.length > 2;
   // A membership change needs a leader that lasts. A kind that is alone must not be missing.
   const intensities =
     hasFailovers || space.theme === 'restarts'
@@ -204,7 +148,7 @@ export function loopFaults(spec: TestSpec, space: LoopSpace, random: Random): Sc
         ? [0.3, 0.6, 1]
         : [0.6, 1, 1.5];
   const intensity = space.kinds.length > 1 ? pick(random, intensities) : 1;
-  const draft = { ...space, random, steps, nodes, hasLeader, intensity };
+  const draft = { ...space, random, steps, nodes, hasLeader, hasFailovers, intensity };
   return inTimeOrder([
     ...(hasFailovers ? failovers(draft) : []),
     ...space.kinds.flatMap((kind) => draws[kind]?.(draft) ?? []),

@@ -21,21 +21,38 @@ import { agendaOf, planOf } from './plan.ts';
 import { electionTimeoutOf } from './space.ts';
 import { drawNonIdempotent, drawWorkload, usualWorkload } from './workload.ts';
 
-const themes: readonly Theme[] = [
-  'failovers',
-  'failovers',
-  'failovers',
-  'random',
-  'random',
-  'restarts',
-];
+/** With repetitions as weights. Most membership changes fail unless a leader lasts. */
+const themes: Readonly<Record<'elections' | 'operations', readonly Theme[]>> = {
+  elections: ['failovers', 'failovers', 'failovers', 'random', 'restarts', 'lag'],
+  operations: ['failovers', 'failovers', 'random', 'restarts', 'lag', 'lag'],
+};
 
-const stepsPerTimeout = [10, 20, 50];
-const stepCounts = [25, 45, 90];
+/** Rates are per step, and times in steps. */
+const usualPace = {
+  stepsPerTimeout: [10, 20, 50],
+  stepCounts: [25, 45, 90],
+  requestRates: [0.05, 0.15, 0.4],
+  latencies: [0.1, 0.1, 0.3, 1],
+  losses: [0, 0, 0.03, 0.15],
+  stragglers: [0.02, 0.02, 0.1, 0.2],
+};
 
-// Per step, or in steps.
-const requestRates = { usual: [0.05, 0.15, 0.4], restarts: [0.5] };
-const latencies = [0.1, 0.1, 0.3, 1];
+const paces: Readonly<Record<Theme, typeof usualPace>> = {
+  random: usualPace,
+  // A bare quorum must elect a leader and commit within a few steps, which needs good links.
+  failovers: {
+    stepsPerTimeout: [20, 50],
+    stepCounts: [30, 50, 80],
+    requestRates: [0.15, 0.35],
+    latencies: [0.05, 0.1, 0.3],
+    losses: [0, 0, 0, 0.03],
+    stragglers: [0, 0.02, 0.02, 0.1],
+  },
+  // With several requests in a step, nodes batch them.
+  restarts: { ...usualPace, stepCounts: [25, 45], requestRates: [0.5, 0.5, 1.5] },
+  lag: { ...usualPace, stepCounts: [30, 60], requestRates: [0.15, 0.4] },
+};
+
 const fsyncTimes = [0.02, 0.02, 0.3];
 /** About an election or two, so that responses of earlier terms arrive. */
 const stragglerDelays = [10, 30];
@@ -69,11 +86,12 @@ const finalCheckWeights: Partial<Record<FinalCheck, number>> = {
 };
 
 function networkOf(random: Random, stepMs: number, theme: Theme, mayReorder: boolean) {
+  const { latencies, losses, stragglers } = paces[theme];
   const hasDatagrams = mayReorder && (theme === 'restarts' || random.below(3) > 0);
   const network: SimOptions['network'] = {
     ...defaultSimOptions.network,
     latencyMs: { min: 0, mean: stepMs * pick(random, latencies) },
-    loss: hasDatagrams ? pick(random, [0, 0, 0.03, 0.15]) : 0,
+    loss: hasDatagrams ? pick(random, losses) : 0,
   };
   if (!hasDatagrams) return network;
   return {
@@ -81,7 +99,7 @@ function networkOf(random: Random, stepMs: number, theme: Theme, mayReorder: boo
     transport: 'datagram' as const,
     duplicates: pick(random, [0, 0, 0.1]),
     lateDuplicates: theme === 'restarts' ? 0.8 : pick(random, [0, 0, 0.2, 0.8]),
-    stragglers: pick(random, [0.02, 0.02, 0.1, 0.2]),
+    stragglers: pick(random, stragglers),
     stragglerMs: { min: 0, mean: Math.min(60_000, stepMs * pick(random, stragglerDelays)) },
   };
 }
@@ -149,12 +167,13 @@ export function loopTest(
   const nodes = fittingNodes(subject, pick(random, sizes));
   const systemOptions = variedOptions(subject, space, { turn });
   const t = electionTimeoutOf({ system: subject.system, systemOptions });
+  const hasOperations = focus === 'operations' && nodes > 2;
+  const theme = pick(random, themes[hasOperations ? 'operations' : 'elections']);
+  const { stepsPerTimeout, stepCounts, requestRates } = paces[theme];
   const stepMs = t / pick(random, stepsPerTimeout);
   // Without clock jumps, only timeouts cause elections.
   const fewestSteps = kinds.includes('clock') ? 0 : (fewestTimeouts * t) / stepMs;
   const steps = Math.max(pick(random, stepCounts), Math.round(fewestSteps));
-  const theme = pick(random, themes);
-  const rates = requestRates[theme === 'restarts' ? theme : 'usual'];
   const draft = buildTest(subject, seed, {
     name: `hunt-${subject.system}`,
     world: 'sim',
@@ -164,7 +183,7 @@ export function loopTest(
     schedule: [],
     nodes,
     clients: clientsPerNode * nodes,
-    rate: (1000 * Math.max(pick(random, rates), fewestRequests / steps)) / stepMs,
+    rate: (1000 * Math.max(pick(random, requestRates), fewestRequests / steps)) / stepMs,
     time: (steps * stepMs) / 1000,
     opTimeoutMs: defaultsOf(subject)?.opTimeoutMs ?? Math.ceil(timeouts.request * t),
     recoveryTimeoutMs: Math.max(timeouts.recovery * t, defaultsOf(subject)?.recoveryTimeoutMs ?? 0),
@@ -180,7 +199,6 @@ export function loopTest(
     },
   });
   const { sentinel: _, ...spec } = draft;
-  const hasOperations = focus === 'operations' && nodes > 2;
   const faults = { theme, kinds, t, stepMs, hasOperations, returns: loop.returns };
   const schedule = loopFaults(spec, faults, random);
   const checks = finalChecksOf(subject, { ...spec, schedule }, random);

@@ -1,0 +1,77 @@
+/** The membership changes of a test in the step loop. */
+
+import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import { fraction, pick } from '#packages/core/random/random';
+import { upTo } from './deal.ts';
+import { type Draft, type Draw, elected, electionsIn, poisson } from './loop-draft.ts';
+
+const transferOneIn = 5;
+
+/** The changes that need no spare node. */
+const reversible = ({ returns }: Draft): string[] => [
+  ...(returns.removed ? ['remove', 'restore'] : []),
+  ...(returns.demoted ? ['demote', 'restore'] : []),
+];
+
+const namesIn = (draft: Draft): string[] =>
+  reversible(draft).length > 0 ? reversible(draft) : ['remove', 'add'];
+
+const shrinks = (name: string): boolean => name === 'remove' || name === 'demote';
+
+const change = ({ random, kinds }: Draft, name: string, once = false): FaultSpec => ({
+  kind: 'membership',
+  change: name,
+  overlap: true,
+  // The removal of one of two voters can stall a correct cluster.
+  ...(shrinks(name) && { minMembers: 2, ...(once && { once }) }),
+  ...(kinds.includes('transfer') && random.below(transferOneIn) === 0 && { transfer: true }),
+});
+
+/**
+ * Several requests at once. If a leader accepts more than one, the old and the new quorums need not
+ * intersect. `election` counts from 0; only the first two may use spare nodes, which cost time.
+ */
+export function concurrentChanges(draft: Draft, election: number): Omit<ScheduleEntry, 'at'>[] {
+  const { random, stepMs, nodes } = draft;
+  // A retry at the next leader would hide a node that keeps a truncated configuration.
+  const isAbandoned = random.below(2) === 0;
+  const any = (): string => pick(random, namesIn(draft));
+  const leave = pick(random, namesIn(draft).filter(shrinks));
+  const names = pick(random, [
+    [any(), any()],
+    [leave, election < 2 ? 'add' : any()],
+    nodes.length > 3 ? [leave, leave, leave] : [election < 2 ? 'add' : any(), leave, leave],
+  ]);
+  return names.map((name) => ({
+    for: stepMs,
+    fault: change(draft, name, isAbandoned),
+    target: 'one',
+  }));
+}
+
+/**
+ * A new leader may not know yet whether its predecessor's change has committed, and few other
+ * moments have a leader at all.
+ */
+const changesAtElections: Draw = (draft) =>
+  upTo(Math.floor((2 * electionsIn(draft)) / 3)).flatMap((i) => {
+    const { random, stepMs } = draft;
+    if (random.below(2) === 0) return [];
+    const on = { ...elected, count: i + 1, delay: stepMs * pick(random, [0, 1, 2, 4]) };
+    return concurrentChanges(draft, i).map((entry) => ({ at: 0, on, ...entry }));
+  });
+
+export const membershipChanges: Draw = (draft) => {
+  const { random, steps, stepMs, hasOperations, hasLeader, hasFailovers, theme } = draft;
+  if (!hasOperations) return [];
+  const needsSpares = reversible(draft).length === 0;
+  const at = Math.round((steps * stepMs * fraction(random)) / 2);
+  const joins = needsSpares || random.below(10) < 7;
+  const rates = needsSpares ? [0.01, 0.02] : theme === 'lag' ? [0.05, 0.12] : [0.01, 0.05];
+  return [
+    ...(joins ? [{ at, for: stepMs, fault: change(draft, 'add'), target: 'one' }] : []),
+    ...poisson(rates, [1], () => change(draft, pick(random, namesIn(draft))))(draft),
+    // A chain of failovers has its own, just before each leader is lost.
+    ...(hasLeader && !hasFailovers ? changesAtElections(draft) : []),
+  ];
+};
