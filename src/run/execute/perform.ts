@@ -30,6 +30,7 @@ import { sweepKeys, type UnreadKeys, unswept } from '../interpreter/sweep-keys.t
 import { type ClientPool, onPool } from '../load/client-pool.ts';
 import { openLoopOf } from '../load/open-loop.ts';
 import type { SteppedLoad } from '../load/stepped-load.ts';
+import { CertainStall } from '../recovery/certain-stall.ts';
 import { healFaults, probeRecovery } from '../recovery/recovery.ts';
 import type { Sentinel } from '../recovery/sentinel.ts';
 import type { Survival } from '../recovery/survivors.ts';
@@ -112,16 +113,17 @@ export async function perform(run: Performance): Promise<Performed> {
     const load = openLoopOf(run.workload.generator, run, nemesis, { sampler, usage, throttling });
     const unread: UnreadKeys[] = [];
     let survival: Promise<Survival> | undefined;
-    const backoff = new Backoff();
+    const [backoff, stall] = [new Backoff(), new CertainStall(run)];
     const generator = wholeRun(run, nemesis, load, {
       backoff,
+      stall,
       onUnread: (keys) => void unread.push(keys),
       startHealing() {
         void stopSentinel?.();
         usage?.sample();
         throttling?.end();
         survival = healFaults(run, nemesis);
-        return survival;
+        return survival?.then((result) => stall.note(result));
       },
       chooseCore() {
         core = stage.chooseCore?.() ?? [];
@@ -140,7 +142,7 @@ export async function perform(run: Performance): Promise<Performed> {
     markMembers();
     if (!control.signal.aborted) {
       markPhase(recorder, stage.timeline.nowNs(), 'end');
-      probes = await probeRecovery(run, core, traffic, { unread, beforeFaults, survival });
+      probes = await probeRecovery(run, core, traffic, { unread, beforeFaults, survival, stall });
       const value = stage.system.replicaEvidence && (await stage.system.replicaEvidence());
       if (value !== undefined) control.remark({ f: replicasRemark, value });
     }
@@ -229,6 +231,7 @@ function nodeOf({ spec, stage }: Performance, thread: number, avoided?: readonly
 
 interface PhaseHooks {
   readonly backoff: Backoff;
+  readonly stall: CertainStall;
   /** The final phase waits for the result. */
   readonly startHealing: () => Promise<unknown> | undefined;
   readonly chooseCore: () => void;
@@ -243,7 +246,7 @@ function wholeRun(
   run: Performance,
   nemesis: Nemesis,
   load: SteppedLoad | undefined,
-  { startHealing, chooseCore, ...finalHooks }: PhaseHooks,
+  { startHealing, chooseCore, stall, ...finalHooks }: PhaseHooks,
 ): Generator {
   const { workload, recorder, stage } = run;
   const { timeline } = stage;
@@ -257,7 +260,7 @@ function wholeRun(
   };
   const rest = (): Generator => pause(timeline.nowNs() + (workload.restMs ?? 0) * 1e6);
   const choose = stage.chooseCore ? [lazily(() => once(timeline, chooseCore))] : [];
-  const final = lazily(() => finalOperations(run, load?.used, finalHooks));
+  const final = lazily(() => stall.limit(finalOperations(run, load?.used, finalHooks)));
   const planned = load ? timeLimit(run.spec.time * 1000, load) : mainPhase(run, nemesis);
   const { healEarly } = stage;
   const main = healEarly ? unless(() => healEarly.aborted, planned) : planned;

@@ -55,9 +55,12 @@ const checks: Readonly<Record<FinalCheck, Check>> = {
   reconfiguration: probeReconfiguration,
 };
 
-export async function runFinalChecks(recovery: Recovery): Promise<boolean> {
+export async function runFinalChecks(
+  recovery: Recovery,
+  names = finalChecksOf(recovery.run.spec),
+): Promise<boolean> {
   const { run, record } = recovery;
-  for (const name of finalChecksOf(run.spec)) {
+  for (const name of names) {
     run.onPhase?.(`final check: ${name}`);
     record({ kind: 'check', name });
     const result = await checks[name](withRecoveryLimit(recovery)).catch((error: unknown) => {

@@ -23,6 +23,7 @@ import {
 import { toleranceOf } from '../rules/traits.ts';
 import { known } from '../spec/known.ts';
 import { rolesOf } from '../spec/roles.ts';
+import type { CertainStall } from './certain-stall.ts';
 import { runFinalChecks } from './final-checks.ts';
 import { longestOutageMs, withRecoveryLimit } from './limit.ts';
 import { probeMembers } from './members.ts';
@@ -57,6 +58,7 @@ export interface Recovery extends ProgressProber {
   readonly beforeFaults?: LoggedProgress | undefined;
   /** Of the final check `survivors`, which has ended before the final reads. */
   readonly survival?: Promise<Survival> | undefined;
+  readonly stall?: CertainStall;
   /** Dumps the nodes' threads, once, if the probes so far show a stall. */
   readonly dumpIfStalled: () => Promise<void> | undefined;
 }
@@ -152,6 +154,7 @@ const converge: Step = (recovery) =>
   );
 
 function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): readonly Step[] {
+  if (recovery.stall?.hasEnded) return [(one) => runFinalChecks(one, ['survivors'])];
   const { requests, isStrict } = recovery;
   const { spec, traits } = recovery.evidence;
   const repeatsWorkload = appliesTo(failedOperationsRecover, spec);
@@ -193,7 +196,7 @@ export async function probeRecovery(
   {
     unread,
     ...earlier
-  }: Pick<Recovery, 'beforeFaults' | 'survival'> & { unread: readonly UnreadKeys[] },
+  }: Pick<Recovery, 'beforeFaults' | 'survival' | 'stall'> & { unread: readonly UnreadKeys[] },
 ): Promise<readonly ProbeRecord[]> {
   const { spec, stage, control } = run;
   const recovery = { ...startRecovery(run, nodes), ...earlier };
@@ -203,7 +206,8 @@ export async function probeRecovery(
   if (canMakeProgress(nodes, rolesOf(spec, members)) && !isExcused) {
     // If the recovery timeout has expired, the verdict is decided. A second wait could take
     // minutes.
-    if (stage.isWaitingCostly && unservedNodes(evidence).length > 0) await traffic.record();
+    if (stage.isWaitingCostly && !recovery.stall?.hasEnded && unservedNodes(evidence).length > 0)
+      await traffic.record();
     else {
       run.onPhase?.('checking liveness');
       for (const step of stepsOf(recovery, unread)) {

@@ -101,7 +101,7 @@ export async function recordSurvival(recovery: Recovery): Promise<boolean | Miss
     recovery.evidence.probes,
     recovery.run.stage.isBrief ? 'healed' : 'first',
   ).some(({ isRead, outcome }) => !isRead && outcome === 'served');
-  if (!isServed && !takesProbe) return noProbeKey;
+  if (!isServed && !takesProbe && !recovery.stall?.hasEnded) return noProbeKey;
   for (const record of survival.records) recovery.record(record);
   return isServed;
 }

@@ -45,7 +45,10 @@ export function unservedNodes({ history, spec, traits }: Run): string[] {
   return clientNodes.filter((node) => known.has(node) && !served.has(node) && !ended.has(node));
 }
 
-function unservedClients(run: Run): Violation[] {
+function unservedClients(run: Evidence): Violation[] {
+  // Once the survivors have stalled, the clients do not wait for the whole limit.
+  const isOfSurvivors = recordsOf(run.probes, 'check').at(-1)?.name === 'survivors';
+  if (isOfSurvivors && unservedIn(run.probes, 'outage').length > 0) return [];
   const unserved = unservedNodes(run);
   if (unserved.length === 0) return [];
   const fromNs = phaseStartNs(run.history, 'final') ?? 0;
