@@ -43,6 +43,8 @@ const schema = z.strictObject({
   overlap: z.boolean().optional(),
   /** `remove` and `demote` do not repeat a request that failed. Only with an adapter. */
   once: z.boolean().optional(),
+  /** Is skipped unless the members come to report the same voters. Only with an adapter. */
+  ifAgreed: z.boolean().optional(),
   /** `remove` and `demote` are skipped if they would leave fewer members. */
   minMembers: z.int().min(1).optional(),
 });

@@ -292,6 +292,8 @@ export type Change = (members: readonly Node[]) => readonly Node[] | undefined;
 export interface RequestOptions {
   /** For a transfer, removal or demotion: a request that failed is not repeated. */
   readonly once?: boolean | undefined;
+  /** For a membership change: is unavailable unless the members agree on the earlier ones. */
+  readonly ifAgreed?: boolean | undefined;
   /** Does not wait for earlier requests. Only for systems with an adapter. */
   readonly overlap?: boolean | undefined;
 }

@@ -95,6 +95,7 @@ class UserOperator implements Operator {
   readonly #returns = new Map<Node, 'promote' | 'rejoin'>();
   /** The last error of `members` in the latest poll. */
   #membersError: string | undefined;
+  #hasChanged = false;
   #hasUnconfirmedChange = false;
 
   constructor(system: System, nodes: OperatorHooks, cluster: Cluster, timing: OperatorTiming) {
@@ -128,11 +129,15 @@ class UserOperator implements Operator {
   }
 
   changeMembers(change: Change, options?: RequestOptions): Promise<Said> {
-    return this.#queued(options, () => this.#apply(change, (node) => this.#remove(node, options)));
+    return this.#queued(options, () =>
+      this.#apply(change, (node) => this.#remove(node, options), options),
+    );
   }
 
   demote(change: Change, options?: RequestOptions): Promise<Said> {
-    return this.#queued(options, () => this.#apply(change, (node) => this.#demote(node, options)));
+    return this.#queued(options, () =>
+      this.#apply(change, (node) => this.#demote(node, options), options),
+    );
   }
 
   restorable(): readonly Node[] {
@@ -249,7 +254,12 @@ class UserOperator implements Operator {
   }
 
   /** Makes a change one node at a time, additions first. */
-  async #apply(change: Change, leave: (node: Node) => Promise<Said>): Promise<Said> {
+  async #apply(
+    change: Change,
+    leave: (node: Node) => Promise<Said>,
+    options?: RequestOptions,
+  ): Promise<Said> {
+    if (options?.ifAgreed && this.#hasChanged) await this.#awaitAgreement();
     const staying = () => this.#cluster.members.nodes.filter((node) => !this.#pending.has(node));
     const before = staying();
     const wanted = change(before);
@@ -268,6 +278,21 @@ class UserOperator implements Operator {
       if (outcome.kind === 'unconfirmed') return outcome;
     }
     return { kind: 'confirmed' };
+  }
+
+  /**
+   * Another change would repair a member's wrong voters. A fault may also explain them, so only the
+   * comparison after the heal fails a test.
+   */
+  async #awaitAgreement(): Promise<void> {
+    const mismatch = async (): Promise<string | undefined> => {
+      const [first = [], ...others] = Object.values(await this.memberViews());
+      const isAgreed = others.every((one) => sameNodes(one, first));
+      return isAgreed ? undefined : 'the members report different voters after the last change';
+    };
+    const { patienceMs } = this.#timing;
+    const outcome = await this.#requestAndConfirm(async () => undefined, mismatch, patienceMs);
+    if (outcome.kind === 'unconfirmed') throw new Unavailable(outcome.why);
   }
 
   #running(): readonly Node[] {
@@ -344,6 +369,7 @@ class UserOperator implements Operator {
     hasExited?: () => boolean,
   ): Promise<Said> {
     this.#nodes.onChange?.(node);
+    this.#hasChanged = true;
     // Overlapping changes may end meanwhile, or be visible before they are confirmed.
     const wanted = (): readonly Node[] => [
       ...this.#cluster.members.nodes.filter((one) => one !== node),

@@ -119,6 +119,16 @@ describe('election tests', () => {
     assert.ok(removals.every(({ fault }) => fault.overlap && fault.minMembers === 2));
   });
 
+  it('compare the voters before a change, unless it overlaps or a member is to lag', () => {
+    const changes = entriesOf(testsOf({ system: 'etcd' }, 'sim', 300)).filter(
+      ({ fault }) => fault.ifAgreed,
+    );
+    assert.ok(changes.length > 0);
+    assert.ok(
+      changes.every(({ fault, sequence }) => !fault.overlap && sequence !== 'missed-change'),
+    );
+  });
+
   it('vary the contention on the keys of Maelstrom nodes', () => {
     const subject = { system: 'maelstrom', systemOptions: { bin: './node' }, workload: 'lin-kv' };
     const keys = electionTests(subject).map(({ workloadOptions }) => workloadOptions.activeKeys);

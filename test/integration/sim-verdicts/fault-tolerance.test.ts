@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { huntExitCode } from '#src/batch/formats/hunt-result';
 import { hunt } from '#src/batch/hunt/hunt';
 import { drawTest } from '#src/batch/hunt/strategies';
+import { membersAt } from '#src/run/execute/member-marks';
+import { phaseStartNs } from '#src/run/execute/phase-marks';
 import { runInMemory } from '#src/run/run-in-memory';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -110,6 +112,18 @@ describe('fault tolerance', () => {
     assert.equal(await verdictWith('none', 'survivors'), 'passed');
   });
 
+  it('waits for one recovery limit only, and as long for a cluster that is only slow', async () => {
+    const fault = { kind: 'partition', style: 'refuse' };
+    const schedule = ['n1', 'n2'].map((target) => ({ at: 500, for: 5000, fault, target }));
+    const request = { time: 2, schedule, finalChecks: ['survivors'], recoveryTimeoutMs: 10_000 };
+    const system = await systemWith();
+    const { verdict, history } = await runInMemory(specOf(system, 'never-rejoins', request));
+    const [finalNs, endNs] = ['final', 'end'].map((phase) => phaseStartNs(history, phase));
+    assert.equal(verdict.name, 'majority-serves');
+    assert.ok(endNs - finalNs < 5e9, `${endNs - finalNs} ns of virtual time`);
+    assert.equal(await verdictOf(system, 'slow-to-rejoin', request), 'passed');
+  });
+
   it('finds a node that waits for a silent peer, which a refused connection hides', async () => {
     const system = await systemWith();
     assert.equal(await verdictOf(system, 'waits-for-all', failover), 'passed');
@@ -188,6 +202,25 @@ describe('fault tolerance', () => {
     assert.equal(await verdictWith('keeps-proposal', false), 'passed');
     assert.match(await verdictWith('keeps-proposal', true), /^nodes-end-alike: .*{n1, n2} at n1; /);
     assert.equal(await verdictWith('none', true), 'passed');
+  });
+
+  it('compares the voters before a later change repairs them', async () => {
+    const system = await withRemoval();
+    const cut = { at: 400, for: 1000, target: 'n1', fault: { kind: 'partition', style: 'refuse' } };
+    const runWith = (defect, ifAgreed) => {
+      const changes = [{ once: true }, { ifAgreed }].map((more, i) => ({
+        ...removal,
+        at: 500 + 1000 * i,
+        fault: { ...removal.fault, ...more },
+      }));
+      return runInMemory(
+        specOf(system, defect, { time: 2, rate: 10, schedule: [cut, ...changes] }),
+      );
+    };
+    assert.equal((await runWith('keeps-proposal', false)).verdict.kind, 'passed');
+    assert.equal((await runWith('keeps-proposal', true)).verdict.name, 'nodes-end-alike');
+    const { verdict, history } = await runWith('none', true);
+    assert.deepEqual([verdict.kind, membersAt(history, [])], ['passed', ['n1', 'n2']]);
   });
 
   it('is inconclusive if too few members report their voters for a comparison', async () => {

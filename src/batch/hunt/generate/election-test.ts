@@ -16,7 +16,7 @@ import { seesElections } from './election-sequences.ts';
 import { interference } from './interference.ts';
 import { type Chain, chain } from './layouts.ts';
 import { hasLightClients, traitsOf } from './magnitudes.ts';
-import { withAbandonedChange } from './operation-sequences.ts';
+import { awaitingAgreement, withAbandonedChange } from './operation-sequences.ts';
 import { between, crashKinds } from './sequence.ts';
 import { chooseSequence, fits, type SequenceName } from './sequences.ts';
 import {
@@ -144,7 +144,8 @@ function scheduleOf(
   const slow: ScheduleEntry = { at: 0, for: endMs, fault, target: 'all' };
   const abandons = hasOperations && random.below(abandonedOneIn) === 0;
   const slots = abandons ? withAbandonedChange(random, placed.slots, space) : placed.slots;
-  const schedule = inTimeOrder(compose([slow, ...slots, ...overlapping], space, endMs));
+  const all = [slow, ...slots.map(awaitingAgreement), ...overlapping];
+  const schedule = inTimeOrder(compose(all, space, endMs));
   return { schedule, time: endMs / 1000 };
 }
 

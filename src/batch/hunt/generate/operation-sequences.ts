@@ -65,6 +65,12 @@ const anyOutage = (random: Random, space: FaultSpace): FaultSpec =>
 
 const isChange = ({ fault }: Slot): boolean => fault.kind === 'membership';
 
+/** The sequences `missed-*` need a member that lags. */
+export const awaitingAgreement = (slot: Slot): Slot =>
+  isChange(slot) && !slot.fault['overlap'] && !slot.sequence?.startsWith('missed-')
+    ? { ...slot, fault: { ...slot.fault, ifAgreed: true } }
+    : slot;
+
 /**
  * Interrupts one removal or demotion by isolating the leader, and requests neither it nor another
  * change again. Either would replace the voters that a node has kept from a truncated entry.
