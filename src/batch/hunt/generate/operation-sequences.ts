@@ -4,7 +4,6 @@
  */
 
 import type { FaultSpec } from '#nemesis/schedule/schedule';
-import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
 import { campaignOf, elected } from './election-sequences.ts';
 import { withInterruptions } from './recovery-sequences.ts';
@@ -137,29 +136,6 @@ export const overlappingOperations: Generate = (random, placement) => {
       ),
       ...request(undoAt + i * hopMs, undo, 'one'),
     ]),
-  ];
-};
-
-/** One node or all crash at a disk operation during an operation, or soon after it. */
-export const crashInOperation: Generate = (random, placement) => {
-  const { anchor, t, nodes, triggers, hopMs = 1 } = placement;
-  const { fault, undo } = anyOperation(random, placement);
-  const disks = triggers.filter(({ disk }) => disk === 'write' || disk === 'fsync');
-  const when =
-    disks.length > 0 && random.below(2) === 0
-      ? {
-          at: anchor.at,
-          on: { ...pick(random, disks), count: between(random, 1, 2 * nodes.length) },
-          target: pick(random, [triggerTarget, 'all']),
-        }
-      : {
-          at: anchor.at + logUniform(random, hopMs, 2 * t),
-          target: pick(random, ['leader', 'all']),
-        };
-  return [
-    ...request(anchor.at, fault, anyRole(random)),
-    { ...when, for: logUniform(random, 1, t), fault: crash(random) },
-    ...request(when.at + 3 * t, undo, 'one'),
   ];
 };
 

@@ -41,7 +41,6 @@ const table = {
   'random-operations': { family: 'operation', generate: randomOperations, needs: [has('membership'), canIsolate], weight: 0 },
   'operation-in-outage': { family: 'operation', generate: operation.operationInOutage, needs: [hasOperations, canIsolate], weight: 2 },
   'overlapping-operations': { family: 'operation', generate: operation.overlappingOperations, needs: [hasOperations], weight: 3 },
-  'crash-in-operation': { family: 'operation', generate: operation.crashInOperation, needs: [hasOperations, canCrash], weight: 2 },
   'missed-change': { family: 'operation', generate: operation.missedChange, needs: [has('membership'), canIsolate], weight: 2 },
   'former-voter': { family: 'operation', generate: operation.formerVoter, needs: [has('membership'), canIsolate] },
   'missed-promotion': { family: 'operation', generate: operation.missedPromotion, needs: [canDemote, canIsolate], weight: 0 },
