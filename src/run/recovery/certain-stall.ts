@@ -1,6 +1,6 @@
 /**
  * A stall is certain only once a recovery limit has expired. If that of `survivors` has, a cluster
- * that still serves nobody does not get a second one.
+ * that still serves no client does not get a second one.
  */
 
 import type { Generator } from '#packages/core/generator/index';
