@@ -9,6 +9,7 @@ import { nodesOf } from '../spec/build-spec.ts';
 import { nodesOfClients } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { externalExits } from './external-causes.ts';
+import { majorityServes } from './fault-tolerance.ts';
 import { firstResponders, type RequestRecord, recordsOf, unservedIn } from './probes.ts';
 import { type Evidence, programsOnly, type Rule, type Violation, violationBy } from './rule.ts';
 import type { Servers } from './traits.ts';
@@ -48,7 +49,7 @@ export function unservedNodes({ history, spec, traits }: Run): string[] {
 function unservedClients(run: Evidence): Violation[] {
   // Once the survivors have stalled, the clients do not wait for the whole limit.
   const isOfSurvivors = recordsOf(run.probes, 'check').at(-1)?.name === 'survivors';
-  if (isOfSurvivors && unservedIn(run.probes, 'outage').length > 0) return [];
+  if (isOfSurvivors && majorityServes.check(run).length > 0) return [];
   const unserved = unservedNodes(run);
   if (unserved.length === 0) return [];
   const fromNs = phaseStartNs(run.history, 'final') ?? 0;
