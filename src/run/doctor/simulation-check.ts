@@ -136,11 +136,8 @@ export async function checkSimulation(
   const deposing = (): Promise<SimulatedRun> => {
     const files = { folder: join(folder, 'election') };
     mkdirSync(files.folder, { recursive: true });
-    return runInMemory(failoverSpec(kind, { ...base, nodes }, Object(options)), {
-      by: [],
-      files,
-      signal,
-    });
+    const failovers = failoverSpec(kind, { ...base, nodes }, Object(options));
+    return runInMemory(failovers, { by: [], files, signal });
   };
   const { isNative, supported } = await simulatedTrial(spec, signal);
   const workloads = supported?.workloads ?? declared;
