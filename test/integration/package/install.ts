@@ -25,9 +25,21 @@ const root = process.cwd();
 /** For a git URL, npm installs all development dependencies. These are large, and build nothing. */
 function dropUnusedTools(clone: string): void {
   const manifest = JSON.parse(readFileSync(join(clone, 'package.json'), 'utf8'));
-  for (const name of ['@biomejs/biome', 'oxlint', 'oxlint-tsgolint', 'playwright-core', 'express'])
+  for (const name of [
+    '@biomejs/biome',
+    'oxlint',
+    'oxlint-tsgolint',
+    'playwright-core',
+    'express',
+    'mocha',
+  ])
     delete manifest.devDependencies[name];
   writeFileSync(join(clone, 'package.json'), JSON.stringify(manifest));
+  // Its Node is larger than all the rest, and the same one is on the PATH already.
+  writeFileSync(
+    join(clone, 'tools/runtime/package.json'),
+    '{"name": "dissent-runtime", "version": "0.0.0"}',
+  );
 }
 
 /** Creates a repository whose only commit is the working tree, including uncommitted files. */
