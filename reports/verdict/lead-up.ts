@@ -7,7 +7,7 @@ import { isStackFrame } from '#packages/core/panic';
 import { duration, plain, seconds, shorten } from '../kit/text.ts';
 import { shapeOf } from '../run/event-window.ts';
 import type { Crash, EvidenceStep, Harm } from '../run/results.ts';
-import type { RunEvent, RunEvents } from '../run/types.ts';
+import type { EvidenceOperation, RunEvent, RunEvents } from '../run/types.ts';
 import { isPeerMessage } from '../sequence/steps.ts';
 import type { StateChange } from '../state/types.ts';
 import { logText } from './log-text.ts';
@@ -33,6 +33,17 @@ const quoted = ({ text }: RunEvent): string =>
 
 const arrivalMs = ({ duplicateFrom, timeMs, endMs = Infinity }: RunEvent): number =>
   duplicateFrom === undefined ? endMs : timeMs;
+
+/** The last event of each group, for the last `count` groups. */
+const lastOfEach = (
+  events: readonly RunEvent[],
+  groupOf: (event: RunEvent) => unknown,
+  count: number,
+): RunEvent[] =>
+  [...Map.groupBy(events.toReversed(), groupOf).values()]
+    .slice(0, count)
+    .flatMap((same) => same.slice(0, 1))
+    .reverse();
 
 /** When the process began that the node was running at that time. */
 const startOf = ({ node, timeMs }: Place, list: readonly RunEvent[]): number =>
@@ -149,11 +160,7 @@ function lastLines({ message, lines }: Crash, place: Place, list: readonly RunEv
   const before = (end === -1 ? own : own.slice(0, end)).filter(
     ({ text }) => text.trim() !== '' && !isStackFrame(text),
   );
-  const byShape = Map.groupBy(before.toReversed(), ({ text }) => shapeOf(text));
-  return [...byShape.values()]
-    .slice(0, most.lines)
-    .flatMap((same) => same.slice(0, 1))
-    .reverse();
+  return lastOfEach(before, ({ text }) => shapeOf(text), most.lines);
 }
 
 function crashLeadUp(crash: Crash, atMs: number, list: readonly RunEvent[]): EvidenceStep[] {
@@ -201,7 +208,28 @@ function outlierLeadUp(
 /** The input of the step that violated an invariant, unless the proof already cites one. */
 function witnessLeadUp(last: RunEvent, list: readonly RunEvent[]): EvidenceStep[] {
   if (list.some(({ isWitness, to }) => isWitness && to === last.node)) return [];
-  return inputSteps(lastInputs(last, list), 'the violation');
+  const inputs = lastInputs(last, list);
+  // A message to another node is no response, and may have been sent by a timer.
+  const isResponse =
+    last.to === undefined || inputs.some((one) => (one.duplicateFrom ?? one.node) === last.to);
+  return isResponse ? inputSteps(inputs, 'the violation') : [];
+}
+
+/**
+ * The last late duplicate of each type that reached the operation's node meanwhile, or else names
+ * its key.
+ */
+function operationLeadUp(
+  { node, text, startMs, endMs = Infinity }: EvidenceOperation,
+  list: readonly RunEvent[],
+): EvidenceStep[] {
+  const all = list.filter(({ duplicateFrom, timeMs }) => duplicateFrom && timeMs <= endMs);
+  const during = all.filter((one) => one.node === node && one.timeMs >= startMs);
+  const [, key] = text.split(' ');
+  const ofKey = all.filter((one) => one.text.split(/[ ={}]/).some((word) => word === key));
+  return lastOfEach(during.length > 0 ? during : ofKey, ({ label }) => label, most.inputs).map(
+    (one) => inputStep(one),
+  );
 }
 
 export function leadUpSteps(
@@ -234,5 +262,6 @@ export function leadUpSteps(
   }
   const [outlier] = outliers;
   if (outlier) return [...steps, ...outlierLeadUp(outlier, toMs, events).filter(isNew)];
-  return witness && !observed && !rollback ? witnessLeadUp(witness, list) : steps;
+  if (observed) return [...steps, ...operationLeadUp(observed, list).filter(isNew)];
+  return witness && !rollback ? witnessLeadUp(witness, list) : steps;
 }

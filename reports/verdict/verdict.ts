@@ -129,28 +129,30 @@ function adviceOf({ checkers, evidence: found }: Results): string[] {
 }
 
 /** By the name of the liveness property. */
-const stalls: ReadonlyMap<string, string> = new Map([
-  ['healed-cluster-serves', 'did not recover after all faults were healed'],
-  ['data-is-readable', 'could not read some keys after all faults were healed'],
-  ['calm-majority-serves', 'stopped serving requests although a quorum was healthy'],
-  ['requests-are-answered', 'left requests without a response after all faults were healed'],
-  ['nodes-end-alike', 'has replicas that did not converge after all faults were healed'],
-  ['calm-leader-stays', 'kept changing its leader after all faults were healed'],
-  ['majority-serves', 'stopped serving requests during an outage that it should tolerate'],
-  ['returning-node-recovers', 'did not recover when a node returned'],
-  ['leases-expire', 'kept a lock held after its lease had ended'],
-  ['traffic-is-bounded', 'exceeded the limit on traffic between nodes'],
-  ['state-is-bounded', 'has state that grows without bound'],
-  ['transfer-completes', 'did not complete a leadership transfer in a healthy cluster'],
-  ['membership-change-completes', 'did not complete a membership change in a healthy cluster'],
-  ['old-data-is-released', 'keeps overwritten data in memory'],
-  ['follower-catches-up', 'has a follower that did not catch up under load'],
-  ['catch-up-keeps-leader', 'lost its leader whenever a follower caught up'],
-]);
+const stalls = (when: string): ReadonlyMap<string, string> =>
+  new Map([
+    ['healed-cluster-serves', `did not recover ${when}`],
+    ['data-is-readable', `could not read some keys ${when}`],
+    ['calm-majority-serves', 'stopped serving requests although a quorum was healthy'],
+    ['requests-are-answered', `left requests without a response ${when}`],
+    ['nodes-end-alike', `has replicas that did not converge ${when}`],
+    ['calm-leader-stays', `kept changing its leader ${when}`],
+    ['majority-serves', 'stopped serving requests during an outage that it should tolerate'],
+    ['returning-node-recovers', 'did not recover when a node returned'],
+    ['leases-expire', 'kept a lock held after its lease had ended'],
+    ['traffic-is-bounded', 'exceeded the limit on traffic between nodes'],
+    ['state-is-bounded', 'has state that grows without bound'],
+    ['transfer-completes', 'did not complete a leadership transfer in a healthy cluster'],
+    ['membership-change-completes', 'did not complete a membership change in a healthy cluster'],
+    ['old-data-is-released', 'keeps overwritten data in memory'],
+    ['follower-catches-up', 'has a follower that did not catch up under load'],
+    ['catch-up-keeps-leader', 'lost its leader whenever a follower caught up'],
+  ]);
 
-function stallOf({ system, failure }: Results): string {
+function stallOf({ system, failure, faults }: Results): string {
   if (failure?.by !== 'liveness') return `${system} stopped making progress`;
-  return `${system} ${stalls.get(failure.name) ?? `violated the property ${failure.name}`}`;
+  const when = faults.length > 0 ? 'after all faults were healed' : 'after the workload';
+  return `${system} ${stalls(when).get(failure.name) ?? `violated the property ${failure.name}`}`;
 }
 
 function headlineOf(kind: VerdictKind, results: Results): Headline {

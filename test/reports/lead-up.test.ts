@@ -107,6 +107,22 @@ describe('the lead-up to a failure', () => {
     );
   });
 
+  it('has the late duplicates that may have affected a wrong response', () => {
+    const observed = { node: 'n2', text: 'read k1 → 0', outcome: 'ok', startMs: 80, endMs: 90 };
+    const again = (ms, key) =>
+      messageReader()({
+        kind: 'duplicate',
+        timeNs: ms * 1e6,
+        node: 'n1',
+        to: 'n2',
+        text: JSON.stringify({ type: 'Put', key }),
+      });
+    const counts = [again(85, 'k2'), again(5, 'k1'), again(5, 'k10'), again(95, 'k1')].map(
+      (list) => shown({ observed }, list).filter((line) => line.includes('duplicate')).length,
+    );
+    assert.deepEqual(counts, [1, 1, 0, 0]);
+  });
+
   it('has the last progress of a replica that lags', () => {
     const probes = [{ kind: 'applied', node: 'n2', index: 17, goal: 20 }];
     assert.deepEqual(shown({}, [], rollback.slice(0, 1), probes), [

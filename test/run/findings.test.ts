@@ -66,6 +66,14 @@ const kinds = (lines: readonly Line[], ...faults: FaultFigures[]) =>
   findings(recorded(lines), measured(...faults)).map(({ kind, valid }) => [kind, valid]);
 
 describe('findings', () => {
+  it('mention healed faults only if the test had any', () => {
+    const run = recorded(complete.filter(({ node }) => node !== 'n2'));
+    const reasonWith = (schedule) =>
+      findings({ ...run, spec: { ...run.spec, schedule } })[0]?.reason;
+    assert.match(reasonWith(run.spec.schedule), /after all faults were healed/);
+    assert.match(reasonWith([]), /after the workload/);
+  });
+
   it('are empty for a run that went as planned', () => {
     assert.deepEqual(kinds(complete, fault({ kind: 'installed' })), []);
   });
