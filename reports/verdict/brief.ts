@@ -26,11 +26,13 @@ const ranks: Readonly<Record<EvidenceStep['kind'], number>> = {
   'final-reads': 3,
 };
 
-/** After the proof, but before the statistics of a stall. */
-const leadUpRank = 0.1;
-
 /** In their order. One step of each kind says more than several of one kind. */
 function keySteps(steps: readonly EvidenceStep[], count: number): EvidenceStep[] {
+  // Between two steps that contradict each other, a fault or lost data is the likelier cause.
+  const hasProof = steps.some(
+    ({ kind, isLeadUp }) => !isLeadUp && ['protocol', 'operation'].includes(kind),
+  );
+  const leadUpRank = hasProof ? ranks.fault + 0.5 : ranks.liveness / 2;
   const rankOf = (step: EvidenceStep): number => {
     if (step.isLeadUp) return leadUpRank;
     const later = steps.slice(steps.indexOf(step) + 1).filter(({ kind }) => kind === step.kind);

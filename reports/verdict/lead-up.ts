@@ -220,10 +220,12 @@ function witnessLeadUp(last: RunEvent, list: readonly RunEvent[]): EvidenceStep[
  * its key.
  */
 function operationLeadUp(
-  { node, text, startMs, endMs = Infinity }: EvidenceOperation,
+  { node, text, startMs, endMs }: EvidenceOperation,
   list: readonly RunEvent[],
 ): EvidenceStep[] {
-  const all = list.filter(({ duplicateFrom, timeMs }) => duplicateFrom && timeMs <= endMs);
+  const all = list.filter(
+    ({ duplicateFrom, timeMs }) => duplicateFrom && timeMs <= (endMs ?? Infinity),
+  );
   const during = all.filter((one) => one.node === node && one.timeMs >= startMs);
   const [, key] = text.split(' ');
   const ofKey = all.filter((one) => one.text.split(/[ ={}]/).some((word) => word === key));

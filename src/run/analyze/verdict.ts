@@ -201,7 +201,10 @@ export const signed = (identity: FailureIdentity): Pick<Symptom, 'signature' | '
 
 /** The failures as results store them. */
 export const storedSymptoms = (verdict: Verdict): Omit<Symptom, 'identity'>[] =>
-  symptomsIn(verdict).map(({ identity: _, ...stored }) => stored);
+  symptomsIn(verdict).map((symptom) => {
+    const { identity: _, ...stored } = symptom;
+    return stored;
+  });
 
 /** The untested claims that no other reason explains. */
 function untested({ verdict, claims, checkers, findings: found }: Checked) {

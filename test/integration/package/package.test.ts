@@ -141,14 +141,14 @@ describe('the package', () => {
     const { status, stderr } = run(app, node, 'node_modules/dissent/bin/dissent.js', '--version');
     assert.match(stderr, /^dissent needs Node 24 or newer, and this is v2\d[^\n]*\n$/);
     assert.equal(status, 255);
-    // One process, because the entry points share most of the code that it must parse first.
-    const importAll =
-      'for (const name of process.argv.slice(1)) await import(name).catch((error) => console.log(name, String(error)))';
-    const printed = mustRun(app, node, '--input-type=module', '--eval', importAll, ...entryPoints);
-    assert.deepEqual(
-      printed.match(/^\S+(?= Error: dissent needs Node 24 or newer, and this is v2)/gm),
-      entryPoints,
-    );
+    for (const entryPoint of entryPoints) {
+      const program = run(app, node, '--input-type=module', '--eval', `import '${entryPoint}'`);
+      assert.match(
+        program.stderr,
+        /^Error: dissent needs Node 24 or newer, and this is v2/m,
+        entryPoint,
+      );
+    }
   });
 
   const dissent = (expected: number, words: string) => runInstalled(app, expected, words);
