@@ -9,6 +9,11 @@
  * in one shared process and with a process for each start, and counts the identical runs.
  *
  *     node bench/stepped-rate.ts --adapter examples/libraries/hashicorp/dissent.yaml [--repeats 200]
+ *
+ * Arguments after `--` name the same library as a server or a Maelstrom node, which the other
+ * checkout hunts at the same time.
+ *
+ *     node bench/stepped-rate.ts --adapter FILE --against CHECKOUT -- maelstrom --bin ./lab --durable
  */
 
 import { execFileSync } from 'node:child_process';
@@ -24,7 +29,8 @@ import { loadSystemFile } from '#src/run/spec/system-files';
 import { childrenOf, withCpuTime } from './tree-cpu.ts';
 
 const root = join(import.meta.dirname, '..');
-const { values } = parseArgs({
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
   options: {
     against: { type: 'string', default: root },
     adapter: { type: 'string' },
@@ -52,12 +58,12 @@ function huntOf(checkout: string, name: string, edit = (source: string) => sourc
   cpSync(join(checkout, 'examples/libraries/go'), cwd, { recursive: true });
   writeFileSync(join(cwd, 'main.go'), edit(readFileSync(join(cwd, 'main.go'), 'utf8')));
   execFileSync('go', ['build', '-o', 'etcd-raft'], { cwd });
-  return huntArguments(checkout, join(cwd, 'dissent.yaml'), cwd);
+  return huntArguments(checkout, [join(cwd, 'dissent.yaml')], cwd);
 }
 
-function huntArguments(checkout: string, adapter: string, folder: string): string[] {
-  const flags = `--skip-build --json --workers 1 --runs 1000000 --seed ${values.seed} --shrink-budget 0`;
-  const hunt = [join(checkout, 'bin/dissent.js'), 'hunt', adapter];
+function huntArguments(checkout: string, system: readonly string[], folder: string): string[] {
+  const flags = `--world sim --skip-build --json --workers 1 --runs 1000000 --seed ${values.seed} --shrink-budget 0`;
+  const hunt = [join(checkout, 'bin/dissent.js'), 'hunt', ...system];
   return [...hunt, ...flags.split(' '), '--out', folder];
 }
 
@@ -134,10 +140,15 @@ async function identicalRuns(system: string): Promise<string> {
 
 async function measureAdapter(adapter: string): Promise<string[][]> {
   const system = await loadSystemFile(adapter);
-  const rates = await measure(huntArguments(root, adapter, out.path));
+  const [rates, other] = await Promise.all([
+    measure(huntArguments(root, [adapter], out.path)),
+    positionals.length > 0 &&
+      measure(huntArguments(values.against, positionals, join(out.path, 'other'))),
+  ]);
   return [
-    [...measured, 'tests that repeat'],
-    [...rates, await identicalRuns(system)],
+    ['', ...measured, 'tests that repeat'],
+    ['this checkout', ...rates, await identicalRuns(system)],
+    ...(other ? [['the other', ...other]] : []),
   ];
 }
 

@@ -21,8 +21,11 @@ export interface LoopRun extends Run<SimulatedOutcome> {
 
 /** The intervals between two comparisons grow by this factor, up to a limit. */
 const sampling = { factor: 3, longest: 1000 };
-/** A comparison waits this many tests for one in which a node restarts. */
-const restartPatience = 3;
+/**
+ * A comparison waits this many tests for one with a few restarts, each of which costs a process.
+ */
+const restartPatience = 6;
+const fewRestarts = 3;
 /** Under the shim, runs in one process and in many differ anyway, so some tests have many. */
 const isolatedOneIn = 8;
 
@@ -33,11 +36,13 @@ const inMode = (spec: TestSpec, stepLoop: Mode): TestSpec => ({
   sim: { ...(spec.sim ?? defaultSimOptions), stepLoop },
 });
 
-const hasRestart = ({ faults }: SimulatedOutcome): boolean =>
-  faults.some(
-    ({ entry, outcome }) =>
-      outcome.kind === 'installed' && ['kill', 'power-loss'].includes(entry.fault.kind),
-  );
+const restartsIn = ({ faults }: SimulatedOutcome): number =>
+  faults
+    .filter(
+      ({ entry, outcome }) =>
+        outcome.kind === 'installed' && ['kill', 'power-loss'].includes(entry.fault.kind),
+    )
+    .reduce((sum, { resolved }) => sum + resolved.length, 0);
 
 const hasCrash = ({ outcome }: LoopRun): boolean => outcome.ends.length > 0;
 
@@ -115,9 +120,10 @@ class LoopModes {
     for (const { signature } of symptomsIn(outcome.verdict)) this.#compared.add(signature);
     if (this.#compared.size > size) return true;
     const isOverdue = this.#tests === 1 || this.#tests >= this.#dueAt + restartPatience;
-    if (!this.#isDue || !(isOverdue || hasRestart(outcome))) return false;
+    const restarts = restartsIn(outcome);
+    if (!this.#isDue || !(isOverdue || (restarts > 0 && restarts <= fewRestarts))) return false;
     // The first test shows whether the program repeats at all.
-    if (this.#tests > 1 || hasRestart(outcome)) this.#postpone();
+    if (this.#tests > 1 || restarts > 0) this.#postpone();
     return true;
   }
 }

@@ -5,6 +5,7 @@
 
 import type { Valid } from '#checkers/index';
 import { remarksIn } from '#packages/core/history/long';
+import { contractViolationMark } from '#packages/core/log-marks';
 import { coverageOf } from '#packages/core/metrics/coverage';
 import type { Measured } from '#packages/core/metrics/measure';
 import { type Stall, stallIn } from '../../system-kind/stall.ts';
@@ -147,7 +148,11 @@ const nodeExits = ({ history }: FinishedRun): Finding[] =>
     .filter((op) => op.f === 'node-exit')
     .map((op) => {
       const { node = '?', error = 'no reason known' } = op;
-      const how = isCrash(op) ? 'ended by itself' : 'was terminated by something outside the test';
+      const how = isCrash(op)
+        ? 'ended by itself'
+        : error.includes(contractViolationMark)
+          ? 'could not be tested'
+          : 'was terminated by something outside the test';
       const valid = isCrash(op) ? false : 'unknown';
       return { kind: 'node-exit', valid, reason: `node ${node} ${how}: ${error}` };
     });

@@ -100,7 +100,11 @@ describe('the tests of stepped nodes', () => {
 });
 
 describe('the mode of the step loop', () => {
-  const restart = { entry: { fault: { kind: 'kill' } }, outcome: { kind: 'installed' } };
+  const restart = {
+    entry: { fault: { kind: 'kill' } },
+    outcome: { kind: 'installed' },
+    resolved: ['n1'],
+  };
 
   /** `program` gets the mode and the seed, and returns what is special about the outcome. */
   async function hunt(program, tests = 30) {
@@ -124,6 +128,15 @@ describe('the mode of the step loop', () => {
     assert.deepEqual(modes, Array(30).fill({}));
     assert.equal(runs.length, 34);
     assert.equal(notes, '');
+  });
+
+  it('is checked in tests with few restarts, or else a little later', async () => {
+    const isolatedAt = async (cheapSeed) => {
+      const many = { faults: Array(9).fill(restart) };
+      const { runs } = await hunt((_, seed) => seed !== cheapSeed && many, 10);
+      return runs.findLastIndex(({ isolated }) => isolated) - 2;
+    };
+    assert.deepEqual([await isolatedAt(4), await isolatedAt(undefined)], [4, 8]);
   });
 
   it('is a process for each start once globals have shown, also in a later test', async () => {

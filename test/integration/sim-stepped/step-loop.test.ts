@@ -125,6 +125,30 @@ describe('the step loop', () => {
     assert.match(await dissent(withRate(1), 1), /election-quorum[\s\S]*arrive again much later/);
   });
 
+  it('counts the first election of a node that reports no candidacy', async () => {
+    const { dissent, schedule, edit } = project('typescript');
+    edit('raft.ts', 'this.io.role(', "if (this.role !== 'candidate') $&");
+    schedule({ at: 0, on: { event: 'becomeLeader' }, for: 10, target: 'trigger', fault: 'kill' });
+    const { claims } = jsonIn(await dissent(`${test} --json ${inLoop}`));
+    assert.equal(claims.find(({ name }) => name === 'kill').observation.kind, 'observed');
+  });
+
+  it('gives a fast clock its ticks in time, and shortens the step while a write is awaited', async () => {
+    const { dissent, schedule, edit } = store();
+    const checks = `
+      if (inputs.filter((one) => one.type === 'tick' && one.now > firstMs).length > 2) throw Error('late tick');
+      if (type === 'request') firstMs ??= now;
+      if (type === 'synced' && syncedMs.push(now) === 1) return { node, type: 'write', record: {}, async: true };
+      if (syncedMs[1] - syncedMs[0] > 10) throw Error('late sync');`;
+    edit('node.mjs', 'body }) => {', `body, now }) => {${checks}`);
+    edit('node.mjs', 'let data,', 'let firstMs, syncedMs = [], data,');
+    edit('node.mjs', 'replace }, response]', 'async: writes === 1 }, response]');
+    const fault = { kind: 'clock', mode: 'drift', rate: 5 };
+    schedule({ at: 2000, for: 1000, target: 'all', fault });
+    const options = { stepLoop: {}, stepMs: 20, disk: { fsyncMs: { min: 1, mean: 1 } } };
+    assert.match(await dissent(`${test} --nodes 1 --sim-options ${JSON.stringify(options)}`), /✓/);
+  });
+
   it('keeps a minority down at the end of a brief test', async () => {
     const { dissent, schedule, edit } = project('typescript');
     schedule();

@@ -46,12 +46,8 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
       ? Math.min(value, spec.nodes - 1)
       : expendable(nodesOf(spec), roles).length;
   if (value === 'none' || spare === 0) return false;
-  if (check === 'survivors') {
-    const hasProbeKey = spec.sentinel === true && !usesOneKey(spec);
-    return (
-      hasProbeKey && !mayLoseVoters(spec) && endsInFaults(spec) && applies('failover', spec, kinds)
-    );
-  }
+  if (check === 'survivors')
+    return spec.sentinel === true && endsInFaults(spec) && allowsSurvivors(spec, kinds);
   if (check === 'replication') return applies('pauses', spec, kinds);
   if (check !== 'idle') return kinds.includes(outageFaultOf(spec, check) ?? '');
   const isFast =
@@ -59,6 +55,10 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
     (spec.sim?.network.latencyMs.mean ?? Infinity) <= idleLatencyMsMax;
   return spec.world === 'sim' && isFast && !isLeaderless(spec);
 }
+
+/** Its write needs a key of its own, which a node with a single register lacks. */
+export const allowsSurvivors = (spec: TestSpec, kinds: readonly string[]): boolean =>
+  !usesOneKey(spec) && !mayLoseVoters(spec) && applies('failover', spec, kinds);
 
 export const applicableChecks = (spec: TestSpec, kinds: readonly string[]): FinalCheck[] =>
   finalChecks.filter((check) => applies(check, spec, kinds));

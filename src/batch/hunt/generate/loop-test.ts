@@ -5,8 +5,6 @@
 
 import { independentStream, pick, type Random, shuffle } from '#packages/core/random/random';
 import type { HuntSpace } from '../../../adapter/system.ts';
-import { usesOneKey } from '../../../run/recovery/sentinel.ts';
-import { mayLoseVoters } from '../../../run/recovery/survivors.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { defaultSimOptions, type SimOptions } from '../../../sim/test-options.ts';
 import type { StepLoop } from '../../../system-kind/step-loop.ts';
@@ -14,7 +12,7 @@ import type { FinalCheck } from '../../../system-kind/tolerance.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes } from './build.ts';
 import { variedOptions } from './declared.ts';
-import { applicableChecks } from './final-checks.ts';
+import { allowsSurvivors, applicableChecks } from './final-checks.ts';
 import type { Theme } from './loop-draft.ts';
 import { loopFaults } from './loop-faults.ts';
 import { agendaOf, planOf } from './plan.ts';
@@ -126,19 +124,6 @@ function workloadOf(subject: HuntSubject, random: Random) {
   return { ...drawn, workloadOptions: { ...(keys || others), ...declared } };
 }
 
-/** Its write needs a key of its own, which a node with a single register lacks. */
-function allowsSurvivors(subject: HuntSubject, spec: TestSpec, kinds: readonly string[]): boolean {
-  const fixed = {
-    ...defaultsOf(subject)?.workloadOptions?.[spec.workload],
-    ...subject.workloadOptions,
-  };
-  return (
-    !usesOneKey({ ...spec, workloadOptions: fixed }) &&
-    !mayLoseVoters(spec) &&
-    applicableChecks(spec, kinds).includes('failover')
-  );
-}
-
 function finalChecksOf(
   subject: HuntSubject,
   spec: TestSpec,
@@ -146,7 +131,13 @@ function finalChecksOf(
 ): FinalCheck[] | undefined {
   const { kinds } = agendaOf(subject, 'sim');
   if (random.below(finalCheckOneIn) > 0) {
-    const isDue = random.below(survivorsOneIn) === 0 && allowsSurvivors(subject, spec, kinds);
+    // A drawn number of keys says nothing about the node.
+    const workloadOptions = {
+      ...defaultsOf(subject)?.workloadOptions?.[spec.workload],
+      ...subject.workloadOptions,
+    };
+    const isDue =
+      random.below(survivorsOneIn) === 0 && allowsSurvivors({ ...spec, workloadOptions }, kinds);
     return isDue ? ['survivors'] : undefined;
   }
   const weighted = applicableChecks(spec, kinds).flatMap((check) =>
