@@ -198,6 +198,8 @@ export function campaignConsole(data: CampaignReportData): string[] {
     ...(data.failures.length > 10
       ? [`  and ${data.failures.length - 10 + data.failuresLeft} more in the report`]
       : []),
-    ...data.contest.map((row) => `  ${contestSentence(row, data.systems)}`),
+    ...data.contest
+      .filter(({ kind, verdict }) => kind === null || verdict === 'more-than-noise')
+      .map((row) => `  ${contestSentence(row, data.systems)}`),
   ];
 }

@@ -113,6 +113,13 @@ describe('campaign: downtime comparison', () => {
     assert.equal(kill?.verdict, 'more-than-noise');
   });
 
+  it('prints a kind of fault only if its difference is significant', () => {
+    const printed = (length) =>
+      campaignConsole(summaryOf(losses(Array(length).fill([300, 700])), '')).join('\n');
+    assert.match(printed(7), /under kill: .*raft had significantly less/);
+    assert.doesNotMatch(printed(4), /under kill/);
+  });
+
   it('finds no significance from one outlier or too few pairs', () => {
     const one = contestOf(
       losses([[300, 9000], ...Array.from({ length: 8 }, () => [400, 300] as const)]),
