@@ -16,7 +16,7 @@ interface Stall extends Pick<LivenessEvidence, 'fromMs' | 'toMs'> {
   readonly outages: readonly Outage[];
 }
 
-const repeats = { fewest: 3, shown: 2 };
+const fewestRepeats = 3;
 const silentShown = 3;
 
 const quoted = ({ text }: RunEvent): string => `“${shorten(text, 120)}”`;
@@ -42,7 +42,7 @@ function expectsResponse({ node, to, label }: RunEvent, { messages }: Stall): bo
   const answered = pair.filter(
     (one, at) => one.node === node && one.label === label && pair[at + 1]?.node === to,
   );
-  return answered.length >= repeats.fewest;
+  return answered.length >= fewestRepeats;
 }
 
 function silenceOf(node: string, stall: Stall): EvidenceStep[] {
@@ -61,7 +61,7 @@ function silenceOf(node: string, stall: Stall): EvidenceStep[] {
       const first = own[0] as RunEvent;
       if (first.timeMs > middleMs) return false;
       // One message may itself be a response.
-      return own.length >= repeats.fewest && (isMute || expectsResponse(first, stall));
+      return own.length >= fewestRepeats && (isMute || expectsResponse(first, stall));
     })
     .flat()
     .sort((a, b) => a.timeMs - b.timeMs);
@@ -73,7 +73,7 @@ function silenceOf(node: string, stall: Stall): EvidenceStep[] {
   }
   const timeMs = Math.max(upMs, received.at(-1)?.endMs ?? 0);
   const others = messages.filter((one) => one.timeMs > middleMs && one.node !== node);
-  if (timeMs > middleMs || others.length < repeats.fewest) return [];
+  if (timeMs > middleMs || others.length < fewestRepeats) return [];
   const text = `${node} was running, but no message reached it for ${duration(toMs - timeMs)}, while ${sendersOf(others)} kept sending.`;
   return [stepAt({ timeMs, node }, text)];
 }
@@ -107,7 +107,7 @@ function refusalText(same: readonly RunEvent[], { messages, fromMs }: Stall): st
 }
 
 /** Refusals come first, then the transfers and elections that never end. */
-function repeatedIn(stall: Stall): EvidenceStep[] {
+function repeatedIn(stall: Stall): { steps: EvidenceStep[]; isDeadlock?: boolean } {
   const { messages, fromMs, middleMs, outages } = stall;
   const during = messages.filter(
     ({ timeMs, endMs, to = '' }) =>
@@ -115,13 +115,17 @@ function repeatedIn(stall: Stall): EvidenceStep[] {
   );
   const series = (own: readonly RunEvent[], keyOf: (text: string) => string): RunEvent[][] =>
     [...Map.groupBy(own, ({ node, to, text }) => `${node} ${to} ${keyOf(text)}`).values()]
-      .filter((same) => same.length >= repeats.fewest)
+      .filter((same) => same.length >= fewestRepeats)
       .filter((same) => (same[0]?.timeMs ?? 0) <= middleMs && middleMs < (same.at(-1)?.timeMs ?? 0))
-      .sort((a, b) => b.length - a.length)
-      .slice(0, repeats.shown);
-  const refusals = series(during.filter(refusalTest(messages, fromMs)), shapeOf);
-  if (refusals.length > 0)
-    return refusals.map((same) => stepAt(same.at(-1) as RunEvent, refusalText(same, stall)));
+      .sort((a, b) => b.length - a.length);
+  const [first, ...others] = series(during.filter(refusalTest(messages, fromMs)), shapeOf);
+  if (first !== undefined) {
+    // Of two nodes that refuse each other, either may be wrong.
+    const mutual = others.find(([one]) => one?.to === first[0]?.node && one?.node === first[0]?.to);
+    const shown = [first, ...(mutual ? [mutual] : others.slice(0, 1))];
+    const steps = shown.map((same) => stepAt(same.at(-1) as RunEvent, refusalText(same, stall)));
+    return { steps, isDeadlock: mutual !== undefined };
+  }
   // Retries to a silent node tell no more than its silence.
   const active = new Set(during.flatMap(({ node, timeMs }) => (timeMs > middleMs ? node : [])));
   const requests = during.filter(
@@ -134,11 +138,12 @@ function repeatedIn(stall: Stall): EvidenceStep[] {
       shapeOf,
     ),
   ];
-  return retries.slice(0, 1).map((same) => {
+  const steps = retries.slice(0, 1).map((same) => {
     const last = same.at(-1) as RunEvent;
     const text = `${last.node} repeated a request to ${last.to} ${plural(same.length, 'time')}, last as ${quoted(last)}`;
     return stepAt(last, text);
   });
+  return { steps };
 }
 
 export function stallMessageSteps(
@@ -150,11 +155,13 @@ export function stallMessageSteps(
   const stall = { fromMs, toMs, middleMs: (fromMs + toMs) / 2, messages, outages };
   // The evidence of a final check lists no members.
   const names = new Set((nodes.length > 0 ? nodes : messages).map(({ node }) => node));
+  const { steps, isDeadlock } = repeatedIn(stall);
   const silent = [...(hasEveryMessage ? names : [])].flatMap((node) => {
     const outage = outages.find(
       (one) => one.node === node && one.fromMs < toMs && one.toMs >= toMs,
     );
-    return outage ? absenceOf(outage, stall) : silenceOf(node, stall);
+    if (outage === undefined) return silenceOf(node, stall);
+    return isDeadlock ? [] : absenceOf(outage, stall);
   });
-  return [...silent.slice(0, silentShown), ...repeatedIn(stall)];
+  return [...silent.slice(0, silentShown), ...steps];
 }

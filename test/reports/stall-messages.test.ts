@@ -60,6 +60,16 @@ describe('the messages of a stall', () => {
       );
   });
 
+  it('name both sides of a deadlock, and then no node that is down', () => {
+    const text = told([
+      ...['a', 'b'].flatMap((to) => sends('c', to, 'Nack')),
+      ...sends('a', 'c', 'Nack', 1300),
+      ...healthy('d', 800),
+      { kind: 'process', node: 'd', text: 'paused', timeMs: 790 },
+    ]);
+    assert.match(text, /^c rejected a .*\na rejected c .*$/);
+  });
+
   it('take no unused flag of a shared struct for a refusal', () => {
     const exchange = (request, response) =>
       told([...sends('a', 'c', request, 1000), ...sends('c', 'a', response, 1002)]);
