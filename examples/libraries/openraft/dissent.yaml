@@ -2,21 +2,22 @@ name: openraft
 build: cargo build
 stepped:
   command: target/debug/openraft-node
-  operations: [read, write, cas, delete, add, append, membership, learners]
+  operations: [read, write, cas, delete, add, append, transfer, membership, learners]
   tickMs: 100
 electionTimeoutMs: 1800 # A follower waits for the longest timeout, and then for its own.
-options: { batch: 300, snapshotEvery: 1000 }
+options: { batch: 300, snapshotEvery: 1000, preVote: false }
 hunt:
   faults: [power-loss, clock]
-  options: { batch: [4, 300], snapshotEvery: [4, 16, 1000] }
+  options: { batch: [4, 300], snapshotEvery: [4, 16, 1000], preVote: [false, false, true] }
 events:
+  stateless: [PreVote, Transfer]
   messages:
     requestVote:
       type: Vote
       term: request.vote.leader_id.term
       lastIndex: request.last_log_id.index
       lastTerm: request.last_log_id.leader_id
-    vote: { when: { response.Ok.vote_granted: true } }
+    vote: { when: { response.vote_granted: true } }
     appendEntries:
       type: Append
       term: request.vote.leader_id.term
@@ -26,8 +27,8 @@ events:
       entries: request.entries
       entryTerm: log_id.leader_id
       entryValue: payload
-    appended: { when: { response.Ok: Success } }
-    rejected: { when: { response.Ok: Conflict } }
+    appended: { when: { response.result: Success } }
+    rejected: { when: { response.result: Conflict } }
     installSnapshot:
       type: InstallSnapshot
       term: request.vote.leader_id.term

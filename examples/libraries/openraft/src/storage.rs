@@ -1,37 +1,37 @@
 //! openraft's log and state machine, in memory and as records on Dissent's disk.
 
-use crate::dissent::{decode, encode, name, parse, Request, Store, Value};
+use crate::dissent::{decode, encode, name, Request, Store, Value};
 use crate::dissent_tokio::{io, write, Durable};
 use crate::Types;
-use openraft::{storage::*, EmptyNode, EntryPayload};
+use futures_util::{FutureExt, Stream, TryStreamExt};
+use openraft::{storage::*, type_config::alias, EntryPayload, LogIdOptionExt};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::{collections::BTreeMap, io::Cursor, ops::RangeBounds};
+use std::{collections::BTreeMap, ops::RangeBounds};
 
-type Entry = openraft::Entry<Types>;
-type LogId = openraft::LogId<u64>;
-type Vote = openraft::Vote<u64>;
-type Meta = SnapshotMeta<u64, EmptyNode>;
-type Membership = openraft::StoredMembership<u64, EmptyNode>;
-type Stored<T = ()> = Result<T, openraft::StorageError<u64>>;
+pub type LogId = alias::LogIdOf<Types>;
+pub type Vote = alias::VoteOf<Types>;
+pub type Meta = alias::SnapshotMetaOf<Types>;
+pub type Snapshot = alias::SnapshotOf<Types, Store>;
+type Entry = alias::EntryOf<Types>;
+type Membership = alias::StoredMembershipOf<Types>;
+type Stored<T = ()> = std::io::Result<T>;
 
 #[derive(Serialize, Deserialize)]
 enum Record {
     Vote(Vote),
-    Commit(Option<LogId>),
     Append(Vec<Entry>),
     TruncateFrom(u64),
     PurgeTo(LogId),
-    Snapshot(Meta, String),
+    Snapshot(Meta, Store),
 }
 
 #[derive(Default)]
 struct State {
     vote: Option<Vote>,
-    committed: Option<LogId>,
     purged: Option<LogId>,
     log: BTreeMap<u64, Entry>,
-    snapshot: Option<(Meta, String)>,
+    snapshot: Option<Snapshot>,
     applied: Option<LogId>,
     membership: Membership,
     store: Store,
@@ -41,17 +41,16 @@ impl State {
     fn load(&mut self, record: Record) {
         match record {
             Record::Vote(vote) => self.vote = Some(vote),
-            Record::Commit(id) => self.committed = id,
             Record::Append(entries) => self.log.extend(entries.into_iter().map(|one| (one.log_id.index, one))),
             Record::TruncateFrom(index) => drop(self.log.split_off(&index)),
             Record::PurgeTo(id) => (self.purged, self.log) = (Some(id), self.log.split_off(&(id.index + 1))),
-            Record::Snapshot(meta, data) => self.snapshot = Some((meta, data)),
+            Record::Snapshot(meta, snapshot) => self.snapshot = Some(Snapshot { meta, snapshot }),
         }
     }
 
     fn restore_snapshot(&mut self) {
-        let Some((meta, data)) = self.snapshot.clone() else { return };
-        (self.applied, self.store) = (meta.last_log_id, parse(data));
+        let Some(Snapshot { meta, snapshot }) = self.snapshot.clone() else { return };
+        (self.applied, self.store) = (meta.last_log_id, snapshot);
         self.set_membership(meta.last_membership);
     }
 
@@ -98,15 +97,13 @@ impl Storage {
         self.lock().load(record);
         durable
     }
-
-    /// openraft 0.9 handles nothing else while it awaits a write, and each wait would last a step.
-    fn write_sync(&self, record: Record) -> Stored {
-        io(|io| io.write(&record));
-        Ok(self.lock().load(record))
-    }
 }
 
 impl RaftLogReader<Types> for Storage {
+    async fn read_vote(&mut self) -> Stored<Option<Vote>> {
+        Ok(self.lock().vote)
+    }
+
     async fn try_get_log_entries<R: RangeBounds<u64>>(&mut self, range: R) -> Stored<Vec<Entry>> {
         Ok(self.lock().log.range(range).map(|(_, entry)| entry.clone()).collect())
     }
@@ -124,30 +121,19 @@ impl RaftLogStorage<Types> for Storage {
         Ok(LogState { last_purged_log_id: *purged, last_log_id: log.values().last().map(|one| one.log_id).or(*purged) })
     }
 
-    async fn read_vote(&mut self) -> Stored<Option<Vote>> {
-        Ok(self.lock().vote)
-    }
-
     async fn save_vote(&mut self, vote: &Vote) -> Stored {
         Ok(self.write(Record::Vote(*vote)).await)
     }
 
-    async fn read_committed(&mut self) -> Stored<Option<LogId>> {
-        Ok(self.lock().committed)
+    /// Raft continues while the entries are readable, but not yet durable.
+    async fn append<I: IntoIterator<Item = Entry>>(&mut self, entries: I, flushed: IOFlushed<Types>) -> Stored {
+        let durable = self.write(Record::Append(entries.into_iter().collect()));
+        tokio::spawn(durable.map(|()| flushed.io_completed(Ok(()))));
+        Ok(())
     }
 
-    /// Without it, a leader that restarts serves stale reads.
-    async fn save_committed(&mut self, id: Option<LogId>) -> Stored {
-        self.write_sync(Record::Commit(id))
-    }
-
-    async fn append<I: IntoIterator<Item = Entry>>(&mut self, entries: I, flushed: LogFlushed<Types>) -> Stored {
-        self.write_sync(Record::Append(entries.into_iter().collect()))?;
-        Ok(flushed.log_io_completed(Ok(())))
-    }
-
-    async fn truncate(&mut self, id: LogId) -> Stored {
-        self.write_sync(Record::TruncateFrom(id.index))
+    async fn truncate_after(&mut self, id: Option<LogId>) -> Stored {
+        Ok(self.write(Record::TruncateFrom(id.next_index())).await)
     }
 
     async fn purge(&mut self, id: LogId) -> Stored {
@@ -155,11 +141,8 @@ impl RaftLogStorage<Types> for Storage {
     }
 }
 
-fn snapshot_of((meta, data): (Meta, String)) -> Snapshot<Types> {
-    Snapshot { meta, snapshot: Box::new(Cursor::new(data.into_bytes())) }
-}
-
 impl RaftStateMachine<Types> for Storage {
+    type SnapshotData = Store;
     type SnapshotBuilder = Storage;
 
     async fn applied_state(&mut self) -> Stored<(Option<LogId>, Membership)> {
@@ -167,24 +150,26 @@ impl RaftStateMachine<Types> for Storage {
         Ok((state.applied, state.membership.clone()))
     }
 
-    async fn apply<I: IntoIterator<Item = Entry>>(&mut self, entries: I) -> Stored<Vec<()>> {
-        Ok(entries.into_iter().map(|entry| self.lock().apply(entry)).collect())
+    async fn apply<S: Stream<Item = Stored<EntryResponder<Types>>> + Unpin>(&mut self, mut entries: S) -> Stored {
+        while let Some((entry, responder)) = entries.try_next().await? {
+            self.lock().apply(entry);
+            if let Some(responder) = responder {
+                responder.send(());
+            }
+        }
+        Ok(())
     }
 
-    async fn get_current_snapshot(&mut self) -> Stored<Option<Snapshot<Types>>> {
-        Ok(self.lock().snapshot.clone().map(snapshot_of))
+    async fn get_current_snapshot(&mut self) -> Stored<Option<Snapshot>> {
+        Ok(self.lock().snapshot.clone())
     }
 
     async fn get_snapshot_builder(&mut self) -> Storage {
         self.clone()
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Stored<Box<Cursor<Vec<u8>>>> {
-        Ok(Box::default())
-    }
-
-    async fn install_snapshot(&mut self, meta: &Meta, data: Box<Cursor<Vec<u8>>>) -> Stored {
-        let durable = self.write(Record::Snapshot(meta.clone(), String::from_utf8(data.into_inner()).unwrap()));
+    async fn install_snapshot(&mut self, meta: &Meta, store: Store) -> Stored {
+        let durable = self.write(Record::Snapshot(meta.clone(), store));
         self.lock().restore_snapshot();
         io(|io| io.installed_snapshot(meta.last_log_id.map_or(0, |id| id.index)));
         Ok(durable.await)
@@ -192,11 +177,12 @@ impl RaftStateMachine<Types> for Storage {
 }
 
 impl RaftSnapshotBuilder<Types> for Storage {
-    async fn build_snapshot(&mut self) -> Stored<Snapshot<Types>> {
+    type SnapshotData = Store;
+
+    async fn build_snapshot(&mut self) -> Stored<Snapshot> {
         let (last_log_id, last_membership) = self.applied_state().await?;
-        let meta = Meta { last_log_id, last_membership, snapshot_id: io(|io| io.random()).to_string() };
-        let data = encode(&self.lock().store);
-        self.write(Record::Snapshot(meta.clone(), data.clone())).await;
-        Ok(snapshot_of((meta, data)))
+        let (meta, snapshot) = (Meta { last_log_id, last_membership }, self.lock().store.clone());
+        self.write(Record::Snapshot(meta.clone(), snapshot.clone())).await;
+        Ok(Snapshot { meta, snapshot })
     }
 }
