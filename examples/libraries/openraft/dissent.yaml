@@ -3,8 +3,7 @@ build: cargo build
 stepped:
   command: target/debug/openraft-node
   operations: [read, write, cas, delete, add, append, transfer, membership, learners]
-  tickMs: 100
-electionTimeoutMs: 1800 # A follower waits for the longest timeout, and then for its own.
+electionTimeoutMs: 1000 # The leader's lease. A follower's own timeout begins when that ends.
 options: { batch: 300, snapshotEvery: 1000, preVote: false }
 hunt:
   faults: [power-loss, clock]

@@ -16,7 +16,7 @@ use dissent_tokio::{io, Input, Inputs};
 use network::Peer;
 use openraft::{async_runtime::WatchReceiver, impls::leader_id_std::LeaderId};
 use openraft::{ChangeMembers, Config, EmptyNode, ReadPolicy, ServerState, SnapshotPolicy};
-use std::{collections::BTreeSet, fmt, time::Duration};
+use std::{collections::BTreeSet, fmt};
 use storage::Storage;
 
 // With the default `LeaderId`, a term may have several leaders.
@@ -37,9 +37,9 @@ fn main() {
 async fn run(Start { nodes, records, options, .. }: Start, mut inputs: Inputs) {
     let id = io(|io| number(&io.name));
     let config = Config {
-        heartbeat_interval: 400, // Also the timeout of AppendEntries.
-        election_timeout_min: 500,
-        election_timeout_max: 900,
+        heartbeat_interval: 500, // Also the timeout of AppendEntries.
+        election_timeout_min: 700,
+        election_timeout_max: 1000,
         install_snapshot_timeout: 1000,
         max_payload_entries: decode(&options["batch"]),
         snapshot_policy: SnapshotPolicy::LogsSinceLast(decode(&options["snapshotEvery"])),
@@ -52,18 +52,13 @@ async fn run(Start { nodes, records, options, .. }: Start, mut inputs: Inputs) {
     let raft =
         Raft::new(id, config.validate().unwrap().into(), Peer(0), storage.clone(), storage.clone()).await.unwrap();
     tokio::spawn(report_roles(raft.clone()));
+    // Before any input: a node that has voted cannot be initialized, and would never campaign.
     if !nodes.is_empty() && records.is_empty() {
-        tokio::spawn(initialize(raft.clone(), id, nodes));
+        raft.initialize(nodes.iter().map(number).collect::<BTreeSet<_>>()).await.unwrap();
     }
     while let Some(input) = inputs.recv().await {
         tokio::spawn(handle(raft.clone(), storage.clone(), input));
     }
-}
-
-/// In turn, because it starts an election. It fails if the node has heard from another by then.
-async fn initialize(raft: Raft, id: u64, nodes: Vec<String>) {
-    tokio::time::sleep(Duration::from_secs(id - 1)).await;
-    drop(raft.initialize(nodes.iter().map(number).collect::<BTreeSet<_>>()).await);
 }
 
 async fn report_roles(raft: Raft) {

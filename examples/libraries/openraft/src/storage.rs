@@ -20,6 +20,7 @@ type Stored<T = ()> = std::io::Result<T>;
 #[derive(Serialize, Deserialize)]
 enum Record {
     Vote(Vote),
+    Commit(Option<LogId>),
     Append(Vec<Entry>),
     TruncateFrom(u64),
     PurgeTo(LogId),
@@ -29,6 +30,7 @@ enum Record {
 #[derive(Default)]
 struct State {
     vote: Option<Vote>,
+    committed: Option<LogId>,
     purged: Option<LogId>,
     log: BTreeMap<u64, Entry>,
     snapshot: Option<Snapshot>,
@@ -41,6 +43,7 @@ impl State {
     fn load(&mut self, record: Record) {
         match record {
             Record::Vote(vote) => self.vote = Some(vote),
+            Record::Commit(id) => self.committed = id,
             Record::Append(entries) => self.log.extend(entries.into_iter().map(|one| (one.log_id.index, one))),
             Record::TruncateFrom(index) => drop(self.log.split_off(&index)),
             Record::PurgeTo(id) => (self.purged, self.log) = (Some(id), self.log.split_off(&(id.index + 1))),
@@ -123,6 +126,15 @@ impl RaftLogStorage<Types> for Storage {
 
     async fn save_vote(&mut self, vote: &Vote) -> Stored {
         Ok(self.write(Record::Vote(*vote)).await)
+    }
+
+    async fn read_committed(&mut self) -> Stored<Option<LogId>> {
+        Ok(self.lock().committed)
+    }
+
+    /// It need not be durable: a leader that restarts must commit in a new term before it reads.
+    async fn save_committed(&mut self, id: Option<LogId>) -> Stored {
+        Ok(drop(self.write(Record::Commit(id))))
     }
 
     /// Raft continues while the entries are readable, but not yet durable.
