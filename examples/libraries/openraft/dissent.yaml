@@ -4,7 +4,7 @@ stepped:
   command: target/debug/openraft-node
   operations: [read, write, cas, delete, add, append, transfer, membership, learners]
 electionTimeoutMs: 1000 # The leader's lease. A follower's own timeout begins when that ends.
-options: { batch: 300, snapshotEvery: 1000, preVote: false }
+options: { batch: 300, snapshotEvery: 1000, preVote: false, heartbeatMs: 500, minTimeoutMs: 600 }
 hunt:
   faults: [power-loss, clock]
   options: { batch: [4, 300], snapshotEvery: [4, 16, 1000], preVote: [false, false, true] }

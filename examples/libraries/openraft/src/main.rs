@@ -14,9 +14,10 @@ mod storage;
 use dissent::{decode, name, number, Request, Start};
 use dissent_tokio::{io, Input, Inputs};
 use network::Peer;
+use openraft::errors::{ClientWriteError, RaftError};
 use openraft::{async_runtime::WatchReceiver, impls::leader_id_std::LeaderId};
 use openraft::{ChangeMembers, Config, EmptyNode, ReadPolicy, ServerState, SnapshotPolicy};
-use std::{collections::BTreeSet, fmt};
+use std::{collections::BTreeSet, fmt, time::Duration};
 use storage::Storage;
 
 // With the default `LeaderId`, a term may have several leaders.
@@ -37,8 +38,8 @@ fn main() {
 async fn run(Start { nodes, records, options, .. }: Start, mut inputs: Inputs) {
     let id = io(|io| number(&io.name));
     let config = Config {
-        heartbeat_interval: 500, // Also the timeout of AppendEntries.
-        election_timeout_min: 700,
+        heartbeat_interval: decode(&options["heartbeatMs"]), // Also the timeout of AppendEntries.
+        election_timeout_min: decode(&options["minTimeoutMs"]),
         election_timeout_max: 1000,
         install_snapshot_timeout: 1000,
         max_payload_entries: decode(&options["batch"]),
@@ -55,6 +56,10 @@ async fn run(Start { nodes, records, options, .. }: Start, mut inputs: Inputs) {
     // Before any input: a node that has voted cannot be initialized, and would never campaign.
     if !nodes.is_empty() && records.is_empty() {
         raft.initialize(nodes.iter().map(number).collect::<BTreeSet<_>>()).await.unwrap();
+        // Every node has now voted for itself. A timeout would take much of a short test.
+        if id == 1 {
+            raft.trigger().elect(false).await.unwrap();
+        }
     }
     while let Some(input) = inputs.recv().await {
         tokio::spawn(handle(raft.clone(), storage.clone(), input));
@@ -87,8 +92,10 @@ async fn handle(raft: Raft, storage: Storage, input: Input) {
     }
 }
 
-/// After an error, another leader may still commit the entry, so only a read is refused.
 async fn lead(raft: Raft, storage: Storage, request: Request) {
+    // A new leader rejects writes until a quorum has acknowledged it.
+    let wait = raft.wait(Some(Duration::from_secs(1)));
+    drop(wait.metrics(|now| now.last_quorum_acked.is_some() || !now.state.is_leader(), "lease").await);
     let change = match request.f.as_str() {
         "read" if raft.ensure_linearizable(ReadPolicy::ReadIndex).await.is_ok() => return storage.read(request),
         "read" => return io(|io| io.refuse(request.id, None)),
@@ -98,9 +105,17 @@ async fn lead(raft: Raft, storage: Storage, request: Request) {
         }
         "add-member" => ChangeMembers::AddVoters([(number(&request.node), EmptyNode {})].into()),
         "remove-member" | "demote-member" => ChangeMembers::RemoveVoters([number(&request.node)].into()),
-        _ => return drop(raft.client_write(request).await),
+        _ => return propose(raft, request).await,
     };
     if raft.change_membership(change, request.f == "demote-member").await.is_ok() {
         io(|io| io.respond(request.id, ()));
+    }
+}
+
+/// After any other error, another leader may still commit the entry.
+async fn propose(raft: Raft, request: Request) {
+    let id = request.id;
+    if let Err(RaftError::APIError(ClientWriteError::ForwardToLeader(to))) = raft.client_write(request).await {
+        io(|io| io.refuse(id, to.leader_id.map(name)));
     }
 }
