@@ -84,6 +84,13 @@ describe('the tests of stepped nodes', () => {
     ]);
   });
 
+  it('may end with a transfer whose target is isolated as it campaigns', () => {
+    const losesSuccessor = ({ schedule }) =>
+      schedule.some(({ at, on }) => at > 0 && on?.event === 'becomeCandidate');
+    assert.ok(testsOf({ operations: ['read', 'write', 'transfer'] }).some(losesSuccessor));
+    assert.ok(!testsOf({}).some(losesSuccessor));
+  });
+
   it('neither wait for a leader nor aim at one if the nodes are leaderless', () => {
     const entries = testsOf({}, {}, { leaderless: true }).flatMap(({ schedule }) => schedule);
     assert.ok(entries.length > 20);

@@ -4,7 +4,7 @@
  */
 
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
-import { fraction, pick, type Random } from '#packages/core/random/random';
+import { fraction, independentStream, pick, type Random } from '#packages/core/random/random';
 import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { inTimeOrder } from './compose.ts';
@@ -106,11 +106,33 @@ const prematureTimeouts: Draw = (draft) =>
     withLeader: false,
   }));
 
+const transfer = { kind: 'transfer', overlap: true, once: true };
+
+/**
+ * Even with a pre-vote, the target of a transfer raises its term. If its requests are lost, it ends
+ * ahead of a leader that nothing else deposes. It comes late, since any election would repair that.
+ */
+const lostSuccessor: Draw = ({ random, theme, kinds, steps, stepMs, hasLeader, nodes }) => {
+  const isPossible =
+    hasLeader && nodes.length > 2 && ['transfer', 'partition'].every((one) => kinds.includes(one));
+  if (!isPossible || theme === 'failovers' || random.below(3) > 0) return [];
+  const at = Math.round(stepMs * (steps - pick(random, [4, 8])));
+  return [
+    { at, for: stepMs, fault: transfer, target: 'one', withLeader: false },
+    {
+      at,
+      on: { event: 'becomeCandidate' },
+      for: 3 * stepMs,
+      fault: { ...isolate, style: 'drop' },
+      target: 'trigger',
+    },
+  ];
+};
+
 const transfers: Draw = (draft) => {
   if (!draft.hasLeader || draft.nodes.length < 2) return [];
   const rates = draft.theme === 'lag' ? [0, 0.04, 0.12] : [0, 0, 0, 0.02, 0.02, 0.1];
-  const fault = { kind: 'transfer', overlap: true, once: true };
-  return poisson(rates, [1], () => fault)({ ...draft, intensity: 1 });
+  return poisson(rates, [1], () => transfer)({ ...draft, intensity: 1 });
 };
 
 const rare = [0.02, ...Array<number>(11).fill(0)];
@@ -153,5 +175,6 @@ export function loopFaults(spec: TestSpec, space: LoopSpace, random: Random): Sc
     ...(hasFailovers ? failovers(draft) : []),
     ...space.kinds.flatMap((kind) => draws[kind]?.(draft) ?? []),
     ...crashes(draft),
+    ...lostSuccessor({ ...draft, random: independentStream(spec.seed, 'lost-successor') }),
   ]);
 }
