@@ -35,8 +35,9 @@ const withPlainPipes = (text: string): string =>
 function listing(root: string, path: string): string {
   const code = (file: string): string =>
     `~~~${extname(file).slice(1)}\n${readFileSync(join(root, file), 'utf8')}\n~~~\n\n`;
-  if (statSync(join(root, path)).isFile()) return `# ${path}\n\n${code(path)}`;
-  const files = globSync(`${path}/*.*`, { cwd: root }).sort();
+  const isFile = (file: string): boolean => statSync(join(root, file)).isFile();
+  if (isFile(path)) return `# ${path}\n\n${code(path)}`;
+  const files = globSync(`${path}/*.*`, { cwd: root }).filter(isFile).sort();
   return `# ${path}\n\n${files.map((file) => `## ${basename(file)}\n\n${code(file)}`).join('')}`;
 }
 
