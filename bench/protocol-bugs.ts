@@ -6,7 +6,6 @@
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { sequences } from '#src/batch/hunt/generate/sequences';
 import { heldOut } from './protocol-bugs/bugs/held-out.ts';
 import { operationsHeldOut } from './protocol-bugs/bugs/operations-held-out.ts';
 import { operationsTuning } from './protocol-bugs/bugs/operations-tuning.ts';
@@ -40,7 +39,6 @@ const { values, positionals } = parseArgs({
     controls: { type: 'boolean' },
     mode: { type: 'string' },
     against: { type: 'string' },
-    without: { type: 'string' },
     seeds: { type: 'string', default: '1' },
     cpu: { type: 'string', default: '90' },
     'shrink-budget': { type: 'string', default: '0' },
@@ -105,12 +103,6 @@ const modes = selected(
   Object.keys(allModes) as Mode[],
 );
 const seeds = values.seeds.split(',').map(count);
-const allSequences = Object.keys(sequences);
-/** Each is switched off in turn, after the hunts with all of them. */
-const ablated =
-  values.without === undefined
-    ? []
-    : selected(values.without.replace(/^each$/, allSequences.join()), allSequences);
 const planted = [...tuning, ...heldOut, ...operationsTuning, ...operationsHeldOut];
 
 function folderOf({ server, name }: Subject): string {
@@ -155,15 +147,10 @@ function failureCells({ repro, shrunk }: Hunted): (string | number)[] {
   ];
 }
 
-async function measure(
-  subject: Subject,
-  mode: Mode,
-  seed: number,
-  without: string | undefined,
-): Promise<Hunted['outcome']> {
+async function measure(subject: Subject, mode: Mode, seed: number): Promise<Hunted['outcome']> {
   const { server, name } = subject;
   const label = [server, name ?? 'control', mode, seed, ...(values.against ? ['against'] : [])];
-  const out = resolve(values.out, without ? `without-${without}` : '', label.join('-'));
+  const out = resolve(values.out, label.join('-'));
   const hunted = await hunt({
     dissent: resolve(values.against ?? join(import.meta.dirname, '..'), 'bin', 'dissent.js'),
     adapter:
@@ -174,7 +161,6 @@ async function measure(
     seed,
     cpuSeconds: count(values.cpu),
     shrinkSeconds: count(values['shrink-budget']),
-    without,
     flags: positionals,
     out,
   });
@@ -223,14 +209,10 @@ if (values.screen !== undefined) {
   print({ server: 'server', name: 'bug' }, Object.keys(columns));
   const wanted = values.controls ? 'clean' : 'found';
   for (const mode of modes) {
-    for (const without of [undefined, ...ablated]) {
-      let hits = 0;
-      for (const seed of seeds) {
-        for (const subject of subjects)
-          if ((await measure(subject, mode, seed, without)) === wanted) hits++;
-      }
-      const label = without ? `${mode}, without ${without}` : mode;
-      console.log(`${label}: ${hits} of ${seeds.length * subjects.length} ${wanted}`);
+    let hits = 0;
+    for (const seed of seeds) {
+      for (const subject of subjects) if ((await measure(subject, mode, seed)) === wanted) hits++;
     }
+    console.log(`${mode}: ${hits} of ${seeds.length * subjects.length} ${wanted}`);
   }
 }

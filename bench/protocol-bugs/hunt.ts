@@ -16,8 +16,6 @@ export interface HuntRequest {
   readonly seed: number;
   readonly cpuSeconds: number;
   readonly shrinkSeconds: number;
-  /** A fault sequence that is switched off. */
-  readonly without?: string | undefined;
   /** Further arguments of `dissent hunt`. */
   readonly flags: readonly string[];
   /** This folder is emptied first. */
@@ -62,9 +60,6 @@ function passesWithoutBug(repro: Repro, { dissent, out }: HuntRequest): boolean 
 }
 
 const commandOf = (request: HuntRequest): string[] => [
-  ...(request.without
-    ? [`--import=${import.meta.resolve('./without-sequence.ts')}?${request.without}`]
-    : []),
   request.dissent,
   'hunt',
   request.adapter,

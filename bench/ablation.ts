@@ -1,0 +1,95 @@
+/**
+ * Which fault sequence does each bug need? It runs the tests of a simulated hunt, and repeats each
+ * failing test without one sequence at a time.
+ *
+ *     node bench/ablation.ts ADAPTER [BUG...] [--tests 50] [--failures 3] [--seed 1] [--only NAMES]
+ *
+ * A BUG is a value of the adapter's option `bug`; `protocol-bugs --list` prints the planted ones
+ * and their folder. --only skips the tests that have none of these sequences, and crash points.
+ */
+
+import { parseArgs } from 'node:util';
+import { crashPointSearchOf } from '#src/batch/hunt/crash-points/search';
+import { upTo } from '#src/batch/hunt/generate/deal';
+import { sequences } from '#src/batch/hunt/generate/sequences';
+import { measuredMs, planProtocol } from '#src/batch/hunt/protocol-depth';
+import { runAttempts } from '#src/batch/hunt/run-attempts';
+import { inconclusive, runSimulated } from '#src/batch/hunt/run-simulated';
+import { drawTest } from '#src/batch/hunt/strategies';
+import type { HuntSubject } from '#src/batch/hunt/subject';
+import { simulatedTrial } from '#src/run/programs/simulate-program';
+import type { TestSpec } from '#src/run/spec/spec';
+import { loadSystemFile } from '#src/run/spec/system-files';
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    tests: { type: 'string', default: '50' },
+    failures: { type: 'string', default: '3' },
+    seed: { type: 'string', default: '1' },
+    only: { type: 'string' },
+  },
+});
+const [adapter, ...bugs] = positionals;
+if (adapter === undefined) throw new RangeError('usage: node bench/ablation.ts ADAPTER [BUG...]');
+const only = values.only?.split(',');
+const unknown = only?.find((name) => !(name in sequences));
+if (unknown !== undefined) throw new RangeError(`unknown sequence: ${unknown}`);
+
+/** Each bug has its own seeds, so that one lucky test cannot count for many. */
+const seedsPerBug = 10_000;
+
+async function subjectOf(file: string): Promise<HuntSubject> {
+  const system = await loadSystemFile(file);
+  const { isNative, supported } = await simulatedTrial(drawTest({ system }, 1));
+  const subject = { system, isNative, ...supported };
+  const tests = upTo(24).map((i) => drawTest(subject, i + 1));
+  const historyOf = async (spec: TestSpec) => (await runSimulated(spec)).history;
+  const { protocol } = await planProtocol(subject, tests, historyOf, false);
+  return { ...subject, electionTimeoutMs: measuredMs(protocol?.electionTimeout) };
+}
+
+const sequencesIn = ({ schedule }: TestSpec): string[] =>
+  schedule.flatMap(({ sequence }) => sequence ?? []);
+
+const fails = async (spec: TestSpec): Promise<boolean> =>
+  (await runSimulated(spec).catch(inconclusive)).verdict.kind === 'failed';
+
+/** Only the last that is needed: removing an earlier one also changes the timing of the others. */
+async function neededBy(spec: TestSpec): Promise<string> {
+  const control = { ...spec, systemOptions: { ...spec.systemOptions, bug: 'none' } };
+  if (bugs.length > 0 && (await fails(control))) return 'unconfirmed';
+  for (const name of new Set(sequencesIn(spec).toReversed())) {
+    const schedule = spec.schedule.filter(({ sequence }) => sequence !== name);
+    if (!(await fails({ ...spec, schedule }))) return name;
+  }
+  return 'none';
+}
+
+async function ablate(subject: HuntSubject, firstSeed: number): Promise<string> {
+  const points = only ? undefined : crashPointSearchOf(subject, 'sim', {});
+  const options = { findsPoints: points !== undefined, endsEarly: true };
+  const found: string[] = [];
+  let tests = 0;
+  for (let seed = firstSeed; seed < firstSeed + seedsPerBug; seed += 1) {
+    if (tests >= Number(values.tests) || found.length >= Number(values.failures)) break;
+    let spec = drawTest(subject, seed);
+    if (only && !sequencesIn(spec).some((name) => only.includes(name))) continue;
+    const run = async (derived?: TestSpec) => {
+      spec = derived ?? spec;
+      return (await runAttempts(subject, [{ seed, spec }], options))[0];
+    };
+    const attempt = await (points?.attempt(seed, run) ?? run());
+    tests += 1;
+    if (attempt?.verdict.kind !== 'failed') continue;
+    found.push(`  seed ${seed} needs ${await neededBy(spec)}: ${attempt.verdict.signature}`);
+  }
+  return [`${found.length} of ${tests} tests fail`, ...found].join('\n');
+}
+
+const subject = await subjectOf(adapter);
+if (bugs.length === 0) console.log(await ablate(subject, Number(values.seed)));
+for (const [i, bug] of bugs.entries()) {
+  const seed = Number(values.seed) + i * seedsPerBug;
+  console.log(`${bug}: ${await ablate({ ...subject, systemOptions: { bug } }, seed)}`);
+}
