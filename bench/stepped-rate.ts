@@ -103,7 +103,7 @@ async function measure(args: readonly string[]): Promise<string[]> {
 const measured = ['tests per CPU minute', 'elections', 'failures', 'MB after each fifth'];
 
 async function compareCheckouts(): Promise<string[][]> {
-  const checkouts = [root, values.against];
+  const checkouts = [...new Set([root, values.against])];
   const hunts = checkouts.map((checkout, i) => huntOf(checkout, `whole-${i}`));
   const rates = await Promise.all(hunts.map(measure));
   const rows = await Array.fromAsync(checkouts.entries(), async ([i, checkout]) => [

@@ -1,0 +1,23 @@
+/**
+ * Remeasures every figure of the README. Run it on an idle machine before a release. It needs Go,
+ * Cargo, x86-64 Linux, and Porcupine's histories in DISSENT_CORPUS.
+ *
+ *     npm run bench -- readme
+ */
+
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+
+const commands = [
+  ['transactions', '--only', '(rw-register|list-append).* strict-serializable'],
+  ['porcupine', '--only', 'warm', '--rounds', '3'],
+  ['stepped-rate', '--seconds', '120'],
+  ['protocol-bugs', '--stepped', '--half', 'held-out', '--cpu', '30', '--seeds', '230001'],
+] as const;
+
+for (const [name, ...args] of commands) {
+  console.log(`\n${name} ${args.join(' ')}`);
+  const file = join(import.meta.dirname, `${name}.ts`);
+  const { status } = spawnSync(process.execPath, [file, ...args], { stdio: 'inherit' });
+  if (status !== 0) process.exitCode = 1;
+}
