@@ -33,6 +33,16 @@ describe('the rule election-quorum', () => {
     { size: 4 },
   );
 
+  it('cites an earlier vote only if the candidate did not lead with it', () => {
+    for (const hasLed of [false, true]) {
+      const { elect, result } = raft();
+      const first = elect('n2', 2, '1', ['n3']);
+      if (hasLed) first('n3', '1', 1);
+      elect('n2', 3, '1', [])('n3', '1', 1);
+      assert.equal(/last vote was for term 2/.test(result().anomalies[0].explanation), !hasLed);
+    }
+  });
+
   it('cites a late vote for an earlier term', () => {
     const { ask, elect, result } = raft();
     const respond = ask('n2', 'n3', 2, '1');

@@ -42,9 +42,10 @@ export const electionQuorum: ProtocolRule<RaftState> = {
     const supporters = elections.supporters(from, election);
     if (2 * supporters.length > voters) return 'holds';
     const last = elections.lastVotes.get(from);
-    const isLate =
-      last?.ballot !== ballot && (last?.arrivedAfter ?? 0) >= (election?.first.number ?? 1);
-    const late = isLate ? last : undefined;
+    const isLate = (last?.arrivedAfter ?? 0) >= (election?.first.number ?? 1);
+    // The candidate may also have kept it, or handled it long after its arrival.
+    const isUnused = last && !state.leadership(from, last.ballot);
+    const late = last?.ballot !== ballot && (isLate || isUnused) ? last : undefined;
     const text = election
       ? `${from} led term ${ballot} with the votes of only ${outOf(supporters, voters)}`
       : `${from} led term ${ballot} without requesting votes in it`;
