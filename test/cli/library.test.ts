@@ -41,6 +41,16 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
     { ...crate, 'src/main.rs': `${spawns} TcpListener` },
     /--stepped rust`\nfound Cargo.toml and the server/,
   ],
+  [
+    'glue if the only program is an example without clients',
+    { ...crate, 'src/lib.rs': `${spawns} UdpSocket`, 'examples/server.rs': 'fn main() {}' },
+    /threads and channels, because/,
+  ],
+  [
+    'a server if an example listens',
+    { ...crate, 'src/lib.rs': spawns, 'examples/server.rs': 'fn main() { TcpListener }' },
+    /found Cargo.toml and the server/,
+  ],
 ];
 
 describe('init in a library', () => {

@@ -44,7 +44,11 @@ export function libraryIn(
   const hasNoProgram = project.server.source === undefined && !project.isUnknown;
   if (hasNoProgram) return { language, hasServer: false };
   if (search(tree, language, consensus) === undefined) return undefined;
-  return { language, hasServer: search(tree, language, network) !== undefined };
+  // A library may have its own transport, and examples that serve no clients.
+  const files = isAuxiliary(project.server.source ?? '')
+    ? tree.files.filter(isAuxiliary)
+    : tree.files;
+  return { language, hasServer: search({ ...tree, files }, language, network) !== undefined };
 }
 
 /** No glue controls them. */
