@@ -125,7 +125,7 @@ function huntLines(preset?: string): readonly string[] {
   return [
     'hunt: { faults: [power-loss] }     # so that hunts find a missing fsync; remove it if writes need not survive a power loss',
     '# For Raft or Paxos, `dissent adapter --world sim` proposes invariants from JSON or gRPC messages.',
-    '# Log lines enable them too: see docs/protocol-events.md',
+    '# Log lines enable them too: see docs/protocol-rules.md',
     ...(preset === undefined
       ? ['# events:', ...(['leader', 'vote', 'apply'] as const).map((key) => `#   ${example(key)}`)]
       : [

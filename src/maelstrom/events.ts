@@ -42,7 +42,7 @@ function declaredIn(source: string | undefined): Declared {
       ...logProblems(logs, source),
     ];
     if (problems.length === 0) return declared;
-    throw wrongShape(source, 'a declaration of events', problems, 'protocol-events.md');
+    throw wrongShape(source, 'a declaration of events', problems, 'protocol-rules.md');
   });
 }
 

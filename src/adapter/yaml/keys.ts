@@ -202,7 +202,7 @@ export class Keys {
       const { value, response } = await this.#read(this.#seen.probeKey(beside));
       if (value !== undefined || this.#seen.hasReadMissing) return;
       if (this.#seen.missingErrors >= missingRounds) {
-        const next = `add client.read.missing, such as \`missing: { status: ${response.code}, has: TEXT }\``;
+        const next = `add client.read.missing, such as \`missing: { status: ${response.code}, has: TEXT }\`; if other errors look the same, the server must tell them apart`;
         throw unexplained('read', response, 'of a missing key matches no rule', next);
       }
       if ((await this.#roundTrip(beside)).value === undefined) return;

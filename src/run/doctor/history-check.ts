@@ -23,8 +23,8 @@ export function anomalyChecks(verdict: Verdict): readonly AdapterCheck[] {
   if (verdict.kind !== 'failed' || verdict.by !== 'checker') return [];
   const details = [
     shorten(verdict.explanation.replace(/\n.*/s, ''), 300),
-    'Before you hunt, check that the nodes form one cluster, that `refused` is right, and that',
-    'the system is linearizable or declares its `consistencyModel`.',
+    'Before you hunt, check that the nodes form one cluster, that `refused` and `missing` match',
+    'no other errors, and that the system is linearizable or declares its `consistencyModel`.',
   ];
   return [{ name: 'even this short test shows an anomaly', isOpen: true, details }];
 }
