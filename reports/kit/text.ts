@@ -51,6 +51,8 @@ export function duration(ms: number | null): string {
   if (Math.abs(ms) < 999.5) return `${significant(ms)} ms`;
   if (Math.abs(ms) < 119_950) return `${significant(ms / 1000)} s`;
   const seconds = Math.round(ms / 1000);
+  const minutes = Math.round(seconds / 60);
+  if (minutes >= 120) return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
   return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }
 

@@ -52,6 +52,9 @@ function strikesInWords(strikes: readonly FaultStrike[]): string[] {
   );
 }
 
+/** The network may still have lost or delayed messages in the background. */
+const noFault = 'No scheduled fault was injected.';
+
 /** `n1 was isolated (partition, since 1.76 s)`, `since 1.76 s messages to n1 take 20 ms longer`. */
 function faultInWords(fault: FaultFigures, span: Span): string {
   const strikes = (fault.strikes ?? []).filter((strike) => overlaps(span, strike));
@@ -68,7 +71,7 @@ function faultInWords(fault: FaultFigures, span: Span): string {
  * The active faults, else those since the contradicted operation at `sinceMs`, else the last one.
  */
 function faultsThen(faults: readonly FaultFigures[], span: Span, sinceMs = span.fromMs): string {
-  if (faults.length === 0) return 'No fault was injected.';
+  if (faults.length === 0) return noFault;
   const installed = faults.filter(({ outcome }) => outcome.kind === 'installed');
   const active = installed.filter((fault) => overlaps(span, fault));
   if (active.length > 0) {
@@ -157,7 +160,7 @@ export function faultsAroundLoss(
   [fromMs, toMs]: readonly [number, number],
 ): string {
   const installed = faults.filter(({ outcome }) => outcome.kind === 'installed');
-  if (installed.length === 0) return 'No fault was injected.';
+  if (installed.length === 0) return noFault;
   const span = `between the acknowledgement (${duration(fromMs)}) and the first read that missed the write (${duration(toMs)})`;
   const between = installed.filter((fault) => overlaps({ fromMs, toMs }, fault));
   if (between.length > 0) return `Faults ${span}: ${faultsInList(between)}.`;

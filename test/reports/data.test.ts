@@ -277,6 +277,7 @@ describe('reports: text', () => {
       '61 s',
       '3 min 20 s',
     ]);
+    assert.equal(duration(8 * 3_600_000 - 1000), '8 h 0 min');
     assert.equal(grouped(1234567), '1\u202f234\u202f567');
     // Rounding up to 100% would hide a short outage.
     assert.equal(percent(0.999999), '99.99 %');
