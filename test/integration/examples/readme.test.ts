@@ -1,4 +1,4 @@
-/** Follows the README and the pages that continue it, with fewer and smaller tests. */
+/** Follows the README as printed, and the pages that continue it with fewer tests. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -9,28 +9,27 @@ import { Reader } from './reader.ts';
 import { installed } from './unpacked.ts';
 
 /** Later flags override the page's. */
-const smaller = {
-  chaos: '--world sim --minutes 0.1 --groups processes --seed 1 --workers 1',
-  compare: '--rounds 2 --seed 1',
-  hunt: '--workers 1 --shrink-budget 0',
-  replay: '--workers 1 --variations 2',
-};
+const smaller = { hunt: '--workers 1 --shrink-budget 0', replay: '--workers 1 --variations 2' };
+
+const shortened = (markdown: string): string =>
+  markdown
+    .replace('runs: 100', 'runs: 8, workers: 1')
+    .replace('--runs 100', '--runs 8')
+    .replace(/^npx dissent (\w+).*/gm, (line, name) => `${line} ${smaller[name] ?? ''}`);
 
 const bundled = `NODE_OPTIONS="$NODE_OPTIONS --require ${resolve('test/support/bundle/user-program.cjs')}"`;
 
-async function follow(page: string): Promise<string> {
+async function follow(page: string, adapt = shortened): Promise<string> {
   const folder = installed();
   const reader = new Reader(folder, {}, { msPerRun: 500 });
+  const setup = [
+    `PATH=${join(folder, 'node_modules/.bin')}:$PATH`,
+    `npm() { ${bundled} command npm "$@"; }`,
+    // The date is a seed.
+    'date() { echo 20270101; }',
+  ];
   try {
-    await reader.follow(page, (markdown) =>
-      `\`\`\`sh\nPATH=${join(folder, 'node_modules/.bin')}:$PATH\n\`\`\`\n${markdown}`
-        // The gate itself runs `npm ci` and `npm test` in the checkout.
-        .replace(/^```sh\nnpm ci .*?^```$/ms, '')
-        .replace(/^npm test$/m, `${bundled} $&`)
-        .replace('runs: 100', 'runs: 8, workers: 1')
-        .replace('--runs 100', '--runs 8')
-        .replace(/^npx dissent (\w+).*/gm, (line, name) => `${line} ${smaller[name] ?? ''}`),
-    );
+    await reader.follow(page, (markdown) => ['```sh', ...setup, '```', adapt(markdown)].join('\n'));
     return reader.printed;
   } finally {
     reader.stop();
@@ -43,7 +42,10 @@ describe('the README', () => {
   const run = (line: string) => dissentInProcess(line.split(' '), { cwd: folder.path });
 
   it('runs from its first block to its last', async () => {
-    const printed = await follow('README.md');
+    // The gate itself runs `npm ci` and `npm test` in the checkout.
+    const printed = await follow('README.md', (text) =>
+      text.replace(/^```sh\nnpm ci .*?^```$/ms, ''),
+    );
     assert.match(printed, /pass 1\n.*small-raft and paxos: linearizable.*✓ Linearizable/s);
     assert.match(printed, /✗ Invariant violated: up-to-date-vote.*Vote term=\d+ granted=true/s);
   });
