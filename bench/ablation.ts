@@ -5,13 +5,13 @@
  *     node bench/ablation.ts ADAPTER [BUG...] [--tests 50] [--failures 3] [--seed 1] [--only NAMES]
  *
  * A BUG is a value of the adapter's option `bug`; `protocol-bugs --list` prints the planted ones
- * and their folder. --only skips the tests that have none of these sequences, and crash points.
+ * and their folder. --only skips the tests that have none of these sequences.
  */
 
 import { parseArgs } from 'node:util';
 import { crashPointSearchOf } from '#src/batch/hunt/crash-points/search';
 import { upTo } from '#src/batch/hunt/generate/deal';
-import { sequences } from '#src/batch/hunt/generate/sequences';
+import { familyOf, sequences } from '#src/batch/hunt/generate/sequences';
 import { measuredMs, planProtocol } from '#src/batch/hunt/protocol-depth';
 import { runAttempts } from '#src/batch/hunt/run-attempts';
 import { inconclusive, runSimulated } from '#src/batch/hunt/run-simulated';
@@ -38,6 +38,9 @@ if (unknown !== undefined) throw new RangeError(`unknown sequence: ${unknown}`);
 
 /** Each bug has its own seeds, so that one lucky test cannot count for many. */
 const seedsPerBug = 10_000;
+
+/** The tests that find crash points, even with --only. */
+const warmUp = 10;
 
 async function subjectOf(file: string): Promise<HuntSubject> {
   const system = await loadSystemFile(file);
@@ -67,20 +70,22 @@ async function neededBy(spec: TestSpec): Promise<string> {
 }
 
 async function ablate(subject: HuntSubject, firstSeed: number): Promise<string> {
-  const points = only ? undefined : crashPointSearchOf(subject, 'sim', {});
+  const usesPoints = familyOf('exposure').some((name) => only?.includes(name) ?? true);
+  const points = usesPoints ? crashPointSearchOf(subject, 'sim', {}) : undefined;
   const options = { findsPoints: points !== undefined, endsEarly: true };
   const found: string[] = [];
   let tests = 0;
   for (let seed = firstSeed; seed < firstSeed + seedsPerBug; seed += 1) {
     if (tests >= Number(values.tests) || found.length >= Number(values.failures)) break;
     let spec = drawTest(subject, seed);
-    if (only && !sequencesIn(spec).some((name) => only.includes(name))) continue;
     const run = async (derived?: TestSpec) => {
       spec = derived ?? spec;
+      const isWanted = only?.some((name) => sequencesIn(spec).includes(name)) ?? true;
+      if (!isWanted && !(points && tests < warmUp)) return undefined;
+      tests += 1;
       return (await runAttempts(subject, [{ seed, spec }], options))[0];
     };
     const attempt = await (points?.attempt(seed, run) ?? run());
-    tests += 1;
     if (attempt?.verdict.kind !== 'failed') continue;
     found.push(`  seed ${seed} needs ${await neededBy(spec)}: ${attempt.verdict.signature}`);
   }
