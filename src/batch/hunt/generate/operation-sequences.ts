@@ -14,7 +14,6 @@ import {
   type Generate,
   isDeparture,
   isolate,
-  logUniform,
   type Slot,
 } from './sequence.ts';
 import { allowedOf, allows, type FaultSpace } from './space.ts';
@@ -90,28 +89,6 @@ export function withAbandonedChange(
     { ...last, at: last.at + between(random, 1, t / 10), fault },
   ];
 }
-
-/** An operation starts while the node that it concerns, or another, is cut off or down. */
-export const operationInOutage: Generate = (random, placement) => {
-  const { anchor, t, nodes } = placement;
-  const { fault, undo } = anyOperation(random, placement);
-  const target = pick(random, ['leader', pick(random, nodes)]);
-  const outage = {
-    ...anchor,
-    for: between(random, 2 * t, 4 * t),
-    fault: anyOutage(random, placement),
-    target,
-  };
-  return [
-    outage,
-    ...request(
-      anchor.at + logUniform(random, t / 20, 2 * t),
-      fault,
-      pick(random, [target, anyRole(random)]),
-    ),
-    ...request(endOf([outage]) + t, undo, 'one'),
-  ];
-};
 
 /**
  * Operations that do not wait for each other. In half of the sequences the leader is in a minority,

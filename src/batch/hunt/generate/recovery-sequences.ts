@@ -28,7 +28,7 @@ export const relative =
  * In most tests, so that no write replaces a lost one before the final reads. It also makes the
  * wait for an election cheap.
  */
-export const withoutClients = (random: Random, from: Anchor, ms: number): readonly Slot[] =>
+const withoutClients = (random: Random, from: Anchor, ms: number): readonly Slot[] =>
   random.below(4) === 0 ? [] : [{ ...from, for: ms, fault: { kind: 'client-cut' }, target: 'all' }];
 
 /**

@@ -85,16 +85,15 @@ export const backlog = relative((_, space) => {
 });
 
 /** A lease on the wall clock outlasts the next election, and timestamps lose their order. */
-export const clockJump = (timeouts: number, target: string) =>
-  relative((random, { t, nodes, isLeaderless }) => {
-    const only = isLeaderless || nodes.length < 3 ? pick(random, nodes) : undefined;
-    const fault = { kind: 'clock', mode: 'jump', offsetMs: Math.round(timeouts * t) };
-    return [
-      { at: 0, for: 6 * t, fault, target: only ?? target },
-      { at: 1, for: 6 * t, fault: isolate, target: only ?? 'leader' },
-      onAll(7 * t, 10, crash(random)),
-    ];
-  });
+export const clockBack = relative((random, { t, nodes, isLeaderless }) => {
+  const target = isLeaderless || nodes.length < 3 ? pick(random, nodes) : 'leader';
+  const fault = { kind: 'clock', mode: 'jump', offsetMs: Math.round(-12 * t) };
+  return [
+    { at: 0, for: 6 * t, fault, target },
+    { at: 1, for: 6 * t, fault: isolate, target },
+    onAll(7 * t, 10, crash(random)),
+  ];
+});
 
 /** It resumes with requests in its sockets, and before it can learn of its successor. */
 export const pausedLeader = relative((_, { t }) => [

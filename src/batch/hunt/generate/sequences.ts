@@ -39,7 +39,6 @@ const table = {
   'random-faults': { family: 'election', generate: randomFaults, weight: 0 },
 
   'random-operations': { family: 'operation', generate: randomOperations, needs: [has('membership'), canIsolate], weight: 0 },
-  'operation-in-outage': { family: 'operation', generate: operation.operationInOutage, needs: [hasOperations, canIsolate], weight: 2 },
   'overlapping-operations': { family: 'operation', generate: operation.overlappingOperations, needs: [hasOperations], weight: 3 },
   'missed-change': { family: 'operation', generate: operation.missedChange, needs: [has('membership'), canIsolate], weight: 2 },
   'former-voter': { family: 'operation', generate: operation.formerVoter, needs: [has('membership'), canIsolate] },
@@ -61,7 +60,6 @@ const table = {
 
   'every-replica': { family: 'exposure', generate: exposure.everyReplica, needs: [hasReplicas], weight: 4 },
   'victim-leads': { family: 'exposure', generate: exposure.victimLeads, needs: [canIsolate], weight: 3 },
-  'quorum-returns': { family: 'exposure', generate: exposure.quorumReturns, needs: [canIsolate] },
   'second-restart': { family: 'exposure', generate: exposure.secondRestart, weight: 2 },
 
   shutdown: { family: 'script', generate: script.shutdown, weight: 0 },
@@ -72,8 +70,7 @@ const table = {
   'restart-and-blackout': { family: 'script', generate: script.restartAndBlackout, weight: 0 },
   'restart-and-failover': { family: 'script', generate: script.restartAndFailover, weight: 0 },
   'missed-writes': { family: 'script', generate: script.missedWrites, weight: 0 },
-  'clock-back': { family: 'script', generate: script.clockJump(-12, 'leader'), weight: 0 },
-  'clock-ahead': { family: 'script', generate: script.clockJump(12, 'followers'), weight: 0 },
+  'clock-back': { family: 'script', generate: script.clockBack, weight: 0 },
   'paused-leader': { family: 'script', generate: script.pausedLeader, weight: 0 },
   'full-disks': { family: 'script', generate: script.fullDisks, weight: 0 },
   'full-follower': { family: 'script', generate: script.fullFollower, weight: 0 },

@@ -264,12 +264,6 @@ const table = {
     focus: scripted('clock-back', oneKey),
     sign: is.some(is.jump(-1), is.onLeader, is.duringWrite()),
   },
-  'clock-ahead': {
-    title: 'clocks set ahead',
-    needs: [need.swarm, need.fault('clock')],
-    focus: scripted('clock-ahead', oneKey),
-    sign: is.some(is.jump(1), is.duringWrite()),
-  },
   'full-disks': {
     title: 'full disks before a restart',
     needs: [need.swarm, need.fault('disk'), need.crash],
@@ -367,6 +361,11 @@ const table = {
   idle: { joins: [20, 'long'] },
 
   // The tests above reach these, with the help of the adapter.
+  'clock-ahead': {
+    title: 'clocks set ahead',
+    needs: [need.swarm, need.fault('clock')],
+    sign: is.some(is.jump(1), is.duringWrite()),
+  },
   membership: {
     title: 'a membership change',
     needs: [need.leader, need.declared('membership')],
