@@ -3,7 +3,9 @@
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { type Shard, seedsOf } from '../run-batch.ts';
 import { upTo } from './generate/deal.ts';
+import { isElectionLayout } from './generate/focus.ts';
 import { agendaOf, planOf } from './generate/plan.ts';
+import { strategyOf } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
 
 interface SeedRange {
@@ -12,7 +14,14 @@ interface SeedRange {
   readonly runs?: number | undefined;
 }
 
-/** The first seed of each situation, so that any hunt begins as one from seed 1 does. */
+/** Such a test reaches rare overlaps, but seldom the few elections that a common bug needs. */
+const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
+  schedule.some(({ sequence }) => sequence === 'random-faults');
+
+/**
+ * The first seed of each situation, so that a hunt from any seed begins broadly. They alternate
+ * with election and operation tests, which find most protocol bugs.
+ */
 export function openingSeeds(
   subject: HuntSubject,
   world: TestSpec['world'],
@@ -23,9 +32,17 @@ export function openingSeeds(
   const foci = upTo(Math.min(runs, 2 * round.length)).map(
     (offset) => planOf(subject, world, seed + offset).name,
   );
+  const isOwn = (offset: number): boolean => offset % shard.of === shard.index - 1;
+  const strategy = strategyOf(subject.system, world);
+  const elections = foci
+    .keys()
+    .filter((offset) => isOwn(offset) && isElectionLayout(foci[offset]))
+    .filter((offset) => !hasRandomFaults(strategy.generate(subject, seed + offset)));
   return [...new Set(round)]
+    .filter((name) => foci.includes(name) && !isElectionLayout(name))
     .map((name) => foci.indexOf(name))
-    .filter((offset) => offset >= 0 && offset % shard.of === shard.index - 1)
+    .filter(isOwn)
+    .flatMap((offset) => [offset, elections.next().value ?? []].flat())
     .map((offset) => seed + offset);
 }
 

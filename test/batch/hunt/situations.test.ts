@@ -35,7 +35,7 @@ describe('the situations of a hunt', () => {
   it('each have a test before any has a second, and in every round', () => {
     const foci = [...new Set(agendaOf(full, 'sim').round)];
     const fociOf = (...range) => seeds(...range).map((seed) => planOf(full, 'sim', seed).name);
-    assert.equal(foci.length, 28);
+    assert.equal(foci.length, 27);
     assert.deepEqual(fociOf(foci.length), foci);
     const { length } = agendaOf(full, 'sim').round;
     for (const from of [0, 117, 2 ** 40])
@@ -46,16 +46,19 @@ describe('the situations of a hunt', () => {
     }
   });
 
-  it('come first from any seed, and shards still run each seed once', () => {
+  it('alternate with election tests from any seed, and shards still run each seed once', () => {
     const foci = [...new Set(agendaOf(full, 'sim').round)];
     const orderOf = (seed, runs, index = 1, of = 1) => {
       const range = { seed, runs, shard: { index, of } };
       return [...seedsInOrder(openingSeeds(full, 'sim', range), range)];
     };
-    assert.deepEqual(orderOf(1, 200), seeds(200));
-    for (const from of [0, 24, 1000, 2 ** 40]) {
+    for (const from of [0, 1, 24, 1000, 2 ** 40]) {
       const names = orderOf(from, 200).map((seed) => planOf(full, 'sim', seed).name);
-      assert.deepEqual(names.slice(0, foci.length), foci);
+      const others = foci.filter((name) => !isElectionLayout(name));
+      assert.deepEqual(
+        names.slice(0, 2 * others.length).map((name) => isElectionLayout(name) || name),
+        others.flatMap((name) => [name, true]),
+      );
       for (const runs of [1, 10, 200]) {
         const all = [1, 2, 3].flatMap((index) => orderOf(from, runs, index, 3));
         assert.deepEqual(
