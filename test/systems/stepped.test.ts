@@ -9,6 +9,7 @@ import { payloadTexts, textOf } from '#src/adapter/stepped/payload';
 import { SteppedReplica } from '#src/adapter/stepped/replica';
 import { steppedSystem } from '#src/adapter/stepped/system';
 import { UnshimmedProcess } from '#src/adapter/stepped/unshimmed';
+import { Joiner, piecesOf } from '#src/builtin/consensus/pieces';
 import { Driver } from '#src/builtin/node/driver';
 
 /** One node under the real driver, whose program the test plays. */
@@ -175,7 +176,14 @@ describe('the bodies and records of a stepped node', () => {
   ]) {
     it(`return unchanged, also through a transport or a log: ${text}`, () => {
       const [{ record }] = effectsIn(effectWith(text), ['n1']);
-      for (const carried of [record, JSON.parse(JSON.stringify(record))]) {
+      // The log splits a large record that replaces the others.
+      const joined = (value) => {
+        const joiner = new Joiner();
+        for (const piece of piecesOf(value, 1)) joiner.push(JSON.parse(JSON.stringify(piece)));
+        return joiner.take();
+      };
+      const copies = [JSON.parse(JSON.stringify(record)), joined(record), ...joined([record])];
+      for (const carried of [record, ...copies]) {
         const head = { node: 'n1', now: 0 };
         const message = inputText({ ...head, type: 'message', from: 'n2', body: carried });
         assert.ok(message.endsWith(`"body":${text}}`), message);

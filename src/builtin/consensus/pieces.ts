@@ -30,7 +30,7 @@ export const defaultPieceSize = 64 * 1024;
 
 /** The value must not change until the generator is exhausted. */
 export function* piecesOf(value: unknown, pieceSize = defaultPieceSize): Generator<Piece, void> {
-  if (isContainer(value) && roughSize(value, pieceSize) > pieceSize) {
+  if (canSplit(value) && roughSize(value, pieceSize) > pieceSize) {
     yield* apart(value, undefined, pieceSize);
   } else yield { kind: 'whole', value };
 }
@@ -39,6 +39,10 @@ type Container = readonly unknown[] | Readonly<Record<string, unknown>>;
 
 const isContainer = (value: unknown): value is Container =>
   typeof value === 'object' && value !== null;
+
+/** The fields of an object with `toJSON` are not those of its JSON. */
+const canSplit = (value: unknown): value is Container =>
+  isContainer(value) && typeof Reflect.get(value, 'toJSON') !== 'function';
 
 /** Estimates the length of the value's JSON text. Stops counting soon after `enough`. */
 export function roughSize(value: unknown, enough = Number.POSITIVE_INFINITY): number {
@@ -81,7 +85,7 @@ function* apart(
   for (const [name, value] of entriesOf(container)) {
     const more = roughSize(value, pieceSize) + (isList ? 0 : name.length + 4);
     if (gathered.length > 0 && size + more > pieceSize) yield take();
-    if (more > pieceSize && isContainer(value)) {
+    if (more > pieceSize && canSplit(value)) {
       yield* apart(value, isList ? undefined : name, pieceSize);
     } else {
       gathered.push([name, value]);
