@@ -8,6 +8,8 @@ import type { Entry, Step } from './step.ts';
 
 export interface ShownEntry extends Omit<Entry, 'term'> {
   readonly term: number | undefined;
+  /** Of all that were shown at its index. A deposed leader's thread may read a newer log. */
+  readonly lowestTerm: number | undefined;
   /** The first message that showed it. */
   readonly step: Step;
 }
@@ -30,12 +32,17 @@ export class LeaderLog {
     return this.#entries.get(index);
   }
 
-  show(step: Step, entries: readonly Omit<ShownEntry, 'step'>[], commit: number): LogChange {
+  show(
+    step: Step,
+    entries: readonly Omit<ShownEntry, 'step' | 'lowestTerm'>[],
+    commit: number,
+  ): LogChange {
     const added: ShownEntry[] = [];
     for (const { index, term, value } of entries) {
       const known = this.#entries.get(index);
       if (known && known.term === term && (value ?? known.value) === known.value) continue;
-      const entry = { index, term, value, step };
+      const lowestTerm = term && Math.min(term, known?.lowestTerm ?? term);
+      const entry = { index, term, lowestTerm, value, step };
       this.#entries.set(index, entry);
       if (index > this.#commit) pushTo(this.#uncommitted, index, entry);
       added.push(entry);

@@ -374,6 +374,12 @@ describe('the rule acknowledged-durable', () => {
     },
   );
 
+  contrast('requires only the entry that a deposed leader sent first', ({ n1, elect }, isBug) => {
+    n1('n2', '11', 1)();
+    n1('n3', '12', 1);
+    elect('n2', 3, isBug ? '1' : '11', []);
+  });
+
   contrast('allows a rejection that leaves late', ({ n1 }, isBug) => {
     const early = isBug ? undefined : n1('n2', '111', 2);
     n1('n2', '11', 1)();

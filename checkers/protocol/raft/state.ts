@@ -133,7 +133,7 @@ export class RaftState {
     if (!leadership || !(leadership.term < term) || this.uncertainty.reconfigured.has(node))
       return undefined;
     const mark = leadership.followers.get(node)?.acknowledged.last;
-    const own = mark && leadership.log.at(mark.index)?.term;
+    const own = mark && leadership.log.at(mark.index)?.lowestTerm;
     return mark && own ? { ...mark, term: own } : undefined;
   }
 
