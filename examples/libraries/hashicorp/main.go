@@ -17,6 +17,7 @@ type node struct {
 	*Async
 	*transport
 	raft   *raft.Raft
+	log    raft.LogStore
 	state  state
 	voters []string
 
@@ -55,15 +56,17 @@ func start(a *Async, s Start) AsyncNode {
 	for _, data := range s.Records {
 		Check(disk.load(Decode[record](data)))
 	}
-	n.raft = Must(raft.NewRaft(config, n, disk, disk, disk, n.transport))
+	n.log, n.raft = disk, Must(raft.NewRaft(config, n, disk, disk, disk, n.transport))
 	return n
 }
 
-// Handle can work around a bug: the library installs a snapshot that is older than its state.
+// Handle can work around a bug: the library installs a snapshot that is older than its state or its log.
 func (n *node) Handle(from, method string, body json.RawMessage) any {
 	if method == "InstallSnapshot" && !n.takesOldSnapshots {
 		m, term := Decode[snapshotRequest](body), n.raft.CurrentTerm()
-		if m.Term == term && m.LastLogIndex <= n.raft.AppliedIndex() {
+		var entry raft.Log
+		hasEntry := n.log.GetLog(m.LastLogIndex, &entry) == nil && entry.Term == m.LastLogTerm
+		if m.Term == term && (hasEntry || m.LastLogIndex <= n.raft.AppliedIndex()) {
 			return &raft.InstallSnapshotResponse{Term: term, Success: true}
 		}
 	}
