@@ -5,8 +5,11 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { executableIn } from '#packages/core/executable';
+import { stream } from '#packages/core/random/random';
 import { huntSummary } from '#reports/hunt/console';
+import { compose, place } from '#src/batch/hunt/generate/compose';
 import { agendaOf } from '#src/batch/hunt/generate/plan';
+import { programStrategy } from '#src/batch/hunt/generate/program';
 import { hunt } from '#src/batch/hunt/hunt';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { factsOf } from '#src/batch/hunt/tested';
@@ -73,6 +76,29 @@ describe('situations', () => {
         assert.fail('no test found it');
       });
     }
+
+    it('every-replica exposes a crash point that peers would repair', async () => {
+      const sized = {
+        ...subject,
+        nodes: 3,
+        workload: 'register',
+        rate: 20,
+        recoveryTimeoutMs: 5000,
+      };
+      const { finalChecks: _, ...test } = drawTest(sized, 1);
+      const space = programStrategy.faultSpace(sized, test);
+      const anchor = { at: 2500, on: { before: 'rename journal' }, target: 'trigger' };
+      const placement = { ...space, anchor, fault: { kind: 'kill' } };
+      const all = compose(place('every-replica', stream(1, 'test'), placement), space, 6000);
+      const result = (seed, schedule, bug = 'unlinks-first') =>
+        resultOf(sized, '', { ...test, seed, time: 6, schedule }, { bug, snapshotEvery: 30 });
+      for (let seed = 1; seed < 12; seed += 1) {
+        if (!(await result(seed, all)).startsWith('failed')) continue;
+        assert.equal(await result(seed, all.slice(0, 1)), 'passed');
+        return assert.equal(await result(seed, all, 'none'), 'passed');
+      }
+      assert.fail('no test found it');
+    });
   });
 
   describe('of a second recovery', () => {
