@@ -485,7 +485,10 @@ class UserOperator implements Operator {
       (await this.#majorityView(this.#cluster.members.nodes)) ?? (await this.#leadersView()) ?? [];
     // Ignore unknown members, such as one that was added but has no name yet.
     const known = [...this.#all].filter((node) => reported.includes(node));
-    if (known.length > 0 && !sameNodes(known, this.#cluster.members.nodes)) this.#confirm(known);
+    if (known.length === 0 || sameNodes(known, this.#cluster.members.nodes)) return;
+    // It may be outdated: a restarted node reports an earlier membership until it has caught up.
+    this.#hasUnconfirmedChange = true;
+    this.#confirm(known);
   }
 
   #confirm(members: readonly Node[]): void {

@@ -79,6 +79,24 @@ describe("an adapter's administrative operations", () => {
     assert.deepEqual(await operator.changeMembers(without('n1')), { kind: 'confirmed' });
   });
 
+  for (const [name, change] of Object.entries({ removal: without('n3'), addition: join('n4') })) {
+    it(`keep a confirmed ${name} that restarted nodes have yet to apply again`, async () => {
+      const before = ['n1', 'n2', 'n3'];
+      let reported = change(before);
+      const { operator, members } = cluster(() => ({
+        add: noOp,
+        remove: noOp,
+        members: async () => reported,
+      }));
+      assert.equal((await operator.changeMembers(change)).kind, 'confirmed');
+      reported = before;
+      await operator.settled();
+      reported = change(before);
+      await operator.memberViews();
+      assert.deepEqual(members.nodes, reported);
+    });
+  }
+
   it('adopt a removal that the next leader commits after the faults', async () => {
     let elect = () => {};
     const { operator, members } = cluster(
