@@ -78,20 +78,15 @@ describe('situations', () => {
     }
 
     it('every-replica exposes a crash point that peers would repair', async () => {
-      const sized = {
-        ...subject,
-        nodes: 3,
-        workload: 'register',
-        rate: 20,
-        recoveryTimeoutMs: 5000,
-      };
+      const sized = { system: subject.system, nodes: 3, workload: 'register', rate: 20 };
+      const brief = { time: 6, workloadOptions: { activeKeys: 5, operationsPerKey: 4 } };
       const { finalChecks: _, ...test } = drawTest(sized, 1);
       const space = programStrategy.faultSpace(sized, test);
       const anchor = { at: 2500, on: { before: 'rename journal' }, target: 'trigger' };
       const placement = { ...space, anchor, fault: { kind: 'kill' } };
       const all = compose(place('every-replica', stream(1, 'test'), placement), space, 6000);
       const result = (seed, schedule, bug = 'unlinks-first') =>
-        resultOf(sized, '', { ...test, seed, time: 6, schedule }, { bug, snapshotEvery: 30 });
+        resultOf(sized, '', { ...test, ...brief, seed, schedule }, { bug, snapshotEvery: 30 });
       for (let seed = 1; seed < 12; seed += 1) {
         if (!(await result(seed, all)).startsWith('failed')) continue;
         assert.equal(await result(seed, all.slice(0, 1)), 'passed');
