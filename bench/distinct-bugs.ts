@@ -6,6 +6,7 @@
  */
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { HuntResult } from '#src/batch/formats/hunt-result';
@@ -13,9 +14,25 @@ import { showing } from '#src/batch/hunt/known/match';
 import { type Repro, readRepro } from '#src/batch/hunt/repro/repro';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { tuning } from './protocol-bugs/bugs/tuning.ts';
+import { adapterName, build, type Mode } from './protocol-bugs/build.ts';
 import type { Server } from './protocol-bugs/plant.ts';
 import { withCpuTime } from './tree-cpu.ts';
-import { adapterOf } from './triage/server.ts';
+
+/** The tuning half, planted so that several bugs can be active. */
+const combinable = tuning.map((bug) => ({
+  ...bug,
+  edits: bug.edits.map((edit) => ({
+    ...edit,
+    text: edit.text.replaceAll('BUG', `planted_bug().contains("${bug.name}")`),
+  })),
+}));
+
+/** Its option `bug` takes names that are joined by `+`. */
+function adapterOf(server: Server, mode: Mode): string {
+  const folder = build(join(homedir(), '.cache', 'dissent', 'triage'), combinable, ['planted']);
+  return join(folder, 'planted', adapterName(server, mode));
+}
 
 /** Bugs that are known to violate the same rule are in different sets: a hunt lists them as one. */
 const sets: Readonly<Record<string, readonly [Server, ...string[]]>> = {

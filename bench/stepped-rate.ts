@@ -13,7 +13,7 @@
  * Arguments after `--` name the same library as a server or a Maelstrom node, which the other
  * checkout hunts at the same time.
  *
- *     node bench/stepped-rate.ts --adapter FILE --against CHECKOUT -- maelstrom --bin ./lab --durable
+ *     node bench/stepped-rate.ts --adapter FILE --against CHECKOUT -- maelstrom --bin ./lab --workload lin-kv
  */
 
 import { execFileSync } from 'node:child_process';
@@ -90,8 +90,13 @@ async function measure(args: readonly string[]): Promise<string[]> {
       if (used >= seconds) spent.abort();
     },
   );
-  if (stdout === '') throw new Error(stderr);
-  const { runs, failures, protocol }: HuntResult = JSON.parse(stdout);
+  const { runs = 0, failures, protocol }: Partial<HuntResult> = JSON.parse(stdout || '{}');
+  // Throwing would leave the other hunt running.
+  if (failures === undefined) {
+    console.error(stderr + stdout);
+    process.exitCode = 1;
+    return ['no result'];
+  }
   const elections = Object.entries(protocol?.elections ?? {}).reduce(
     (sum, [count, tests]) => sum + Number(count) * tests,
     0,
