@@ -18,7 +18,7 @@ import { type Chain, chain } from './layouts.ts';
 import { hasLightClients, traitsOf } from './magnitudes.ts';
 import { awaitingAgreement, withAbandonedChange } from './operation-sequences.ts';
 import { between, crashKinds } from './sequence.ts';
-import { chooseSequence, fits, type SequenceName } from './sequences.ts';
+import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.ts';
 import {
   allows,
   diskTriggers,
@@ -132,6 +132,9 @@ function scheduleOf(
   // Shrinking tells consecutive sequences apart by their names.
   const next = (previous?: string) => {
     const source = hasOperations ? weighted(random, sources) : 'election';
+    const isOther = (name: SequenceName): boolean => name !== previous && fits(name, space);
+    // Without membership changes, the family has only one sequence.
+    if (source === 'operation' && !familyOf(source).some(isOther)) return 'interrupted-operation';
     if (source !== 'interrupted-operation') return chooseSequence(random, source, space, previous);
     return source === previous ? chooseSequence(random, 'operation', space) : source;
   };
