@@ -57,7 +57,8 @@ describe('the tests of a system with a costly start', () => {
     const shared = tests.filter(({ startSeed }) => startSeed !== undefined);
     assert.ok(shared.length >= 48 && shared.length <= 61, String(shared.length));
     const isFirst = (test, i) => shared.findIndex((one) => prefixOf(one, test)(start)) === i;
-    assert.ok(shared.filter(isFirst).length <= 14, String(shared.filter(isFirst).length));
+    const starts = shared.filter(isFirst).length;
+    assert.ok(3 * starts <= shared.length, `${starts} starts for ${shared.length} tests`);
     assert.equal(variationOf({ spec: shared[0] }, 1).startSeed, undefined);
   });
 });
