@@ -84,6 +84,13 @@ describe('the report of a failure', () => {
     assert.doesNotMatch(await page.textContent('.figures'), /available|longest outage/);
   });
 
+  it('hides no fault behind another that overlaps it', async () => {
+    const bars = page.locator('.scrub-fault');
+    const [partition, kill] = [await bars.nth(0).boundingBox(), await bars.nth(1).boundingBox()];
+    assert.ok(kill.x < partition.x + partition.width);
+    assert.ok(kill.y >= partition.y + partition.height);
+  });
+
   it('shows the terms, logs and unsynced writes that a dump has at the cursor', async () => {
     await page.evaluate('location.hash = "at=1850"');
     await drawn(page);

@@ -11,6 +11,9 @@ import { type Failure, troublesOf } from './failure.ts';
 
 const clientBins = 240;
 
+/** More would take the room of the evidence. The timeline shows every fault. */
+const faultRowsMax = 3;
+
 interface Bar {
   readonly fromMs: number;
   readonly toMs: number;
@@ -53,6 +56,22 @@ function nodeBars({ data, faults, outages }: Failure): (Bar & { readonly node: s
       text: one.state,
     })),
   ];
+}
+
+/** Each fault is in the first row in which it overlaps no other, or else in the last. */
+function faultRows({ faults, outages }: Failure): Bar[][] {
+  const injected = faults
+    .filter(tookEffect)
+    .map(({ fault, words }) => ({ fromMs: fault.startMs, toMs: fault.endMs, text: words }));
+  const checks = outages
+    .filter(({ isOfCheck }) => isOfCheck)
+    .map((one) => ({ ...one, text: `${one.node} is ${one.state} (final check)` }));
+  const rows = Array.from({ length: faultRowsMax }, (): Bar[] => []);
+  for (const one of [...injected, ...checks].sort((a, b) => a.fromMs - b.fromMs)) {
+    const free = rows.find((row) => (row.at(-1)?.toMs ?? -Infinity) <= one.fromMs);
+    (free ?? rows.at(-1))?.push({ ...one, look: 'fault' });
+  }
+  return rows.filter((row, i) => i === 0 || row.length > 0);
 }
 
 function wholeRun({ data, events, evidence }: Failure): Scale {
@@ -119,21 +138,14 @@ function rowsOf(failure: Failure, scale: Scale): [name: string, content: HTMLEle
     scale.place(h('i', { class: 'scrub-mark', title: text }), timeMs),
   );
   const stall = evidence.liveness ? [bar({ ...evidence.liveness, look: 'stall' })] : [];
-  const faults = failure.faults
-    .filter(tookEffect)
-    .map(({ fault, words }) =>
-      bar({ fromMs: fault.startMs, toMs: fault.endMs, look: 'fault', text: words }),
-    );
-  const checks = failure.outages
-    .filter(({ isOfCheck }) => isOfCheck)
-    .map((one) =>
-      bar({ ...one, look: 'fault', text: `${one.node} is ${one.state} (final check)` }),
-    );
   const bars = nodeBars(failure);
   return [
     ['', ticks],
     ['evidence', [...stall, ...marks]],
-    ['faults', [...faults, ...checks]],
+    ...faultRows(failure).map((row, i): [string, HTMLElement[]] => [
+      i === 0 ? 'faults' : '',
+      row.map(bar),
+    ]),
     [
       'clients',
       clientBars(data.operations, scale.toMs - scale.fromMs)
