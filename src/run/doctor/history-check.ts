@@ -26,5 +26,6 @@ export function anomalyChecks(verdict: Verdict): readonly AdapterCheck[] {
     'Before you hunt, check that the nodes form one cluster, that `refused` and `missing` match',
     'no other errors, and that the system is linearizable or declares its `consistencyModel`.',
   ];
-  return [{ name: 'even this short test shows an anomaly', isOpen: true, details }];
+  const signature = plain(verdict.signature ?? verdict.name);
+  return [{ name: `even this short test shows an anomaly (${signature})`, isOpen: true, details }];
 }

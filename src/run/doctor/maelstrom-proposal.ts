@@ -38,10 +38,18 @@ export function proveEvents(folder: string, events: string): string[] {
 /** Writes the proposal into a run's folder, and returns the lines that announce it, if any. */
 export function proposeEvents(folder: string): string[] {
   const writes = writesIn(folder);
-  const check = proposalChecks(proposalFor(writes, {}), 'pass this file to --events').at(-1);
+  const checks = proposalChecks(proposalFor(writes, {}), 'pass this file to --events');
+  const check = checks.find(({ proposal }) => proposal !== undefined);
   if (check?.proposal === undefined) return [];
   const file = join(folder, 'proposed-events.yaml');
   const comments = (check.details ?? []).map((line) => `# ${line}\n`).join('');
   writeFileSync(file, `${comments}${check.proposal}\n`);
-  return [check.name, `next: review the mapping, and add --events ${shellWord(shortPath(file))}`];
+  const conflicts = checks
+    .slice(checks.indexOf(check) + 1)
+    .map(({ name, details = [] }) => `${name}: ${details[0]}`);
+  return [
+    check.name,
+    ...conflicts,
+    `next: review the mapping, and add --events ${shellWord(shortPath(file))}`,
+  ];
 }

@@ -102,10 +102,16 @@ function yamlOf(messages: MessageMappings, traffic: TrafficSettings): string[] {
   return document.toString({ lineWidth: 0, singleQuote: true }).trimEnd().split('\n').map(plain);
 }
 
+const conflictCheck = (conflict: string): AdapterCheck => ({
+  name: 'with this mapping the run would already fail, through a bug or a wrong guess',
+  details: [plain(conflict), 'next: if the mapping is right, a hunt with it can save a repro'],
+  isOpen: true,
+});
+
 /** Never a failure: only a mapping in the adapter affects a verdict. */
 export function proposalChecks(
   proposal: Proposal,
-  adoption = 'add these lines to the adapter, as --save-mapping does',
+  adoption = 'these lines belong in the adapter; --save-mapping writes them',
 ): AdapterCheck[] {
   const { mappings, traffic, summary, conflict, omissions } = proposal;
   const mapped = mappedIn({ messages: mappings });
@@ -129,9 +135,6 @@ export function proposalChecks(
     ...omissions.entries().map(([field, cause]) => `omitted ${field}: ${cause}`),
     ...uncheckedLines(summary.uncheckedRules),
     ...unprovenLines(enabled, unproven),
-    ...(conflict
-      ? [`This run would already fail, through a bug or a wrong guess: ${conflict}.`]
-      : []),
     `next: if these examples are what their names say, ${adoption}`,
   ];
   const name = `the messages look like ${(mappings.accept ?? mappings.prepare) ? 'Paxos' : 'Raft'}, and could be checked for ${[...names, ...enabled.filter((rule) => !unproven.has(rule))].join(', ')}`;
@@ -143,5 +146,6 @@ export function proposalChecks(
       isOpen: true,
       proposal: yamlOf(mappings, traffic).join('\n'),
     },
+    ...(conflict === undefined ? [] : [conflictCheck(conflict)]),
   ];
 }

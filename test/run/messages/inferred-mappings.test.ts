@@ -10,18 +10,22 @@ import { eventProblems } from '#src/system-kind/events/schema';
 
 type Sent = readonly [from: string, to: string, body: object];
 
-/** As `--save-mapping` would save it. */
-function propose(messages: readonly Sent[]) {
+function checksOf(messages: readonly Sent[]) {
   const writes = messages.map(([from, to, body]) => ({
     from,
     to,
     bytes: Buffer.from(JSON.stringify(body)),
   }));
-  const [check] = proposalChecks(proposalFor(writes, {}));
+  return proposalChecks(proposalFor(writes, {}));
+}
+
+/** As `--save-mapping` would save it. */
+function propose(messages: readonly Sent[]) {
+  const [check, ...conflicts] = checksOf(messages);
   const { events } = parse(withProposal('name: a\n', check.proposal));
   assert.deepEqual(eventProblems(events), []);
   const text = check.details.join('\n');
-  assert.doesNotMatch(text, /would already fail/);
+  assert.deepEqual(conflicts, []);
   return { ...events, ...events.messages, headline: check.name, text };
 }
 
@@ -118,6 +122,14 @@ describe('a mapping that is inferred from behaviour', () => {
     const { pairing, headline } = propose(raft(withIds('call', 're')));
     assert.deepEqual([pairing, propose(raft()).pairing], [undefined, undefined]);
     assert.match(headline, allRules);
+  });
+
+  it('reports a violation in the recorded run on its own, after the proposal', () => {
+    const unelected = plain.append({ term: 3, prev: 12, prevTerm: 3, commit: 11, entries: [] });
+    const [proposed, conflict] = checksOf([...raft(), ['n1', 'n2', unelected]]);
+    assert.ok(proposed.proposal);
+    assert.match(conflict.name, /would already fail/);
+    assert.match(conflict.details[0], /n1.*term 3|term 3.*n1/);
   });
 
   it('excludes pre-votes by a flag of any name and polarity', () => {
