@@ -1,4 +1,4 @@
-/** One failure of a hunt for a terminal, in about ten lines. Its report has the rest. */
+/** A failure of a hunt or a replay, in about ten lines. Its report has the rest. */
 
 import { shellWord } from '#packages/core/shell-word';
 import { plain, plural, shorten } from '../kit/text.ts';
@@ -9,7 +9,8 @@ import type { FailureRow as Failure } from './types.ts';
 
 /** How large the repro is. */
 export function reproSize({ unshrunk, amplified, faults, operations }: Failure): string {
-  const size = `${plural(faults, 'fault')} and ${plural(operations, 'operation')}`;
+  // The evidence may still name background faults.
+  const size = `${plural(faults, faults === 0 ? 'injected fault' : 'fault')} and ${plural(operations, 'operation')}`;
   if (amplified === true) return `amplified to ${size} by repeating the faults before the failure`;
   return unshrunk === true ? `nothing was removed from its ${size}` : `shrunk to ${size}`;
 }
@@ -19,7 +20,21 @@ export const reproductionText = ({ runs, failed }: NonNullable<Failure['again']>
 
 export const replayLine = ({ repro }: Failure): string => `npx dissent replay ${shellWord(repro)}`;
 
-const titleOf = (failure: Failure): string => failureTitle({ ...failure, name: failure.invariant });
+type Explained = Pick<
+  Failure,
+  | 'by'
+  | 'invariant'
+  | 'explanation'
+  | 'headline'
+  | 'evidence'
+  | 'liveness'
+  | 'logged'
+  | 'stallSites'
+  | 'advice'
+>;
+
+const titleOf = (failure: Explained): string =>
+  failureTitle({ ...failure, name: failure.invariant });
 
 /** For the moment at which a failure is found. Its evidence follows once it is shrunk. */
 export function foundLine(failure: Failure): string {
@@ -31,7 +46,7 @@ export function foundLine(failure: Failure): string {
 const unexplainedLinesMax = 6;
 
 /** A failure has no `evidence` if the hunt ended before its report, or is of an older version. */
-function evidenceOf(failure: Failure): readonly string[] {
+function evidenceOf(failure: Explained): readonly string[] {
   const { evidence, explanation, liveness = [], logged = [], by } = failure;
   if (evidence !== undefined) return evidence;
   const lines = explanation.split('\n');
@@ -49,16 +64,27 @@ function reproLines(failure: Failure): string[] {
   return [`seed ${seed}: ${reproSize(failure)}; ${rate}`, `replay: ${replayLine(failure)}`];
 }
 
-export function failureLines(failure: Failure): string[] {
-  const { headline, advice = [], signatures = [], faultKinds, stallSites, trouble, page } = failure;
+/** What went wrong and the steps that prove it, followed by `more`. */
+export function explainedLines(
+  failure: Explained,
+  more: readonly (string | undefined)[],
+): string[] {
+  const { headline, advice = [], stallSites } = failure;
   const details = [
     ...evidenceOf(failure),
     stallSites && `the scheduler stalls at ${stallSites}`,
     ...advice,
+    ...more,
+  ].flatMap((line) => (line ? `  ${line}` : []));
+  return [`✗ ${headline ?? titleOf(failure)}`, ...details].map(plain);
+}
+
+export function failureLines(failure: Failure): string[] {
+  const { signatures = [], faultKinds, trouble, page } = failure;
+  return explainedLines(failure, [
     signatures[0] && `signature: ${entryOf(signatures[0], faultKinds)}`,
     trouble,
     ...reproLines(failure),
     page && `report: ${page}`,
-  ].flatMap((line) => (line ? `  ${line}` : []));
-  return [`✗ ${headline ?? titleOf(failure)}`, ...details].map(plain);
+  ]);
 }

@@ -152,7 +152,8 @@ export function crashHeadline(
   faults: readonly FaultSpan[],
 ): Headline {
   const { node, message, timeMs, lines } = crash;
-  const text = shorten(plain(message), quoteMax);
+  // The message of a node that logged nothing ends with a separator.
+  const text = shorten(plain(message).replace(/; $/, ''), quoteMax);
   const verb = isLogged ? 'logged' : 'exited with';
   const what = lines === undefined ? `exited: ${text}` : `${verb} “${text}”`;
   const latest = timeMs === undefined ? [] : kindsUpTo(faults, timeMs, timeMs);

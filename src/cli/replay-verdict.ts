@@ -2,16 +2,39 @@
 
 import { exitCodes } from '#packages/core/errors';
 import { invocation } from '#packages/core/invocation';
+import { explainedLines } from '#reports/hunt/failure-lines';
 import { suiteFiles } from '#reports/replay/render';
 import type { Results } from '#reports/run/results';
+import type { ReportData } from '#reports/run/types';
 import { type KnownFailure, newSymptoms } from '../batch/hunt/known/match.ts';
+import { summaryFrom } from '../batch/hunt/repro/explain.ts';
 import { outcomeIn } from '../batch/hunt/run-real.ts';
 import type { ReproRuns } from '../batch/replay/repro-runs.ts';
 import type { CheckedFolder } from '../run/analyze/analyze.ts';
-import { exitCodeOf, storedSymptoms, type Verdict, validityOf } from '../run/analyze/verdict.ts';
+import {
+  exitCodeOf,
+  storedSymptoms,
+  type Verdict,
+  validityOf,
+  worstExitCode,
+} from '../run/analyze/verdict.ts';
 import { writeWhole } from '../run/folder/folder.ts';
 import { runFiles } from '../run/folder/run-files.ts';
 import type { Shell } from './shell.ts';
+
+/** As a hunt prints it. `whole`: the results of the run, which may have further failures. */
+export function printFailure(shell: Shell, report: ReportData, whole: Results): void {
+  const { failure } = report.results;
+  if (failure === undefined) return;
+  const others = (whole.failures ?? [])
+    .map(({ signature }) => signature)
+    .filter((signature) => signature !== failure.signature);
+  const lines = explainedLines({ ...failure, invariant: failure.name, ...summaryFrom(report) }, [
+    failure.signature && `signature: ${failure.signature}`,
+    others[0] && `other symptoms: ${others.join('; ')}`,
+  ]);
+  shell.line(lines.join('\n'));
+}
 
 /** The results with the verdict that remains without the known failures. */
 export function withoutKnown(shell: Shell, results: Results, verdict: Verdict): Results {
@@ -50,7 +73,11 @@ export function concluded(
   runs: ReproRuns,
   { folder, results }: Pick<CheckedFolder, 'folder' | 'results'>,
 ): Results {
-  if (runs.failed !== undefined) return results;
+  if (runs.failed !== undefined) {
+    // As a single test, a crash that is followed by a stall would have the code of the stall.
+    const exitCode = worstExitCode([results.exitCode, runs.conclude().exitCode]);
+    return { ...results, exitCode, valid: validityOf(exitCode) };
+  }
   if (results.valid === false) {
     shell.line(`Failed in the complete run: ${results.reasons.join('; ')}`);
     return results;

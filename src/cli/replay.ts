@@ -9,14 +9,14 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { BadInput, exitCodes, Interrupted } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
+import { shortPath } from '#packages/core/short-path';
+import { renderHtml } from '#reports/kit/html';
 import { statusLine } from '#reports/kit/status-line';
 import type { Results } from '#reports/run/results';
-import { failureText } from '#reports/verdict/failure-title';
-import { stepText } from '#reports/verdict/steps';
 import { knownFailuresOf } from '../batch/hunt/known/file.ts';
 import type { KnownFailure } from '../batch/hunt/known/match.ts';
 import { defaultVariations } from '../batch/hunt/repro/calibration.ts';
-import { changeWarning, pageFrom, simulatedReport } from '../batch/hunt/repro/explain.ts';
+import { changeWarning, simulatedReport } from '../batch/hunt/repro/explain.ts';
 import {
   loadRepro,
   loadStoredTest,
@@ -42,6 +42,8 @@ import { runForReport } from '../batch/hunt/run-simulated.ts';
 import { findRepros } from '../batch/replay/find-repros.ts';
 import { ReproRuns } from '../batch/replay/repro-runs.ts';
 import { requireIntegers } from '../batch/require-integers.ts';
+import type { CheckedFolder } from '../run/analyze/analyze.ts';
+import { readReport } from '../run/analyze/render.ts';
 import { readResults, readTest, writeWhole } from '../run/folder/folder.ts';
 import { runFiles } from '../run/folder/run-files.ts';
 import { finishTest, runTest } from '../run/run-test.ts';
@@ -63,7 +65,7 @@ import { envOption } from './env-option.ts';
 import { milliseconds, number, seconds } from './options.ts';
 import { enterProject } from './project.ts';
 import { reproFolderOf } from './project-repros.ts';
-import { concluded, simulatedVerdict, withoutKnown } from './replay-verdict.ts';
+import { concluded, printFailure, simulatedVerdict, withoutKnown } from './replay-verdict.ts';
 import {
   diskProfileOption,
   nodeCpuOption,
@@ -172,7 +174,7 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
   if (flags.attempts !== undefined) {
     throw new BadInput('--attempts is for --world real: a simulated test is deterministic');
   }
-  const options = { ...runOptions(flags, shell), inspectPort: flags.inspectPort };
+  const options = { ...runOptions(flags, shell), inspectPort: flags.inspectPort, summary: false };
   const isDeterministic = repro.traceHash !== undefined;
   const simulated: Repro = isDeterministic
     ? repro
@@ -184,10 +186,9 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
     throw new BadInput(`${flags.path}: ${error.message}`, { cause: error });
   });
   const spec = { ...shown.spec, trace: true };
-  const summary = shown.runs.conclude().exitCode !== exitCodes.valid;
   const checked = await (shown.folder === undefined
-    ? runTest(spec, { ...options, summary, core: 'some' })
-    : finishTest(shown.folder, { ...options, summary }));
+    ? runTest(spec, { ...options, core: 'some' })
+    : finishTest(shown.folder, options));
   const { results, folder } = checked;
   if (isDeterministic && !shell.signal.aborted) {
     // The commands that stop at the page's events must repeat this execution.
@@ -197,11 +198,10 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
     const command = commandFor(isStored ? flags.path : folder);
     const report = await simulatedReport(folder, shown, command, shown.warning);
     // Not beside the repro: after a fix, the page there cannot be made again.
-    writeWhole(folder, reproPage, pageFrom(report).html);
-    if (summary) printIfOther(shell, report.results, results);
-    shell.line(`report: ${join(folder, reproPage)}`);
-  }
-  shell.line(`recorded: ${failureText(repro.failure)}`);
+    writeWhole(folder, reproPage, renderHtml(report));
+    if (shown.runs.failed !== undefined) printFailure(shell, report, results);
+    shell.line(`report: ${shortPath(join(folder, reproPage))}`);
+  } else await printRun(shell, checked, shown.runs);
   shell.line(`its run folder: ${folder}`);
   if (results.traceHash !== undefined && isDeterministic && algorithmOf(spec.system)) {
     // A hunt ends a run at the first violated invariant, so its hash covers less.
@@ -210,11 +210,14 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
   return outcomeOf(await simulatedVerdict(shell, checked, shown.runs, flags.knownFailures));
 }
 
-/** The summary of a run with several failures is about the worst, which may not be the repro's. */
-function printIfOther(shell: Shell, { evidence }: Pick<Results, 'evidence'>, whole: Results): void {
-  if (evidence === undefined || evidence.headline === whole.evidence?.headline) return;
-  shell.line(`The failure of this repro: ${evidence.headline}`);
-  for (const step of evidence.steps) shell.line(`  ${stepText(step)}`);
+/** For a run that has only its ordinary report. */
+async function printRun(
+  shell: Shell,
+  { folder, results }: Pick<CheckedFolder, 'folder' | 'results'>,
+  runs: ReproRuns,
+): Promise<void> {
+  if (runs.failed !== undefined) printFailure(shell, await readReport(folder), results);
+  shell.line(`report: ${shortPath(join(folder, runFiles.report))}`);
 }
 
 /** Returns the test to report: the stored one, or the variation of it that fails. */
@@ -265,11 +268,15 @@ async function replayOnCluster(shell: Shell, repro: Repro, flags: ReproFlags): P
     knownFailures,
     attempts,
     untilFailure,
+    summary: false,
+    onAttempt({ results }) {
+      if (attempts > 1) shell.line(`attempt ${runs.started} of ${attempts}: ${verdictOf(results)}`);
+    },
   });
-  shell.line(`recorded: ${failureText(repro.failure)}`);
   shell.line(describeRealReplay(replayed, repro));
   const { shown } = replayed;
   if (shown === undefined) throw new Interrupted('stopped before there was anything to compare');
+  await printRun(shell, shown, runs);
   shell.line(`its run folder: ${shown.folder}`);
   const results = withoutKnown(shell, shown.results, shown.verdict);
   return outcomeOf(concluded(shell, runs, { folder: shown.folder, results }));

@@ -25,7 +25,8 @@ export interface RealOutcome extends Outcome {
   readonly folder: string;
 }
 
-export interface RealOptions extends Pick<RunOptions, 'store' | 'network' | 'ports' | 'words'> {
+export interface RealOptions
+  extends Pick<RunOptions, 'store' | 'network' | 'ports' | 'words' | 'summary'> {
   /** URL of a running Toxiproxy, or which kind to start. */
   readonly toxiproxy: string;
   /** Whether to observe crash points. */
@@ -42,8 +43,10 @@ export interface RealOptions extends Pick<RunOptions, 'store' | 'network' | 'por
  */
 export async function runReal(
   spec: TestSpec,
-  { store, toxiproxy, network, signal, ports, words, knownFailures, findsPoints }: RealOptions,
+  options: RealOptions,
 ): Promise<RealOutcome | undefined> {
+  const { store, toxiproxy, network, signal, ports, words, summary } = options;
+  const { knownFailures, findsPoints } = options;
   budgetClock().onRun?.();
   if (signal?.aborted === true) return undefined;
   try {
@@ -59,6 +62,7 @@ export async function runReal(
       signal,
       ports,
       words,
+      summary,
     });
     const checked = await runContained(spec, running);
     return { ...(await outcomeIn(checked, knownFailures)), sightings };

@@ -51,18 +51,22 @@ export function briefOf({ evidence }: Pick<Results, 'evidence'>): Omit<FailurePa
   };
 }
 
-export function pageFrom(data: ReportData): FailurePage {
+export function summaryFrom(data: ReportData): Omit<FailurePage, 'html'> {
   const stallSites = data.test.more?.[stallsLabel];
   const advice = [...(data.verdict.advice ?? []), ...otherCauses(data)];
   const evidence = briefEvidence(data);
   return {
-    html: renderHtml(data),
     ...(advice.length > 0 && { advice }),
     ...briefOf(data.results),
     ...(evidence && { evidence }),
     ...(stallSites && { stallSites }),
   };
 }
+
+export const pageFrom = (data: ReportData): FailurePage => ({
+  html: renderHtml(data),
+  ...summaryFrom(data),
+});
 
 /** The report of a run of the repro. `command` replays it. */
 export async function reproReport(

@@ -10,17 +10,22 @@ import { loadSystemFile } from '#src/run/spec/system-files';
 import { dissentInProcess } from '#test/support/command';
 import { temporaryStore } from '../../../safety/support.ts';
 
-/** With the bug, its third write crashes it, once. */
+/**
+ * With the bug, its third write crashes it, once. If it `stalls`, it exits silently, and then
+ * hangs.
+ */
 const server = `import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-const [port, data, bug] = process.argv.slice(2);
+const [port, data, bug, stalls] = process.argv.slice(2);
 let writes = 0;
 createServer((request, response) => {
+  if (stalls === 'true' && existsSync(data + '/crashed')) return;
   const [, key, value] = request.url.split('/');
   const file = data + '/key-' + key;
   if (request.method === 'PUT') {
     if (bug === 'true' && ++writes === 3 && !existsSync(data + '/crashed')) {
       writeFileSync(data + '/crashed', '');
+      if (stalls === 'true') process.exit(7);
       throw new Error('the log has a gap');
     }
     writeFileSync(file, value);
@@ -31,8 +36,8 @@ createServer((request, response) => {
 `;
 
 const adapter = `name: gap
-command: node gap.mjs {client.port} {dir} {bug}
-options: { bug: true }
+command: node gap.mjs {client.port} {dir} {bug} {stalls}
+options: { bug: true, stalls: false }
 client:
   read: { GET: '/{key}', missing: 404 }
   write: { PUT: '/{key}/{value}' }
@@ -75,6 +80,13 @@ describe('a repro and its folder', () => {
   const fixed = '--system-options {"bug":false}';
   const cases = [
     ['simulated', 'sim', '', 1, /^failed: the recorded failure/],
+    [
+      'simulated',
+      'real',
+      '--attempts 1 --system-options {"stalls":true}',
+      1,
+      /^failed: another failure.*exit code 7/,
+    ],
     ['rare', 'sim', `${fixed} --variations 1`, 0, /^passed: the stored test and 1 of 1/],
     ['simulated', 'real', '--known KNOWN', 0, /^known: the recorded failure/],
     ['rare', 'real', `${fixed} --attempts 1`, 2, /^inconclusive: /],
@@ -92,7 +104,9 @@ describe('a repro and its folder', () => {
       );
       const [{ status, detail }] = JSON.parse(folder.stdout).repros;
       assert.match(`${status}: ${detail}`, expected);
-      if (status !== 'failed') assert.match(file.stderr, new RegExp(expected, 'm'));
+      const printed = status === 'failed' ? /^✗ Node crash: n1 exited.*\S$/ : expected;
+      assert.match(file.stderr, new RegExp(printed, 'm'));
+      assert.ok(file.stderr.trim().split('\n').length <= 15, file.stderr);
     });
   }
 });
