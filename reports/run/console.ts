@@ -1,7 +1,7 @@
 /** The summary at the end of a run, for a terminal. */
 
 import { styleText } from 'node:util';
-import { gapsOfRun } from '#packages/core/claim';
+import { gapsOfRun, isExcused } from '#packages/core/claim';
 import { aligned } from '../kit/aligned.ts';
 import {
   downtimeByAccess,
@@ -102,8 +102,9 @@ function faultsTable({ faults }: Results, paint: Paint): string[] {
   return ['', ...grid([heads, ...rows], [0, 5], paint), ...more];
 }
 
-function claimsTable({ claims = [] }: Results, paint: Paint): string[] {
-  const rows = claimRows(claims, gapsOfRun(claims));
+/** Claims are the evidence for a pass, so after a failure only the excuses matter. */
+function claimsTable({ claims = [], failure }: Results, paint: Paint): string[] {
+  const rows = claimRows(failure ? claims.filter(isExcused) : claims, gapsOfRun(claims));
   const [head = '', ...lines] = aligned([claimHeads, ...rows]);
   return rows.length === 0 ? [] : ['', paint('dim', head), ...lines];
 }

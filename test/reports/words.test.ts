@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
+import { excuse, excused } from '#packages/core/excuse';
+import { observed } from '#packages/core/observation';
 import { parametersOf, rangesOf } from '#reports/kit/fault-name';
 import { latencyTable } from '#reports/kit/latency-table';
 import { statusLine } from '#reports/kit/status-line';
@@ -176,6 +178,18 @@ describe('reports: console', () => {
     assert.match(text, /the leader \(n2\) is killed/);
     assert.match(text, /skipped: nobody leads/);
     assert.match(text, /\n {2}report \/tmp\/r\.html$/);
+  });
+
+  it('lists only the excused claims of a failed run', () => {
+    const claims = [
+      { kind: 'checker', name: 'linearizable', observation: observed({ operations: 9 }) },
+      { kind: 'liveness', name: 'catch-up', observation: excused([excuse('higher-ballot')]) },
+    ];
+    const failure = { by: 'checker', name: 'linearizable', explanation: '' };
+    const failed = consoleSummary({ ...resultsOf('violation'), failure, claims });
+    assert.match(failed, /liveness catch-up +excused/);
+    assert.doesNotMatch(failed, /checker linearizable +tested/);
+    assert.match(consoleSummary({ ...resultsOf('valid'), claims }), /checker linearizable +tested/);
   });
 
   it('truncates a long fault list, and names nodes excluded from recovery', () => {
