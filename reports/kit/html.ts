@@ -59,7 +59,7 @@ export function renderPage({
 <main>
 <h1>${text(heading)}</h1>
 <p>${text(sentence)}</p>
-<noscript>The charts need JavaScript; the same results are in ${text(elsewhere)} beside this file.</noscript>
+<noscript>The charts need JavaScript; the same results are in ${text(elsewhere)}.</noscript>
 </main>
 <template id="report-data">${embedded(data)}</template>
 <script>${built.script}</script>
@@ -79,7 +79,8 @@ export function renderHtml(data: ReportData): string {
     title: `${word}: ${data.test.name}`,
     heading: word,
     sentence,
-    elsewhere: 'results.json and summary.md',
+    elsewhere:
+      'results.json and summary.md of the run folder, which `dissent replay` writes for a repro',
     data: pack(data),
   });
 }

@@ -60,5 +60,5 @@ export const renderReproduced = (experiments: readonly ReproducedExperiment[]): 
       notes: [criterion, 'Measured with the built-in algorithms in deterministic simulation.'],
       command: undefined,
     },
-    elsewhere: 'the output that dissent reproduce prints, and not',
+    elsewhere: 'the output that dissent reproduce prints',
   });

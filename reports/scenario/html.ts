@@ -10,6 +10,6 @@ export const renderScenario = (played: PlayedScenario): string =>
     title: played.title,
     heading: played.title,
     sentence: played.about,
-    elsewhere: 'the output that dissent scenario prints, and not',
+    elsewhere: 'the output that dissent scenario prints',
     data: new TextEncoder().encode(JSON.stringify(played)),
   });

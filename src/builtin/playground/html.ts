@@ -9,6 +9,6 @@ export const renderPlayground = (data: PlaygroundData): string =>
     title: data.title,
     heading: data.title,
     sentence: 'A simulated cluster.',
-    elsewhere: 'the output that dissent hunt prints, and not',
+    elsewhere: 'the output that dissent hunt prints',
     data: new TextEncoder().encode(JSON.stringify(data)),
   });
