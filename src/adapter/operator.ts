@@ -96,7 +96,7 @@ class UserOperator implements Operator {
   /** The last error of `members` in the latest poll. */
   #membersError: string | undefined;
   #hasChanged = false;
-  #hasUnconfirmedChange = false;
+  #mayHaveStaleMembers = false;
 
   constructor(system: System, nodes: OperatorHooks, cluster: Cluster, timing: OperatorTiming) {
     this.#timing = timing;
@@ -220,7 +220,7 @@ class UserOperator implements Operator {
         await Promise.allSettled(joins.exited.map((node) => this.#startJoining(node)));
         await this.#time.sleep(this.#timing.rejoinMs);
       }
-      if (this.#hasUnconfirmedChange) {
+      if (this.#mayHaveStaleMembers) {
         // The next leader may still commit it.
         while ((await this.#leader()) === undefined && this.#time.nowMs() < deadlineMs)
           await this.#time.sleep(this.#timing.pauseMs);
@@ -231,7 +231,7 @@ class UserOperator implements Operator {
   }
 
   async memberViews(): Promise<Record<Node, readonly Node[]>> {
-    if (this.#hasUnconfirmedChange) await this.#refreshMembers();
+    if (this.#mayHaveStaleMembers) await this.#refreshMembers();
     return this.#viewsOf(this.#cluster.members.nodes);
   }
 
@@ -397,7 +397,7 @@ class UserOperator implements Operator {
         this.#timing.patienceMs,
         hasExited,
       );
-      this.#hasUnconfirmedChange ||= outcome.kind !== 'confirmed';
+      this.#mayHaveStaleMembers ||= outcome.kind !== 'confirmed';
       if (outcome.kind === 'confirmed' && isMember) this.#mayHaveLeft.delete(node);
       if (outcome.kind === 'confirmed') this.#confirm(wanted());
       else await this.#refreshMembers();
@@ -487,7 +487,7 @@ class UserOperator implements Operator {
     const known = [...this.#all].filter((node) => reported.includes(node));
     if (known.length === 0 || sameNodes(known, this.#cluster.members.nodes)) return;
     // It may be outdated: a restarted node reports an earlier membership until it has caught up.
-    this.#hasUnconfirmedChange = true;
+    this.#mayHaveStaleMembers = true;
     this.#confirm(known);
   }
 

@@ -14,8 +14,8 @@ interface SeedRange {
   readonly runs?: number | undefined;
 }
 
-/** Such a test reaches rare overlaps, but seldom the few elections that a common bug needs. */
-const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
+/** Random faults reach rare overlaps, but seldom the few elections that a common bug needs. */
+const isPostponed = ({ schedule }: TestSpec): boolean =>
   schedule.some(({ sequence }) => sequence === 'random-faults');
 
 /**
@@ -37,7 +37,7 @@ export function openingSeeds(
   const elections = foci
     .keys()
     .filter((offset) => isOwn(offset) && isElectionLayout(foci[offset]))
-    .filter((offset) => !hasRandomFaults(strategy.generate(subject, seed + offset)));
+    .filter((offset) => !isPostponed(strategy.generate(subject, seed + offset)));
   return [...new Set(round)]
     .filter((name) => foci.includes(name) && !isElectionLayout(name))
     .map((name) => foci.indexOf(name))

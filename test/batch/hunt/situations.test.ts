@@ -59,6 +59,9 @@ describe('the situations of a hunt', () => {
         names.slice(0, 2 * others.length).map((name) => isElectionLayout(name) || name),
         others.flatMap((name) => [name, true]),
       );
+      const opening = orderOf(from, 200).slice(0, 2 * others.length);
+      const entries = opening.flatMap((seed) => drawTest(full, seed).schedule);
+      assert.ok(entries.every(({ sequence }) => sequence !== 'random-faults'));
       for (const runs of [1, 10, 200]) {
         const all = [1, 2, 3].flatMap((index) => orderOf(from, runs, index, 3));
         assert.deepEqual(
