@@ -55,16 +55,16 @@ async function subjectOf(file: string): Promise<HuntSubject> {
 const sequencesIn = ({ schedule }: TestSpec): string[] =>
   schedule.flatMap(({ sequence }) => sequence ?? []);
 
-const fails = async (spec: TestSpec): Promise<boolean> =>
-  (await runSimulated(spec).catch(inconclusive)).verdict.kind === 'failed';
+const passes = async (spec: TestSpec): Promise<boolean> =>
+  (await runSimulated(spec).catch(inconclusive)).verdict.kind === 'passed';
 
 /** Only the last that is needed: removing an earlier one also changes the timing of the others. */
 async function neededBy(spec: TestSpec): Promise<string> {
   const control = { ...spec, systemOptions: { ...spec.systemOptions, bug: 'none' } };
-  if (bugs.length > 0 && (await fails(control))) return 'unconfirmed';
+  if (bugs.length > 0 && !(await passes(control))) return 'unconfirmed';
   for (const name of new Set(sequencesIn(spec).toReversed())) {
     const schedule = spec.schedule.filter(({ sequence }) => sequence !== name);
-    if (!(await fails({ ...spec, schedule }))) return name;
+    if (await passes({ ...spec, schedule })) return name;
   }
   return 'none';
 }
