@@ -1,8 +1,8 @@
 /** The interface of a fault. Each fault is one file. */
 
 import type { z } from 'zod';
+import type { AffectedLinks } from '#packages/core/metrics/connectivity';
 import type { StorageEffect } from '#packages/core/metrics/faults';
-import type { AffectedLinks } from '#packages/core/metrics/standstills';
 import type { Observation } from '#packages/core/observation';
 import type { Random } from '#packages/core/random/random';
 import type { Quantity } from './quantity.ts';

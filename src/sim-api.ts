@@ -7,8 +7,8 @@
  *     const { verdict } = await judge(spec);
  */
 
+export type { PlayedFault } from '#packages/core/metrics/connectivity';
 export {
-  type PlayedFault,
   type ProgressOptions,
   type Standstill,
   standstills,

@@ -8,7 +8,7 @@
  */
 
 import { HarnessFailure } from '#packages/core/errors';
-import type { AffectedLinks } from '#packages/core/metrics/standstills';
+import type { AffectedLinks } from '#packages/core/metrics/connectivity';
 import { isObservation, missed, type Observation } from '#packages/core/observation';
 import { type Random, stream } from '#packages/core/random/random';
 import { type Roles, uniformRoles } from '#packages/core/roles';

@@ -15,15 +15,18 @@ export const phaseNames: Readonly<Record<Phase, string>> = {
   commit: 'first commit',
   return: "clients' return",
   other: 'no new leader',
+  quorum: 'no quorum',
 };
 
 export const phaseDefinitions: Readonly<Record<Phase, string>> = {
   detection: 'From the start of an outage until a node begins an election or a pre-vote.',
-  election: 'From then until the last leader of the outage is elected, also while no quorum is up.',
+  election: 'From then until the last leader of the outage is elected.',
   commit: 'From then until a new index is committed or applied.',
   return:
     'From then until a client gets a response. It includes the first commit if a system reports no commits.',
   other: 'Outages in which no leader was elected.',
+  quorum:
+    'The downtime in which the faults left no node connected to a quorum. No other phase includes it.',
 };
 
 const phaseSubjects: Readonly<Record<string, string>> = {
@@ -32,6 +35,7 @@ const phaseSubjects: Readonly<Record<string, string>> = {
   commit: 'the first commit',
   return: "the clients' return",
   other: 'outages without a new leader',
+  quorum: 'the time without a quorum',
 };
 
 /** Phases have whole milliseconds, and costs two decimals. */

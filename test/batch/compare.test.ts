@@ -77,7 +77,10 @@ describe('a comparison', () => {
     const words = new PassThrough().on('data', () => {
       nowMs += budgetSeconds * 110;
     });
-    const schedule = [{ at: 1200, for: 1000, fault: { kind: 'kill' }, target: 'leader' }];
+    const schedule = [
+      { at: 1200, for: 1000, fault: { kind: 'kill' }, target: 'leader' },
+      { at: 2400, for: 400, fault: { kind: 'pause' }, target: 'all' },
+    ];
     const { folder, result } = await compare(
       { ...small, systems: ['raft', 'paxos'], schedule },
       { store, words: words as unknown as NodeJS.WriteStream },
@@ -89,6 +92,7 @@ describe('a comparison', () => {
       assert.ok(Math.abs(Object.values(parts).reduce((a, b) => a + b) - mean) < 1e-6, metric);
     }
     assert.ok(whole('lostMs').parts.detection > 200);
+    assert.ok(whole('lostMs').parts.quorum > 250);
     assert.ok(whole('fsyncsPerOp').parts.append > whole('fsyncsPerOp').mean / 2);
     assert.deepEqual((await concludeAgain(folder, { checks: false })).result, result);
   });

@@ -4,9 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { attemptsOf } from '#packages/core/metrics/attempts';
+import { quorumLosses } from '#packages/core/metrics/connectivity';
 import { episodesOf, faultFreeEpisode } from '#packages/core/metrics/episodes';
 import { readMilestones } from '#packages/core/metrics/milestone-file';
 import { downtimeByPhase } from '#packages/core/metrics/phases';
+import { uniformRoles } from '#packages/core/roles';
 import { anyHistory } from './histories.ts';
 
 const ms = 1e6;
@@ -20,7 +22,8 @@ const writes = (spans) =>
     ])
     .map((operation, index) => ({ index, ...operation }));
 
-const milestones = ({ leaders, campaigns, commits }) => ({
+const milestones = ({ leaders, campaigns, commits, losses = [] }) => ({
+  quorumLosses: losses.map(([from, to]) => ({ fromNs: from * ms, toNs: to * ms })),
   leaderships: leaders.map((startMs, term) => ({ node: 'n2', term, startMs, endMs: startMs })),
   campaigns: campaigns.map((at) => ({ node: 'n2', timeNs: at * ms })),
   commitsNs: commits.map((at) => at * ms),
@@ -40,7 +43,7 @@ describe('downtime by phase', () => {
       { fromNs: fromMs * ms, toNs: toMs * ms },
       milestones({ ...failover, ...events }),
     );
-  const none = { detection: 0, election: 0, commit: 0, return: 0, other: 0 };
+  const none = { detection: 0, election: 0, commit: 0, return: 0, other: 0, quorum: 0 };
 
   it('ends the phases at the first campaign, the new leader and its first commit', () => {
     assert.deepEqual(phasesOf({}), {
@@ -49,6 +52,7 @@ describe('downtime by phase', () => {
       commit: 400,
       return: 100,
       other: 0,
+      quorum: 0,
     });
   });
 
@@ -66,6 +70,36 @@ describe('downtime by phase', () => {
     });
   });
 
+  it('counts the time without a quorum alike, whether or not a node campaigns in it', () => {
+    const expected = { ...none, quorum: 450, election: 50, commit: 400, return: 100 };
+    for (const campaigns of [[1100, 1450], [1450]])
+      assert.deepEqual(phasesOf({ campaigns, losses: [[950, 1450]] }), expected);
+  });
+
+  it('loses the quorum only while crashes and partitions together leave none', () => {
+    const fault = (kind, resolved, startNs, endNs, links) => ({
+      kind,
+      resolved,
+      startNs,
+      endNs,
+      outcome: { kind: 'installed' },
+      affected: links && { links, isCut: true },
+    });
+    const faults = [
+      fault('kill', ['n1'], 10, 90),
+      fault('pause', ['n2'], 20, 30),
+      fault('clock', ['n2'], 40, 50),
+      fault('partition', ['n2'], 80, 100, ['n2->n3', 'n3->n2']),
+    ];
+    assert.deepEqual(
+      quorumLosses(faults, () => uniformRoles(['n1', 'n2', 'n3'])),
+      [
+        { fromNs: 20, toNs: 30 },
+        { fromNs: 80, toNs: 90 },
+      ],
+    );
+  });
+
   it('attributes nothing to an election that elected nobody', () => {
     assert.deepEqual(phasesOf({ leaders: [10] }), { ...none, other: 1000 });
   });
@@ -76,6 +110,7 @@ describe('downtime by phase', () => {
       election: 200,
       return: 500,
       other: 0,
+      quorum: 0,
     });
     assert.equal(phasesOf({ campaigns: [] }), undefined);
   });
@@ -84,7 +119,8 @@ describe('downtime by phase', () => {
     const times = fc
       .array(fc.nat(6000), { minLength: 1, maxLength: 8 })
       .map((all) => all.sort((a, b) => a - b));
-    const events = fc.record({ leaders: times, campaigns: times, commits: times });
+    const losses = times.map((all) => [[all[0], all.at(-1)]]);
+    const events = fc.record({ leaders: times, campaigns: times, commits: times, losses });
     fc.assert(
       fc.property(anyHistory, events, fc.nat(3000), fc.nat(6000), (history, all, from, length) => {
         const span = { fromNs: from * ms, toNs: (from + length) * ms };

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Operation } from '#packages/core/history/operation';
-import { type PlayedFault, standstills } from '#packages/core/metrics/standstills';
+import type { PlayedFault } from '#packages/core/metrics/connectivity';
+import { standstills } from '#packages/core/metrics/standstills';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 

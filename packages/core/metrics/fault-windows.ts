@@ -10,8 +10,8 @@ import { fieldOf } from '../fields.ts';
 import { remarksIn } from '../history/long.ts';
 import type { History, Operation } from '../history/operation.ts';
 import { isObservation } from '../observation.ts';
+import type { AffectedLinks, PlayedFault } from './connectivity.ts';
 import type { FaultWindow, StrikeWindow } from './faults.ts';
-import type { AffectedLinks, PlayedFault } from './standstills.ts';
 import type { FaultFigures } from './types.ts';
 
 const healing = 'heal-';

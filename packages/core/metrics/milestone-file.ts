@@ -35,7 +35,7 @@ export async function readMilestones(
   folder: string,
   nodes: readonly string[],
   originNs: number,
-): Promise<Omit<Milestones, 'leaderships'>> {
+): Promise<Pick<Milestones, 'campaigns' | 'commitsNs'>> {
   const campaigns: Campaigned[] = [];
   const commits: Commit[] = [];
   for (const node of nodes) {

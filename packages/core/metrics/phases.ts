@@ -9,8 +9,12 @@ import { partitionPoint } from '../search.ts';
 import type { Leadership } from './types.ts';
 import type { Outages, Span } from './waits.ts';
 
-/** `other` is the outages in which no leader was elected. */
-export const phases = ['detection', 'election', 'commit', 'return', 'other'] as const;
+/**
+ * `other` is the outages in which no leader was elected. `quorum` is the time without one, which no
+ * system can shorten. It would otherwise be the election of one that campaigns in vain, and the
+ * detection of one that waits.
+ */
+export const phases = ['detection', 'election', 'commit', 'return', 'other', 'quorum'] as const;
 export type Phase = (typeof phases)[number];
 
 /** The shares of a figure by name, in its unit. They add up to it. */
@@ -28,6 +32,7 @@ export interface Milestones {
   readonly campaigns: readonly Campaigned[];
   /** When a node first committed or applied an index that no node had before. */
   readonly commitsNs: readonly number[];
+  readonly quorumLosses: readonly Span[];
 }
 
 /**
@@ -65,6 +70,12 @@ function endsOf(outage: Span, milestones: Milestones): readonly (readonly [Phase
   ];
 }
 
+const overlapNs = (spans: readonly Span[], { fromNs, toNs }: Span): number =>
+  spans.reduce(
+    (sum, one) => sum + Math.max(0, Math.min(toNs, one.toNs) - Math.max(fromNs, one.fromNs)),
+    0,
+  );
+
 const always: Span = { fromNs: -Infinity, toNs: Infinity };
 
 /**
@@ -77,14 +88,16 @@ export function downtimeByPhase(
   milestones: Milestones,
 ): Parts | undefined {
   if (!showsPhases(milestones)) return undefined;
-  const ms = { detection: 0, election: 0, commit: 0, return: 0, other: 0 };
+  const ms = { detection: 0, election: 0, commit: 0, return: 0, other: 0, quorum: 0 };
   // Whole outages, because the next fault may begin in the middle of a failover.
   for (const outage of outages.within(always)) {
     let fromNs = Math.max(outage.fromNs, span.fromNs);
     if (fromNs >= Math.min(outage.toNs, span.toNs)) continue;
     for (const [phase, endNs] of endsOf(outage, milestones)) {
       const toNs = Math.max(fromNs, Math.min(endNs, span.toNs));
-      ms[phase] += (toNs - fromNs) / 1e6;
+      const lostNs = overlapNs(milestones.quorumLosses, { fromNs, toNs });
+      ms.quorum += lostNs / 1e6;
+      ms[phase] += (toNs - fromNs - lostNs) / 1e6;
       fromNs = toNs;
     }
   }

@@ -11,28 +11,9 @@
 
 import type { History, Operation } from '../history/operation.ts';
 import { isRefusal } from '../history/refusal.ts';
-import { canMakeProgress, type Roles, uniformRoles } from '../roles.ts';
+import { type Roles, uniformRoles } from '../roles.ts';
+import { changesOf, connectivityAt, type PlayedFault } from './connectivity.ts';
 import { partialStalls } from './partial-stalls.ts';
-
-export interface AffectedLinks {
-  /** Such as `n1->n2`. */
-  readonly links: readonly string[];
-  /** Whether nothing passes them until the heal, and the fault has no other effect. */
-  readonly isCut: boolean;
-}
-
-/** An injected fault, as the liveness check sees it. Times are in ns since the start of the run. */
-export interface PlayedFault {
-  /** If omitted, its nodes are down or its links are partitioned. */
-  readonly kind?: string;
-  readonly resolved: readonly string[];
-  readonly affected?: AffectedLinks | undefined;
-  /** Without `affected`, it is searched for links, which are written `n1->n2`. */
-  readonly detail?: unknown;
-  readonly startNs: number;
-  readonly endNs: number;
-  readonly outcome: { readonly kind: 'installed' | 'skipped' | 'aborted' | 'failed' };
-}
 
 export interface ProgressOptions {
   readonly nodes: readonly string[];
@@ -90,22 +71,6 @@ export interface Standstill {
   readonly error?: string;
 }
 
-/**
- * The links that a custom fault or an older history names. Undefined if it names none, in which
- * case it affects its targets as a whole.
- */
-function linksIn(detail: unknown): readonly string[] | undefined {
-  if (typeof detail !== 'object' || detail === null) return undefined;
-  const links = Object.values(detail).flatMap((value: unknown) =>
-    Array.isArray(value) ? value.filter((one) => /^\w+->\w+$/.test(String(one))).map(String) : [],
-  );
-  return links.length > 0 ? links : undefined;
-}
-
-/** The faults that stop a node or a link completely. Any other fault makes its nodes unhealthy. */
-const silencing: readonly (string | undefined)[] = [undefined, 'kill', 'power-loss', 'pause'];
-const cutting: readonly (string | undefined)[] = [undefined, 'partition'];
-
 /** The healthy quorum at this time; empty if there is none. */
 function healthyQuorumAt(
   nodes: readonly string[],
@@ -113,27 +78,7 @@ function healthyQuorumAt(
   atNs: number,
   roles: Roles,
 ): readonly string[] {
-  const down = new Set<string>();
-  const cut = new Set<string>();
-  const disturbed = new Set<string>();
-  for (const { kind, resolved, affected, detail, startNs, endNs, outcome } of faults) {
-    if (['skipped', 'aborted'].includes(outcome.kind) || atNs < startNs || atNs >= endNs) continue;
-    const links = affected?.links ?? linksIn(detail);
-    // Newer connections pass a held one, so its link is neither cut nor healthy.
-    const isPlain =
-      affected?.isCut ??
-      (!Object.hasOwn(Object(detail), 'held') &&
-        (links === undefined ? silencing : cutting).includes(kind));
-    const touched = links?.flatMap((link) => link.split('->')) ?? resolved;
-    if (!isPlain) for (const node of touched) disturbed.add(node);
-    else if (links === undefined) for (const node of resolved) down.add(node);
-    else for (const link of links) cut.add(link);
-  }
-  const up = nodes.filter((node) => !down.has(node));
-  const hears = (a: string, b: string): boolean => a === b || !cut.has(`${b}->${a}`);
-  const linked = (node: string): string[] =>
-    up.filter((other) => hears(node, other) || hears(other, node));
-  const members = up.map(linked).find((group) => canMakeProgress(group, roles)) ?? [];
+  const { up, hears, disturbed, members } = connectivityAt(nodes, faults, atNs, roles);
   const isWhole = members.every(
     (node) =>
       !disturbed.has(node) &&
@@ -179,19 +124,6 @@ export function standstills(
     const limitNs = untilNs - fromNs;
     return partial({ core, fromNs, untilNs: stableUntilNs, limitNs, fewestAttempts }) ?? [];
   });
-}
-
-/** Time 0, and the times at which a fault began or ended. */
-function changesOf(faults: readonly PlayedFault[], endNs: number): readonly number[] {
-  const changes = [
-    0,
-    // A fault that was aborted midway has still disturbed its targets. Corruption, for example,
-    // first stops the node.
-    ...faults.flatMap(({ startNs, endNs: over, outcome, resolved }) =>
-      outcome.kind === 'skipped' && resolved.length === 0 ? [] : [startNs, over],
-    ),
-  ].filter((ns) => ns < endNs);
-  return [...new Set(changes)].toSorted((a, b) => a - b);
 }
 
 /** No request was served, over enough attempts and time to rule out chance. */

@@ -38,7 +38,7 @@ interface Figure extends Pick<Change, 'metric' | 'fault' | 'isFailover'> {
  */
 function failoverTime(run: CampaignRun): Value | undefined {
   const failovers = measuredFaults(run).flatMap(({ hit, phases = {} }) => {
-    const { other: _, ...parts } = phases;
+    const { other: _, quorum: __, ...parts } = phases;
     const isOver = Object.entries(parts).some(([phase, ms]) => phase !== 'detection' && ms > 0);
     return isOver && hit.includes('leader') && hit.includes('minority') ? [parts] : [];
   });

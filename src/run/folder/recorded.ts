@@ -9,8 +9,9 @@ import { withoutUndefined } from '#packages/core/fields';
 import { paceOfStagger } from '#packages/core/generator/index';
 import { forEachLine, readHistory, validateHistory } from '#packages/core/history/index';
 import type { History, Operation } from '#packages/core/history/operation';
+import { quorumLosses } from '#packages/core/metrics/connectivity';
 import type { EpisodeEvidence, TimedCounters } from '#packages/core/metrics/episodes';
-import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
+import { faultWindowsOf, playedFaultsOf } from '#packages/core/metrics/fault-windows';
 import { campaignsOf } from '#packages/core/metrics/leaderships';
 import { type Measured, measure } from '#packages/core/metrics/measure';
 import { readMilestones } from '#packages/core/metrics/milestone-file';
@@ -21,11 +22,13 @@ import { type NativeWorkload, nativeWorkload } from '#workloads/native';
 import { withOddValues } from '#workloads/odd-values';
 import { withValueSize } from '#workloads/value-size';
 import { systems } from '../../systems/index.ts';
+import { membersAt } from '../execute/member-marks.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
 import { type ProbeRecord, probeSchema } from '../rules/probes.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { workloadsOf } from '../spec/known.ts';
 import { nodesOfClients, regionOfClient } from '../spec/placement.ts';
+import { rolesOf } from '../spec/roles.ts';
 import { nodesIn } from '../spec/spares.ts';
 import { parseSpec } from '../spec/spec.ts';
 import { worldKindOf } from '../spec/worlds.ts';
@@ -176,12 +179,15 @@ export async function evidenceOf(recorded: Recorded): Promise<EpisodeEvidence> {
 
 /** The same, with what divides downtime into phases and cost into causes. */
 export async function evidenceWithCauses(recorded: Recorded): Promise<EpisodeEvidence> {
-  const { folder, circumstances } = recorded;
+  const { folder, circumstances, history, spec } = recorded;
+  const losses = quorumLosses(playedFaultsOf(history), (ns) =>
+    rolesOf(spec, membersAt(history, nodesOf(spec), ns)),
+  );
   const evidence = await evidenceOf(recorded);
   const traced = await readMilestones(folder, nodesIn(recorded), circumstances.originNs);
   return {
     ...evidence,
-    milestones: { ...traced, leaderships: evidence.leaderships },
+    milestones: { ...traced, leaderships: evidence.leaderships, quorumLosses: losses },
     traffic: await readLines(join(folder, runFiles.traffic), trafficSchema, (bin) => bin),
   };
 }

@@ -3,8 +3,9 @@
 import { faults } from '#nemesis/index';
 import { attemptTimeoutMs } from '#packages/core/client/retries';
 import { quotedError } from '#packages/core/metrics/client-errors';
+import type { PlayedFault } from '#packages/core/metrics/connectivity';
 import { faultWindowsOf, playedFaultsOf } from '#packages/core/metrics/fault-windows';
-import { type PlayedFault, type Standstill, standstills } from '#packages/core/metrics/standstills';
+import { type Standstill, standstills } from '#packages/core/metrics/standstills';
 import { stallMsOf } from '../../system-kind/stall.ts';
 import { algorithmOf, systems } from '../../systems/index.ts';
 import { membersAt } from '../execute/member-marks.ts';
