@@ -11,7 +11,7 @@ import type { Outages, Span } from './waits.ts';
 
 /**
  * `other` is the outages in which no leader was elected. `quorum` is the time without one, which no
- * system can shorten. It would otherwise be the election of one that campaigns in vain, and the
+ * system can shorten. It would otherwise be the election of one whose campaigns fail, and the
  * detection of one that waits.
  */
 export const phases = ['detection', 'election', 'commit', 'return', 'other', 'quorum'] as const;

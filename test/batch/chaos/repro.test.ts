@@ -133,7 +133,7 @@ describe('campaign: repro of a run', () => {
       assert.equal(made.filter((path) => existsSync(path)).length, 1);
       assert.match(
         summaryOf(campaign({ runs: [shrunk] }), '').failures[0]?.reasons.at(-1) ?? '',
-        /^shrunk to 0 injected faults and 1 operation; 2 of 2 more runs of it failed in the same way$/,
+        /^shrunk to 0 faults and 1 operation; 2 of 2 more runs of it failed in the same way$/,
       );
     });
 

@@ -78,6 +78,7 @@ describe('the printed summary of a repro', () => {
       shrinkSeconds: 0,
     };
     assert.equal(reproSize(failure), 'shrunk to 2 faults and 9 operations');
+    assert.match(reproSize({ ...failure, faults: 0 }), /0 injected faults/);
     assert.doesNotMatch(reproSize({ ...failure, unshrunk: true }), /shrunk/);
   });
 
