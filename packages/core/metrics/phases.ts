@@ -10,9 +10,9 @@ import type { Leadership } from './types.ts';
 import type { Outages, Span } from './waits.ts';
 
 /**
- * `other` is the outages in which no leader was elected. `quorum` is the time without one, which no
- * system can shorten. It would otherwise be the election of one whose campaigns fail, and the
- * detection of one that waits.
+ * `other` is the outages in which no leader was elected, and `quorum` the downtime without a
+ * quorum. That is separate because some systems campaign during it and others wait, and neither
+ * shortens it.
  */
 export const phases = ['detection', 'election', 'commit', 'return', 'other', 'quorum'] as const;
 export type Phase = (typeof phases)[number];
