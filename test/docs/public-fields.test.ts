@@ -17,16 +17,7 @@ import { apiReferenceOf, openProject } from '../../tools/docs/api.ts';
 import { regenerated } from '../../tools/docs/pages.ts';
 
 /** The page of each field that is new since `surface.txt`. */
-const documented: Readonly<Record<string, string>> = {
-  stopping: 'compare.md',
-  differences: 'compare.md',
-  downtime: 'compare.md',
-  trend: 'compare.md',
-  shrinksWithinBudget: 'hunt-reference.md',
-  excuses: 'verdicts.md',
-  stepLoop: 'options.md',
-  fallbacks: 'stepped-nodes.md',
-};
+const documented: Readonly<Record<string, string>> = {};
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));
 
