@@ -1,0 +1,22 @@
+/** The catalogue of bugs that guards the hunt generator. Importing it builds and writes nothing. */
+
+import { mkdirSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Bug, Project, Variant } from './bug.ts';
+import { chunkedRaftBugs } from './bugs/chunked-raft.ts';
+import { paxosBugs } from './bugs/paxos.ts';
+import { smallRaftBugs } from './bugs/small-raft.ts';
+
+export const catalogue: readonly Bug[] = [...smallRaftBugs, ...chunkedRaftBugs, ...paxosBugs];
+
+export function bugNamed(name: string): Bug {
+  const bug = catalogue.find((one) => one.name === name);
+  if (bug === undefined) throw new RangeError(`unknown bug: ${name}; --list prints the names`);
+  return bug;
+}
+
+/** Writes a project that is ready to hunt. Node caches modules, so give each its own folder. */
+export function writeProject(name: string, folder: string, variant: Variant = 'bug'): Project {
+  mkdirSync(folder, { recursive: true });
+  return bugNamed(name).write(resolve(folder), variant);
+}

@@ -1,0 +1,24 @@
+/** A bug of the catalogue, and the project that contains it. */
+
+export const parts = ['stepped', 'servers'] as const;
+export type Part = (typeof parts)[number];
+
+/** A twin is the same program without the defect. */
+export type Variant = 'bug' | 'twin';
+
+export interface Project {
+  /** The absolute path of the adapter. */
+  readonly adapter: string;
+  readonly systemOptions: Readonly<Record<string, string | number | boolean>>;
+}
+
+export interface Bug {
+  readonly name: string;
+  readonly defect: string;
+  readonly origin: string;
+  readonly part: Part;
+  /** The default budget of one hunt. */
+  readonly cpuSeconds: number;
+  /** Writes the project into an existing folder. A compiled program stays in the build cache. */
+  write(folder: string, variant: Variant): Project;
+}

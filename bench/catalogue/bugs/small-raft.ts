@@ -1,0 +1,91 @@
+/** Textbook bugs in the README's Raft. */
+
+import { bugsIn, type Edit, type SteppedNode } from '../edited.ts';
+import * as design from './small-raft-designs.ts';
+
+export const smallRaft: SteppedNode = {
+  title: "the README's Raft",
+  adapter: 'examples/libraries/typescript/dissent.yaml',
+  sources: ['examples/libraries/typescript/raft.ts'],
+};
+
+const longLease: Edit = ['leaseMs = 600', 'leaseMs = 3000'];
+
+export const smallRaftBugs = bugsIn(smallRaft, [
+  {
+    name: 'deposed-reads',
+    defect: 'a leader serves reads without confirming that it still leads',
+    edits: [design.readsLocally('isReady')],
+  },
+  {
+    name: 'long-lease',
+    defect: 'a lease lasts three election timeouts',
+    design: design.lease,
+    edits: [longLease],
+    twinEdits: [design.withoutClockFaults],
+  },
+  {
+    name: 'read-before-commit',
+    defect: "ReadIndex does not wait for the term's first commit",
+    design: design.readIndex,
+    edits: [[design.awaitsFirstCommit, '']],
+  },
+  {
+    name: 'vote-not-stored',
+    defect: 'a vote is granted without being stored',
+    edits: [['this.save({ votedFor: from })', 'this.votedFor = from']],
+  },
+  {
+    name: 'vote-for-shorter-log',
+    defect: 'a voter compares the last terms, but not the lengths of the logs',
+    edits: [[' || m.lastIndex - log.length', '']],
+  },
+  {
+    name: 'commits-earlier-term',
+    defect: 'a leader commits an entry of an earlier term by counting replicas',
+    edits: [[' && this.termAt(index) === this.term', '']],
+  },
+  {
+    name: 'stale-append-truncates',
+    defect: 'a late append truncates the entries after its own',
+    edits: [
+      [
+        'if (same >= 0) this.save({ after: prevIndex + same, entries: entries.slice(same) });',
+        'if (entries.length > 0) this.save({ after: prevIndex, entries });',
+      ],
+    ],
+  },
+  {
+    name: 'ack-before-sync',
+    defect: 'a follower acknowledges entries before they are durable',
+    edits: [
+      [
+        'this.io.write(record);',
+        "if (this.role === 'follower' && change.entries) this.io.writeAsync(record);\n    else $&",
+      ],
+    ],
+  },
+  {
+    name: 'timed-deposed-reads',
+    defect: 'as deposed-reads, with timers on the clock and only the default faults',
+    design: [...design.clockTimers, ...design.plainAdapter],
+    edits: [design.readsLocally('isReady')],
+  },
+  {
+    name: 'timed-long-lease',
+    defect: 'as long-lease, with timers on the clock and only the default faults',
+    design: [...design.clockTimers, ...design.plainAdapter, ...design.lease],
+    edits: [longLease],
+  },
+  {
+    name: 'no-sync',
+    defect: 'nothing waits for the disk',
+    edits: [['this.io.write(', 'this.io.writeAsync(']],
+  },
+  {
+    name: 'bad-compaction',
+    defect: 'a rewrite of the stored log keeps only its newest entries',
+    design: design.compaction,
+    edits: [['entries: log }', 'entries: log.slice(-2) }']],
+  },
+]);

@@ -1,0 +1,54 @@
+/** Bugs that are source edits of a stepped TypeScript node. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { Bug } from './bug.ts';
+
+/** The anchor must occur exactly once in the project. In the text, `$&` stands for it. */
+export type Edit = readonly [anchor: string, text: string];
+
+export interface EditedBug extends Pick<Bug, 'name' | 'defect'> {
+  readonly origin?: string;
+  readonly cpuSeconds?: number;
+  /** Correct changes, which the twin has too. */
+  readonly design?: readonly Edit[];
+  readonly edits: readonly Edit[];
+  /** Changes of the twin alone. */
+  readonly twinEdits?: readonly Edit[];
+}
+
+/** Paths are relative to the repository. */
+export interface SteppedNode {
+  readonly title: string;
+  readonly adapter: string;
+  readonly sources: readonly string[];
+}
+
+const root = join(import.meta.dirname, '..', '..');
+const glue = 'examples/libraries/typescript/dissent.ts';
+
+const read = (path: string): string =>
+  readFileSync(join(root, path), 'utf8').replace(`../../../${glue}`, './dissent.ts');
+
+function apply(files: Map<string, string>, [anchor, text]: Edit): void {
+  const count = [...files.values()].join('\0').split(anchor).length - 1;
+  if (count !== 1) throw new Error(`the anchor "${anchor}" occurs ${count} times instead of once`);
+  for (const [name, source] of files) files.set(name, source.replace(anchor, text));
+}
+
+export const bugsIn = (node: SteppedNode, bugs: readonly EditedBug[]): Bug[] =>
+  bugs.map(({ design = [], edits, twinEdits = [], origin, ...described }) => ({
+    part: 'stepped',
+    cpuSeconds: 20,
+    ...described,
+    origin: `planted in ${node.title}${origin ? `, after ${origin}` : ''}`,
+    write(folder, variant) {
+      const files = new Map(node.sources.map((path) => [basename(path), read(path)]));
+      files.set('dissent.yaml', read(node.adapter));
+      for (const edit of [...design, ...(variant === 'bug' ? edits : twinEdits)])
+        apply(files, edit);
+      files.set('dissent.ts', read(glue)).set('package.json', '{ "type": "module" }\n');
+      for (const [name, source] of files) writeFileSync(join(folder, name), source);
+      return { adapter: join(folder, 'dissent.yaml'), systemOptions: {} };
+    },
+  }));
