@@ -84,6 +84,11 @@ export const excuseTable = {
     cause: 'a voter that had promised a higher ballot than the others did not catch up',
     remedy: 'let an acceptor tell a leader that its ballot is too low',
   },
+  'long-steps': {
+    cause: 'the nodes stalled until the steps were shortened, so that a round trip took about 5 ms',
+    remedy:
+      'lengthen their shortest timeout or lease, or lower `electionTimeoutMs` to five times that',
+  },
   'skewed-lease': {
     cause: 'a lock that was granted before the clocks were healed outlasted its lease',
     remedy: 'time leases with a monotonic clock, or also hunt without clock faults',

@@ -13,6 +13,8 @@ export interface SimulatedContext
   /** See `TestSpec`. */
   readonly startCrash?: number | undefined;
   readonly onStartCrash?: (node: string, call: string) => void;
+  /** See `ProgramJob`. */
+  readonly shortStepsFromNs?: number | undefined;
   readonly simulation: Simulation;
   readonly spares: readonly string[] | undefined;
   readonly workload: StartContext<unknown>['workload'] | undefined;
@@ -64,7 +66,7 @@ export interface HostInputs {
   readonly cpu: { readonly model: string; readonly features: string };
 }
 
-/** The machine of the one process that all stepped nodes share. */
+/** Names the machine and the log of the one process that all stepped nodes share. */
 export const steppedMachine = 'program';
 
 export type SimulatedNode = Readonly<
@@ -77,6 +79,8 @@ export type SimulatedNode = Readonly<
 export interface SimulatedSystem extends Omit<RunningSystem, 'proxy'> {
   /** Of nodes that report their stacks themselves. */
   threads?(): readonly NodeThreads[];
+  /** What a process of several nodes has printed, where the node is unknown. */
+  sharedLog?(): SimulatedNode['log'] | undefined;
   readonly nodes: readonly SimulatedNode[];
   /** Ends the network's background loss, duplication and reordering. */
   calm?(): void;

@@ -16,6 +16,12 @@ import type { SimulatedSystem } from './simulated-system.ts';
 import type { TestSpec } from './spec.ts';
 import type { Stall } from './stall.ts';
 
+/** The step with which a stall is confirmed: the mean latency of the default network. */
+export const shortStepMs = 1;
+
+/** Identifies the error of a cluster that stalls before its test begins. */
+export const noLeaderText = 'no node became the leader';
+
 export interface LoopContext {
   readonly spec: TestSpec;
   readonly nodes: readonly string[];
@@ -27,6 +33,8 @@ export interface LoopContext {
   readonly simulation: Simulation | undefined;
   /** Whether the program's process may be that of an earlier test. */
   readonly reusesProcess: boolean;
+  /** See `ProgramJob`. */
+  readonly shortStepsFromNs?: number | undefined;
   /** Undefined unless people will read the run. */
   readonly record: RecordEvent | undefined;
   readonly capture: MessageCapture | undefined;

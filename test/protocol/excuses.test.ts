@@ -11,6 +11,7 @@ import { excuse, excused, excusesOf, excuseTable } from '#packages/core/excuse';
 import { excusedLines } from '#reports/hunt/coverage-lines';
 import { coverageFields } from '#src/batch/formats/hunt-coverage';
 import { refusalIn } from '#src/batch/hunt/situations/refusal';
+import { runConfirmingStalls } from '#src/run/loop/confirm-stall';
 import { probeIdleReplica } from '#src/run/recovery/replication';
 import { finalClaims } from '#src/run/rules/claims';
 import { leasesExpire } from '#src/run/rules/leases';
@@ -36,10 +37,23 @@ function played(scenario, options = {}): string[] {
 }
 
 async function afterCatchingUp(applied, promised = {}, options = {}): Promise<string[]> {
-  const run = await probedVoters(applied, promised, options);
+  return lagOutcomeOf(await probedVoters(applied, promised, options));
+}
+
+function lagOutcomeOf(run): string[] {
   const claims = finalClaims(run).map(({ name, observation }) => [name, observation]);
   const lagging = nodesEndAlike.check(run).map(() => nodesEndAlike);
   return outcomeOf({ anomalies: lagging, observations: Object.fromEntries(claims) });
+}
+
+/** n3 lags, and catches up with short steps unless it is stuck. */
+async function afterShortSteps(isStuck: boolean): Promise<string[]> {
+  const spec = Object({ ...buildSpec({ system: 'raft' }, 1), sim: { stepLoop: {} } });
+  const run = await runConfirmingStalls({ spec, stopsAtCrash: true }, async (job) => {
+    const n3 = isStuck || job.shortStepsFromNs === undefined ? 4 : 5;
+    return Object({ ...(await probedVoters({ n1: 5, n2: 5, n3 }, {})), originNs: 0, endNs: 1e12 });
+  });
+  return lagOutcomeOf(run);
 }
 
 /** n1 applies 1 to 3, and then takes these steps, such as `snapshot 1`. */
@@ -356,6 +370,7 @@ const rows: Record<
     'catch-up: higher-ballot (n3)',
     'nodes-end-alike',
   ],
+  'long-steps': [afterShortSteps, 'progress: long-steps ()', 'nodes-end-alike'],
   'refused-size': [
     (isBug) => {
       const spec = { ...buildSpec({ system: 'raft', world: 'sim' }, 1), focus: 'even-cluster' };

@@ -190,12 +190,14 @@ class _Loop(asyncio.BaseEventLoop):
         global _running
         self.io._is_muted, _running, state = True, self, random.getstate()
         asyncio._set_running_loop(self)
+        os.write(2, b"dissent: output of a crashed node\n")
         while self._tasks:
             coroutine = self._tasks.popitem()[0].get_coro()
             with contextlib.suppress(BaseException):
                 coroutine.close()
             if getattr(coroutine, "cr_frame", None):
                 _immortal.append(coroutine)
+        os.write(2, b"dissent: output of any node\n")
         asyncio._set_running_loop(None)
         _running = None
         random.setstate(state)

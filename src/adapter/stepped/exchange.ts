@@ -27,6 +27,8 @@ export interface ExchangeParts {
   /** Has `flush` called later, so that more inputs can collect. */
   schedule(): void;
   write(line: string): void;
+  /** Called with each line that the program returns, before its effects. */
+  readonly onEffects?: (effects: readonly Effect[], inputs: readonly Input[]) => void;
   /** Called after the effects of each line. */
   readonly onResponse?: (() => void) | undefined;
 }
@@ -95,7 +97,9 @@ export class Exchange {
       if (end < 0) return;
       from = end + 1;
       if (this.#sent === undefined) throw strayOutput(line);
-      this.#dispatch(effectsIn(line, this.#parts.nodes));
+      const effects = effectsIn(line, this.#parts.nodes);
+      this.#parts.onEffects?.(effects, this.#sent.inputs);
+      this.#dispatch(effects);
     }
   }
 

@@ -6,9 +6,29 @@ import { createInterface } from 'node:readline';
 import { ContractError, problemField } from './contract-error.ts';
 import { lineHandlerOf } from './module.ts';
 import { importModule } from './module-loader.ts';
+import { outputMark } from './output-marks.ts';
 
 const respond = process.stdout.write.bind(process.stdout);
-process.stdout.write = process.stderr.write.bind(process.stderr);
+const print = process.stderr.write.bind(process.stderr);
+
+/** The node whose turn it is. */
+let current = 'any node';
+/** Whether it has printed. A turn without output needs no mark, which saves a write. */
+let isMarked = false;
+
+function onTurn(node: string): void {
+  // Output that bypasses the streams must not count for the previous node.
+  if (isMarked) print(outputMark('any node'));
+  [current, isMarked] = [node, false];
+}
+
+for (const stream of [process.stdout, process.stderr]) {
+  stream.write = (...args: unknown[]): boolean => {
+    if (!isMarked) print(outputMark(current));
+    isMarked = true;
+    return Reflect.apply(print, undefined, args);
+  };
+}
 
 process.on('uncaughtException', (error) => {
   if (error instanceof ContractError)
@@ -17,7 +37,7 @@ process.on('uncaughtException', (error) => {
   process.exit(1);
 });
 
-const handle = lineHandlerOf(await importModule(process.argv[2] ?? ''), true);
+const handle = lineHandlerOf(await importModule(process.argv[2] ?? ''), true, onTurn);
 // The cache is otherwise written at exit, and this process is killed.
 flushCompileCache();
 for await (const line of createInterface({ input: process.stdin })) respond(await handle(line));

@@ -5,6 +5,8 @@ import type { Input } from './contract.ts';
 import { ContractError } from './contract-error.ts';
 
 type Step = (inputs: readonly Input[]) => unknown;
+/** Called before the module handles the inputs of a node. */
+type OnTurn = (node: string) => void;
 
 /** The first value that JSON would silently change, and its path. */
 function unencodable(value: unknown): string | undefined {
@@ -33,7 +35,7 @@ function lineOf(effects: unknown): string {
 }
 
 /** Calls it for one node at a time, while `Math.random` follows the `seed` of that node. */
-function withSeededRandom(step: Step): Step {
+function withSeededRandom(step: Step, onTurn?: OnTurn): Step {
   const generators = new Map<string, () => number>();
   // Simulated processes share the object, but each has its own global variable.
   const original = Math;
@@ -46,6 +48,7 @@ function withSeededRandom(step: Step): Step {
       if (first?.type === 'start') generators.set(node, () => unit(mix(first.seed, ++drawn)));
       seeded.random = generators.get(node) ?? original.random;
       globalThis.Math = seeded;
+      onTurn?.(node);
       const result = await Promise.try(step, own).finally(() => (globalThis.Math = original));
       if (!Array.isArray(result)) return result;
       for (const effect of result) effects.push(effect);
@@ -58,12 +61,13 @@ function withSeededRandom(step: Step): Step {
 export function lineHandlerOf(
   exports: unknown,
   seedsRandom = false,
+  onTurn?: OnTurn,
 ): (line: string) => Promise<string> {
   const exported = Object(exports).default;
   // CommonJS that was compiled from an ES module has one more level.
   const own: unknown = Object(exported).default ?? exported;
   if (typeof own !== 'function')
     throw new ContractError('is a module whose default export is no function');
-  const step = seedsRandom ? withSeededRandom(own as Step) : (own as Step);
+  const step = seedsRandom ? withSeededRandom(own as Step, onTurn) : (own as Step);
   return async (line) => lineOf(await step(JSON.parse(line)));
 }

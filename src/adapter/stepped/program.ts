@@ -3,29 +3,19 @@
 import { GlueFailure, Untestable } from '#packages/core/errors';
 import { causeIn } from '../../sim/runtime/exit-reason.ts';
 import { crashIn } from '../../sim/runtime/go/traces.ts';
+import { type Effect, type Input, maxLineLength } from './contract.ts';
 import { ContractError } from './contract-error.ts';
 import { Exchange, type ExchangeParts } from './exchange.ts';
+import type { ProgramOutput } from './output.ts';
+import { splitAtMarks, withoutMarks } from './output-marks.ts';
 import { UnsupportedUse } from './unsupported.ts';
 
 /** Go ends the process if a channel or timer of one async node is used outside that node. */
 const sharedInGo = /^fatal error: .*synctest.*bubble.*/m;
 
-const keptCharacters = 1_000_000;
 const tailCharacters = 8000;
 
-/** The end of what the processes of a test have printed, which belongs to no single node. */
-export class ProgramOutput {
-  text = '';
-  /** Whether any of them has responded. Until then, a failure says nothing about the algorithm. */
-  hasResponded = false;
-
-  append(text: string): void {
-    this.text += text;
-    if (this.text.length > 2 * keptCharacters) this.text = this.text.slice(-keptCharacters);
-  }
-}
-
-export interface ProgramHooks extends Omit<ExchangeParts, 'write'> {
+export interface ProgramHooks extends Omit<ExchangeParts, 'write' | 'onEffects'> {
   readonly output: ProgramOutput;
   readonly onError: (error: ContractError) => void;
 }
@@ -42,14 +32,19 @@ export interface RunningProgram {
 
 export class ProgramEnd {
   readonly exchange: Exchange;
+  /** False if it may also get what the processes of other nodes print. */
+  hasOwnOutput = true;
   readonly #hooks: ProgramHooks;
   /** Since the last line of inputs. */
   #recentOutput = '';
+  /** The output since the last response. If none follows, the crash quotes its end instead. */
+  #unlogged = '';
 
   constructor(hooks: ProgramHooks, write: (line: string) => void) {
     this.#hooks = hooks;
     this.exchange = new Exchange({
       ...hooks,
+      onEffects: (effects, inputs) => this.#logOutput(effects, inputs),
       write: (line) => {
         this.#recentOutput = '';
         write(line);
@@ -70,8 +65,27 @@ export class ProgramEnd {
 
   /** Takes its stderr. */
   print(text: string): void {
-    this.#recentOutput = (this.#recentOutput + text).slice(-tailCharacters);
-    this.#hooks.output.append(text);
+    if (text === '') return;
+    const plain = withoutMarks(text);
+    this.#recentOutput = (this.#recentOutput + plain).slice(-tailCharacters);
+    this.#hooks.output.append(plain);
+    if (this.#unlogged.length <= maxLineLength) this.#unlogged += text;
+  }
+
+  #logOutput(effects: readonly Effect[], inputs: readonly Input[]): void {
+    const printed = this.#unlogged;
+    if (printed === '') return;
+    this.#unlogged = '';
+    if (printed.length > maxLineLength)
+      throw new ContractError(`printed more than ${maxLineLength / 2 ** 20} MiB in one step`);
+    // Rust also prints a panic, which its effect adds to the log of the right node.
+    const panic = effects.find((one) => one.type === 'panic');
+    const end = panic?.type === 'panic' ? `\n${printed}`.indexOf(`\n${panic.text}`) : -1;
+    const active = [...new Set(inputs.map(({ node }) => node))];
+    for (const { node, text } of splitAtMarks(end < 0 ? printed : printed.slice(0, end))) {
+      const source = active.find((one) => one === node || active.length === 1);
+      this.#hooks.output.log({ node: this.hasOwnOutput ? source : undefined, text });
+    }
   }
 
   timedOut(limit: string): void {

@@ -8,10 +8,12 @@ import type { NodeEnd } from '../../sim/process.ts';
 import type { SimOptions } from '../../sim/test-options.ts';
 import { SimulatedEvents } from '../../system-kind/events/simulated-events.ts';
 import type { SimulatedContext, SimulatedNode } from '../../system-kind/simulated-system.ts';
+import { shortStepMs } from '../../system-kind/step-loop.ts';
 import type { Options } from '../system.ts';
 import { NodeObserver } from './observer.ts';
+import { ProgramOutput } from './output.ts';
 import { summaryOf } from './panic.ts';
-import { ProgramOutput, testErrorOf } from './program.ts';
+import { testErrorOf } from './program.ts';
 import { SteppedReplica } from './replica.ts';
 import { SimulatedProgram } from './simulated-program.ts';
 import type { SteppedSystem } from './system.ts';
@@ -22,7 +24,10 @@ const shortestStepNs = 1000;
 export class SteppedCluster {
   readonly cluster: PortableCluster;
   readonly program: SimulatedProgram;
-  readonly output = new ProgramOutput();
+  readonly output = new ProgramOutput({
+    logOf: (node) => this.observer.logOf(node),
+    nowNs: () => this.#context.simulation.timeline.nowNs(),
+  });
   readonly events: SimulatedEvents;
   readonly observer: NodeObserver;
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
@@ -74,14 +79,18 @@ export class SteppedCluster {
 
   /** Inputs collect until the next multiple of `stepMs`. */
   #startProgram(stepped: SteppedSystem, nodes: string[], stepMs = 0): SimulatedProgram {
-    const { simulation } = this.#context;
+    const { simulation, shortStepsFromNs = Infinity } = this.#context;
     const { timeline } = simulation;
-    const stepNs = Math.max(shortestStepNs, Math.round(stepMs * 1e6));
+    const nextStepNs = (nowNs: number): number => {
+      const ms = nowNs < shortStepsFromNs ? stepMs : shortStepMs;
+      const stepNs = Math.max(shortestStepNs, Math.round(ms * 1e6));
+      return (Math.floor(nowNs / stepNs) + 1) * stepNs;
+    };
     const flush = { fire: () => this.program.exchange.flush() };
     return new SimulatedProgram(stepped, simulation, {
       nodes,
       output: this.output,
-      schedule: () => timeline.push((Math.floor(timeline.nowNs() / stepNs) + 1) * stepNs, flush),
+      schedule: () => timeline.push(nextStepNs(timeline.nowNs()), flush),
       onError: (error) => simulation.abort(testErrorOf(stepped.file, error)),
     });
   }

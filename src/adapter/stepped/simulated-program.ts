@@ -62,6 +62,8 @@ export class SimulatedProgram implements RunningProgram {
       process.enter(() => write(line));
     });
     this.exchange = this.#end.exchange;
+    // Isolated modules handle a step in one event, whose promises all run as its last process.
+    this.#end.hasOwnOutput = name === steppedMachine || !('module' in program);
     const write =
       'module' in program
         ? this.#importModule(program.module, program.cwd, seedsRandom)

@@ -110,6 +110,7 @@ export async function startStepped(
     nodes: [...stepped.nodes.values()],
     hasLog: false,
     statuses: () => statusesOf(stepped),
+    sharedLog: () => output.sharedLog,
     threads: () => observer.threads(),
     appliedIndices: () => observer.applied,
     isCaughtUp: (node) => events.recorder.isCaughtUp(node),

@@ -72,7 +72,7 @@ export class UnshimmedProcess {
       return { stdout: String(Buffer.concat(stdout)), stderr: String(Buffer.concat(stderr)) };
     };
     let unsent = Buffer.from(line);
-    for (let size = 0; ; ) {
+    for (let size = 0, printed = 0; ; ) {
       if (unsent.length > 0) unsent = unsent.subarray(attempt(() => writeSync(input, unsent)) ?? 0);
       const count = readInto(stdout, output);
       size += count ?? 0;
@@ -81,8 +81,12 @@ export class UnshimmedProcess {
       const waitedMs = performance.now() - startMs;
       if (waitedMs > timeoutMs)
         return { ...result(), failure: `the program did not respond within ${timeoutMs / 1000} s` };
-      if (readInto(stderr, errors)) stderr.splice(0, stderr.length - 16);
-      else if (!count && waitedMs > spinMs) Atomics.wait(sleeper, 0, 0, Math.min(5, waitedMs / 4));
+      const more = readInto(stderr, errors) ?? 0;
+      printed += more;
+      // An endless loop may print without limit. A step that returns is rejected long before this.
+      if (more && printed > 4 * maxLineLength) stderr.pop();
+      if (!more && !count && waitedMs > spinMs)
+        Atomics.wait(sleeper, 0, 0, Math.min(5, waitedMs / 4));
     }
   }
 

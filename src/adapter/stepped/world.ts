@@ -8,6 +8,7 @@ import type { Transport } from '../../builtin/node/line.ts';
 import type { SimTimeline } from '../../sim/timeline.ts';
 import type { EventRecorder } from '../../system-kind/events/recorder.ts';
 import type { SimProgram } from '../../system-kind/sim-program.ts';
+import { noLeaderText } from '../../system-kind/step-loop.ts';
 import { Joins } from '../joins.ts';
 import { type OperatorTiming, userOperator } from '../operator.ts';
 import type { At, Options, System } from '../system.ts';
@@ -33,7 +34,7 @@ export const firstElectionTimeout = 100;
 
 export const noLeader = (file: string, seed: number): BadInput =>
   new BadInput(
-    `${file}: no node became the leader within ${firstElectionTimeout} election timeouts (seed ${seed}).\n` +
+    `${file}: ${noLeaderText} within ${firstElectionTimeout} election timeouts (seed ${seed}).\n` +
       'next: return a `role` effect when a node leads; check `electionTimeoutMs`, or declare `leaderless: true`',
   );
 

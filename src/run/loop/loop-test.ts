@@ -24,7 +24,7 @@ import { ProgramFeatures } from '../programs/features.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { eventSummary } from '../programs/protocol-events.ts';
 import { programEvents } from '../programs/triggers.ts';
-import { writeWorkerFiles } from '../programs/worker-files.ts';
+import { readLogs, writeWorkerFiles } from '../programs/worker-files.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { spareNames } from '../spec/spares.ts';
 import { simulatedDumps } from '../threads/simulated.ts';
@@ -90,6 +90,7 @@ export class LoopTest {
       hash: this.#hash,
       simulation: host.simulation,
       reusesProcess: job.reusesProcess === true,
+      shortStepsFromNs: job.shortStepsFromNs,
       record: job.logsEvents ? eventLogger(timeline, this.#logged.add) : undefined,
       capture: this.#capture,
       onEvent: (event) => this.#onEvent(event),
@@ -217,7 +218,7 @@ export class LoopTest {
   }
 
   #logsAs<T>(read: (log: SimLog) => T): Map<string, T> {
-    return new Map([...this.#cluster.logs()].map(([node, log]) => [node, read(log)]));
+    return readLogs(this.#cluster.system, this.#cluster.logs(), read);
   }
 
   #summary(executed: Executed): ProgramRun {

@@ -40,6 +40,8 @@ export interface ProgramJob {
   readonly usesCheckpoints?: boolean | undefined;
   /** In the step loop: the program's process may be that of an earlier test. */
   readonly reusesProcess?: boolean | undefined;
+  /** Stepped nodes: the time since the cluster's start from which steps are short. */
+  readonly shortStepsFromNs?: number | undefined;
   /** No later job repeats any of this one's workload. */
   readonly savesOnlyStart?: boolean;
   readonly busyLoop?: BusyLoop;

@@ -172,6 +172,7 @@ export class ProgramTest {
         this.#control.remark({ time: 0, f: startCrashRemark, node, value }),
       signal: this.#control.signal,
       print: files && ((what, text) => this.#host.print(`${what}: ${plainLines(text)}\n`)),
+      shortStepsFromNs: this.#job.shortStepsFromNs,
       followsEvents: spec.sim?.followsEvents === true,
       onEvent: (event) => this.#onProtocolEvent(event),
       onActivity: this.points && ((node, what) => this.#onActivity(node, what)),

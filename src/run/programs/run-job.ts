@@ -36,7 +36,7 @@ import { type JobHost, ProgramTest, type StartSystem } from './program-test.ts';
 import { eventSummary } from './protocol-events.ts';
 import { keepLogs } from './start-progress.ts';
 import { UnsupportedCalls } from './unsupported-calls.ts';
-import { writeWorkerFiles } from './worker-files.ts';
+import { readLogs, writeWorkerFiles } from './worker-files.ts';
 
 function failSeed(error: unknown): never {
   throw error instanceof BadInput ? new SeedFailure(error.message, { cause: error }) : error;
@@ -124,8 +124,12 @@ function summary(
   };
 }
 
-const logsOf = <T>({ nodes }: SimulatedSystem, read: (log: SimLog) => T) =>
-  new Map(nodes.flatMap(({ id, machine, log }) => (machine.starts > 0 ? [[id, read(log)]] : [])));
+const logsOf = <T>(system: SimulatedSystem, read: (log: SimLog) => T) =>
+  readLogs(
+    system,
+    system.nodes.filter(({ machine }) => machine.starts > 0).map(({ id, log }) => [id, log]),
+    read,
+  );
 
 async function supportedWorkloads({ spec, values }: ProgramJob, system: SimulatedSystem) {
   const kind = systems.get(spec.system);

@@ -9,7 +9,7 @@ import { afterCommand, perCommand } from '#packages/core/command-scope';
 import { Interrupted, Undecided } from '#packages/core/errors';
 import { show } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
-import { systems } from '../../systems/index.ts';
+import { programSimulatorOf, systems } from '../../systems/index.ts';
 import { hostDifferences } from './host-differences.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
 import { sharedWorker } from './shared-worker.ts';
@@ -61,7 +61,22 @@ const runsHere = ({ spec, debug, coversLines, isTrial }: ProgramJob): boolean =>
 const runHere = async (job: ProgramJob, observers: Observers): Promise<ProgramRun> =>
   (await import('../loop/run-loop.ts')).runLoop(job, observers);
 
-export async function runFresh(job: ProgramJob, observers: Observers): Promise<ProgramRun> {
+let confirmStall: typeof import('../loop/confirm-stall.ts') | undefined;
+
+/** A debugger gets a single run. The module is loaded on demand, like the loop. */
+async function confirmingStalls(
+  job: ProgramJob,
+  run: (job: ProgramJob) => Promise<ProgramRun>,
+): Promise<ProgramRun> {
+  if (job.debug || programSimulatorOf(job.spec.system)?.loop === undefined) return run(job);
+  confirmStall ??= await import('../loop/confirm-stall.ts');
+  return confirmStall.runConfirmingStalls(job, run);
+}
+
+export const runFresh = (job: ProgramJob, observers: Observers): Promise<ProgramRun> =>
+  confirmingStalls(job, (one) => runInNewProcess(one, observers));
+
+async function runInNewProcess(job: ProgramJob, observers: Observers): Promise<ProgramRun> {
   if (runsHere(job)) return runHere({ ...job, reusesProcess: false }, observers);
   const shared = sharedWorker();
   if (shared !== undefined) return shared.run(job, observers);
@@ -99,6 +114,10 @@ export async function runProgram(
   options: Observers & WorkerOptions = {},
 ): Promise<ProgramRun> {
   if (options.inspectPort !== undefined) return runInspected(job, options);
+  return confirmingStalls(job, (one) => runOnce(one, options));
+}
+
+async function runOnce(job: ProgramJob, options: Observers & WorkerOptions): Promise<ProgramRun> {
   if (runsHere(job)) return runHere(job, options);
   const shared = sharedWorker();
   if (shared !== undefined) return shared.run(job, options);
@@ -113,7 +132,7 @@ export async function runProgram(
     if (run === undefined) worker[Symbol.dispose]();
     else idle.push(worker);
   }
-  return run ?? runProgram(job, options);
+  return run ?? runOnce(job, options);
 }
 
 function firstDifference(a: ProgramRun, b: ProgramRun): string {

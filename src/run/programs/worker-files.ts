@@ -6,6 +6,8 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Growth, growthFile, type PassedAssertion } from '#checkers/assertions';
+import type { SimLog } from '../../sim/runtime/node-log.ts';
+import { type SimulatedSystem, steppedMachine } from '../../system-kind/simulated-system.ts';
 import { runFiles } from '../folder/run-files.ts';
 
 interface Recording {
@@ -15,6 +17,17 @@ interface Recording {
   readonly usage: readonly string[];
   readonly log: readonly string[];
   readonly assertions: readonly PassedAssertion[];
+}
+
+/** Reads the logs of the nodes, and that of the process that they may share. */
+export function readLogs<T>(
+  system: Pick<SimulatedSystem, 'sharedLog'>,
+  ofNodes: Iterable<readonly [string, SimLog]>,
+  read: (log: SimLog) => T,
+): Map<string, T> {
+  const logs = new Map([...ofNodes].map(([node, log]) => [node, read(log)]));
+  const shared = system.sharedLog?.();
+  return shared ? logs.set(steppedMachine, read(shared)) : logs;
 }
 
 /** As the SDKs and a real run would have written them. */

@@ -119,6 +119,12 @@ function leaseClaims({ spec, history }: Evidence): Claim[] {
   return [isExcused ? { ...claim, observation: excused([excuse('skewed-lease')]) } : claim];
 }
 
+const latencyClaims = (probes: readonly ProbeRecord[]): Claim[] =>
+  recordsOf(probes, 'short-steps').map(() => ({
+    ...claimOf('progress', {}, notReached),
+    observation: excused([excuse('long-steps')]),
+  }));
+
 export function finalClaims(run: RecordedRun): Claim[] {
   const evidence = evidenceIn(run);
   const { spec, probes } = evidence;
@@ -132,6 +138,7 @@ export function finalClaims(run: RecordedRun): Claim[] {
     ...catchUpClaims(evidence),
     ...memberClaims(probes),
     ...leaseClaims(evidence),
+    ...latencyClaims(probes),
   ];
 }
 

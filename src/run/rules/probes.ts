@@ -178,6 +178,8 @@ export const probeSchema = z.discriminatedUnion('kind', [
     explanation: z.string(),
     ...interval,
   }),
+  /** Stepped nodes stalled with the test's own steps, so this run has short ones from then on. */
+  z.object({ kind: z.literal('short-steps'), fromNs: z.number() }),
   z.object({ kind: z.literal('end') }),
 ]);
 

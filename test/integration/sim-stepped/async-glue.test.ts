@@ -72,6 +72,23 @@ for (const [glue, [file, probe, ...words]] of Object.entries(glues)) {
       assert.match(output, /✓.*power-loss +tested/s);
     });
 
+    if (glue === 'python-async') {
+      it('fails for a fatal line, unless a crashed task prints it', async () => {
+        const task = `async def run():
+    try:
+        await asyncio.sleep(1e6)
+    finally:
+        print("FATAL: the task has ended")
+`;
+        const serve = 'serve(lambda io, start: [asyncio.create_task(run()), $1(io, start)][1])';
+        project.edit(`dissent-node/${file}`, /^serve\((\w+)\)/m, `import asyncio\n${task}${serve}`);
+        const line = `test ${size} --schedule s.json ${inLoop}`;
+        await project.dissent(line);
+        project.edit(`dissent-node/${file}`, '1e6', '0.2');
+        assert.match(await project.dissent(line, 1), /the task has ended/);
+      });
+    }
+
     describe('with a probe', () => {
       let program: ReturnType<typeof open>;
       const texts = async (now: number, ...inputs: object[]): Promise<string> =>

@@ -21,6 +21,7 @@ import { keyValueAbilities } from '../../kv/invoker.ts';
 import type { Client, Options, System } from '../../system.ts';
 import type { Access } from '../client.ts';
 import { NodeObserver } from '../observer.ts';
+import { ProgramOutput } from '../output.ts';
 import type { SteppedSystem } from '../system.ts';
 import {
   atOf,
@@ -32,11 +33,12 @@ import {
 } from '../world.ts';
 import { LoopClients } from './clients.ts';
 import { LoopNode } from './node.ts';
+import { ShortSteps } from './short-steps.ts';
 import { Steps } from './steps.ts';
 
 // In election timeouts.
 
-/** Before and after the faults. A round trip must take much less than any timeout of a node. */
+/** Before and after the faults. If that is too long for a node, `confirm-stall.ts` notices it. */
 const calmStep = 1 / 25;
 /** Before the first timeout, ticks alone get a round trip only this often. */
 const idleStepAtStart = 0.4;
@@ -84,6 +86,7 @@ export class StepLoopCluster implements LoopCluster {
   /** The last time at which the budget was full. */
   #quiet = { timeNs: 0, messages: 0, steps: 0 };
   #hasStorm = false;
+  #shortSteps: ShortSteps | undefined;
 
   constructor(stepped: SteppedSystem, context: LoopContext) {
     const { spec, nodes, spares = [], timeline } = context;
@@ -116,19 +119,10 @@ export class StepLoopCluster implements LoopCluster {
     });
     this.#conditions = { ...options.network };
     this.#network = this.#createNetwork(all);
-    this.#steps = new Steps(stepped, context, {
-      tick: () => {
-        for (const node of this.#nodes) node.tick();
-      },
-      perform: () => {
-        for (const node of this.#nodes) node.perform();
-      },
-      idleMs: () => this.#idleMs(program.timing.heartbeatMs),
-      awaitsSync: () => this.#nodes.some((node) => node.isResponsive && node.replica?.awaitsSync),
-      isStopped: () => this.#checkTraffic(),
-    });
+    this.#steps = this.#createSteps(program.timing.heartbeatMs);
     const shared = { program, context, options, network: this.#network, steps: this.#steps };
-    const conditions = (): SimOptions => (this.#isCalm ? defaultSimOptions : options);
+    const conditions = (): SimOptions =>
+      this.#isCalm || this.#shortSteps ? defaultSimOptions : options;
     this.#nodes = all.map((id, index) => {
       const key = mixName(spec.seed, `node/${id}`);
       return new LoopNode({ ...shared, id, index, key, observer: this.#observer, conditions });
@@ -142,11 +136,13 @@ export class StepLoopCluster implements LoopCluster {
   }
 
   async start(): Promise<void> {
-    const { spec, nodes, timeline } = this.#context;
+    const { spec, nodes, timeline, shortStepsFromNs } = this.#context;
     const limitNs = firstElectionTimeout * this.#electionTimeoutMs * 1e6;
     this.#setCalm(true);
     for (const node of nodes) void this.#node(node).start();
     timeline.push(0, this.#steps);
+    if (shortStepsFromNs !== undefined)
+      timeline.push(shortStepsFromNs, { fire: () => this.#shortenSteps() });
     const isReady = (): boolean =>
       this.#steps.output.hasResponded &&
       (!this.#hasLeader ||
@@ -218,6 +214,13 @@ export class StepLoopCluster implements LoopCluster {
     this.#steps.stepMs = stepMs || calmStep * this.#electionTimeoutMs;
     const { latencyMs, loss, duplicates, reordered, stragglers } = network;
     Object.assign(this.#conditions, { latencyMs, loss, duplicates, reordered, stragglers });
+    // Hunts draw the latency in steps.
+    if (this.#shortSteps) this.#conditions.latencyMs = defaultSimOptions.network.latencyMs;
+  }
+
+  #shortenSteps(): void {
+    this.#shortSteps = new ShortSteps(this.#electionTimeoutMs);
+    this.#setCalm(this.#isCalm);
   }
 
   #onEvent(event: LogEvent): void {
@@ -241,6 +244,23 @@ export class StepLoopCluster implements LoopCluster {
     this.#hasStorm = true;
     onStall({ rule: 'traffic-is-bounded', explanation, fromNs: quiet.timeNs, untilNs });
     return true;
+  }
+
+  #createSteps(tickMs: number): Steps {
+    const nowNs = (): number => this.#context.timeline.nowNs();
+    return new Steps(this.#stepped, this.#context, {
+      output: new ProgramOutput({ logOf: (node) => this.#observer.logOf(node), nowNs }),
+      isShort: () => this.#shortSteps?.allows(nowNs(), this.#network.traffic.messages) === true,
+      tick: () => {
+        for (const node of this.#nodes) node.tick();
+      },
+      perform: () => {
+        for (const node of this.#nodes) node.perform();
+      },
+      idleMs: () => this.#idleMs(tickMs),
+      awaitsSync: () => this.#nodes.some((node) => node.isResponsive && node.replica?.awaitsSync),
+      isStopped: () => this.#checkTraffic(),
+    });
   }
 
   #createNetwork(nodes: readonly string[]): Network<PeerMessage> {
@@ -347,6 +367,7 @@ export class StepLoopCluster implements LoopCluster {
           const status = isResponsive ? replica?.status() : undefined;
           return status ? { node, role: status.role, term: status.term } : [];
         }),
+      sharedLog: () => output.sharedLog,
       threads: () => this.#observer.threads(),
       appliedIndices: () => this.#observer.applied,
       isCaughtUp: (node) => recorder.isCaughtUp(node),

@@ -1,12 +1,15 @@
 /** A stepped program as an ordinary process, which may serve many tests in turn. */
 
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { type Guardian, startGuardian } from '../../../cluster/guardian.ts';
 import { unreaped } from '../../../cluster/unreaped.ts';
 import { readBusySeconds } from '../../../sim/runtime/kernel/turns.ts';
 import type { Program } from '../system.ts';
+import { StderrFile } from './stderr-file.ts';
+
+type Child = ChildProcessByStdio<Socket, Socket, null>;
 
 export interface Listener {
   read(stdout: string): void;
@@ -16,8 +19,11 @@ export interface Listener {
   timedOut(seconds: number): void;
 }
 
-/** One thread spares Go its idle spinning, and a fixed hash seed makes Python's sets repeat. */
-const environment = { GOMAXPROCS: '1', PYTHONHASHSEED: '0' };
+/**
+ * One thread spares Go its idle spinning, and a fixed hash seed makes Python's sets repeat.
+ * Buffered output would appear in a later step.
+ */
+const environment = { GOMAXPROCS: '1', PYTHONHASHSEED: '0', PYTHONUNBUFFERED: '1' };
 
 /** Polls are counted instead of time, which passes also while the harness is suspended. */
 const pollMs = 250;
@@ -43,7 +49,8 @@ const wordsOf = (program: Program): readonly string[] =>
 export class OrdinaryProcess {
   /** Undefined between two tests. */
   #listener: Listener | undefined;
-  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #child: Child;
+  readonly #stderr = new StderrFile();
   readonly #timer = setInterval(() => this.#poll(), pollMs).unref();
   /** Undefined unless a response is due. */
   #polls: number | undefined;
@@ -54,14 +61,17 @@ export class OrdinaryProcess {
     const [file = '', ...args] = wordsOf(program);
     // In its own process group, so that Ctrl-C does not look like a crash.
     const options = { cwd: program.cwd, env: { ...environment, ...process.env, ...env } };
-    const child = spawn(file, args, { ...options, detached: true });
+    const child = spawn(file, args, {
+      ...options,
+      detached: true,
+      stdio: ['pipe', 'pipe', this.#stderr.fd],
+    }) as Child;
     this.#child = child;
     if (running.size === 0) process.on('exit', closeAll);
     running.add(this);
     unreaped.add(child);
     child.stdin.on('error', () => undefined);
     child.stdout.setEncoding('utf8').on('data', (text: string) => this.#read(text));
-    child.stderr.setEncoding('utf8').on('data', (text: string) => this.#listener?.print(text));
     child.on('error', ({ message }) => this.#ended({ code: 127, reason: message }));
     // Its children would keep the pipes open.
     child.on('exit', () => this.#kill());
@@ -77,10 +87,9 @@ export class OrdinaryProcess {
 
   /** Without a listener, it does not keep the harness alive. */
   listen(listener: Listener | undefined): void {
-    const { stdin, stdout, stderr } = this.#child;
+    const { stdin, stdout } = this.#child;
     this.#listener = listener;
-    for (const handle of [this.#child, ...([stdin, stdout, stderr] as Socket[])])
-      handle[listener ? 'ref' : 'unref']();
+    for (const handle of [this.#child, stdin, stdout]) handle[listener ? 'ref' : 'unref']();
   }
 
   write(line: string): void {
@@ -94,8 +103,9 @@ export class OrdinaryProcess {
     this.#listener = undefined;
     clearInterval(this.#timer);
     if (this.#child.exitCode === null && this.#child.signalCode === null) this.#kill();
-    const { stdin, stdout, stderr } = this.#child;
-    for (const pipe of [stdin, stdout, stderr]) pipe.destroy();
+    const { stdin, stdout } = this.#child;
+    for (const pipe of [stdin, stdout]) pipe.destroy();
+    this.#stderr.close();
     void this.#guardian?.then((guardian) => guardian?.[Symbol.asyncDispose]());
   }
 
@@ -112,11 +122,13 @@ export class OrdinaryProcess {
   #read(text: string): void {
     if (this.#listener === undefined) return this.close();
     if (text.includes('\n')) [this.#polls, this.#hasResponded] = [undefined, true];
+    this.#listener.print(this.#stderr.read(this.#polls === undefined));
     this.#listener.read(text);
   }
 
   #ended(exit: Parameters<Listener['ended']>[0]): void {
     const listener = this.#listener;
+    listener?.print(this.#stderr.read(true));
     unreaped.delete(this.#child);
     this.close();
     listener?.ended(exit);
@@ -126,6 +138,7 @@ export class OrdinaryProcess {
     if (this.#polls === undefined) return;
     this.#polls += 1;
     const [seconds, listener] = [(this.#polls * pollMs) / 1000, this.#listener];
+    listener?.print(this.#stderr.read(false));
     if (seconds >= limits.unguarded) this.#guardian ??= this.#guard();
     if (seconds < Math.max(readBusySeconds(), this.#hasResponded ? 0 : limits.first)) return;
     this.close();

@@ -4,13 +4,15 @@
  * process, unless they share state in it.
  */
 
-import type { LoopContext } from '../../../system-kind/step-loop.ts';
+import { type LoopContext, shortStepMs } from '../../../system-kind/step-loop.ts';
 import type { Exchange } from '../exchange.ts';
-import { type ProgramHooks, ProgramOutput, type RunningProgram, testErrorOf } from '../program.ts';
+import type { ProgramOutput } from '../output.ts';
+import { type ProgramHooks, type RunningProgram, testErrorOf } from '../program.ts';
 import type { SteppedSystem } from '../system.ts';
 import { startProgram } from './programs.ts';
 
 export interface StepParts {
+  readonly output: ProgramOutput;
   /** How long after the last round trip the nodes' ticks may wait for another input. */
   idleMs(): number;
   /** Has every node tick. */
@@ -18,6 +20,8 @@ export interface StepParts {
   /** Has every node perform its effects. */
   perform(): void;
   awaitsSync(): boolean;
+  /** Whether a stall is being confirmed with short steps. */
+  isShort(): boolean;
   /** Called before each step. */
   isStopped(): boolean;
 }
@@ -29,7 +33,7 @@ export interface StepParts {
 const syncStep = 1 / 4;
 
 export class Steps {
-  readonly output = new ProgramOutput();
+  readonly output: ProgramOutput;
   stepMs = 1;
   readonly #stepped: SteppedSystem;
   readonly #context: LoopContext;
@@ -47,6 +51,7 @@ export class Steps {
     this.#stepped = stepped;
     this.#context = context;
     this.#parts = parts;
+    this.output = parts.output;
     this.#isIsolated = context.spec.sim?.stepLoop?.isolated === true;
     this.#hooks = {
       nodes: [...context.nodes, ...(context.spares ?? [])],
@@ -91,7 +96,8 @@ export class Steps {
     const due: Exchange[] = [];
     for (const { exchange } of this.#programs.values()) if (exchange.hasInputs) due.push(exchange);
     // A round trip costs more than a few ticks, which nodes get at different times.
-    const canWait = timeline.nowNs() < this.#lastNs + this.#parts.idleMs() * 1e6 - 1;
+    const canWait =
+      !this.#parts.isShort() && timeline.nowNs() < this.#lastNs + this.#parts.idleMs() * 1e6 - 1;
     if (due.length === 0 || (canWait && due.every(({ hasOnlyTicks }) => hasOnlyTicks)))
       return this.#scheduleNext();
     this.#lastNs = timeline.nowNs();
@@ -112,7 +118,8 @@ export class Steps {
 
   #scheduleNext(): void {
     const { timeline } = this.#context;
-    const ms = this.stepMs * (this.#parts.awaitsSync() ? syncStep : 1);
+    const usualMs = this.stepMs * (this.#parts.awaitsSync() ? syncStep : 1);
+    const ms = this.#parts.isShort() ? Math.min(usualMs, shortStepMs) : usualMs;
     timeline.push(timeline.nowNs() + Math.ceil(ms * 1e6), this);
   }
 

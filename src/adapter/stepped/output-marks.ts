@@ -1,0 +1,25 @@
+/** The lines on stderr with which a process of several nodes says whose output follows. */
+
+const marks = /dissent: output of (\w+|a crashed node|any node)\n/g;
+
+export const outputMark = (node: string): string => `dissent: output of ${node}\n`;
+
+export const withoutMarks = (text: string): string => text.replace(marks, '');
+
+export interface Printed {
+  /** Undefined if no mark names it. */
+  readonly node: string | undefined;
+  readonly text: string;
+}
+
+/** Omits what the destructors of a crashed node print, because a real crash runs none. */
+export function splitAtMarks(output: string): Printed[] {
+  const parts = ['any node', ...output.split(marks)];
+  const printed: Printed[] = [];
+  for (let i = 0; i < parts.length; i += 2) {
+    const [source, text] = [parts[i], parts[i + 1]];
+    if (text && source !== 'a crashed node')
+      printed.push({ node: source === 'any node' ? undefined : source, text });
+  }
+  return printed;
+}

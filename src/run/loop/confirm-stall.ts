@@ -1,0 +1,89 @@
+/**
+ * Confirms the stalls of stepped nodes. A message waits for the next step, so a round trip may
+ * outlast a short timeout or lease of a correct node. The test therefore runs again, unchanged
+ * until the cluster has stalled and with short steps from then on. A real stall persists.
+ */
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { Undecided } from '#packages/core/errors';
+import { noLeaderText, shortStepMs } from '../../system-kind/step-loop.ts';
+import { systems } from '../../systems/index.ts';
+import { checkRun } from '../analyze/check.ts';
+import type { Finding } from '../analyze/findings.ts';
+import { ruleFindings } from '../analyze/rule-findings.ts';
+import { runFiles } from '../folder/run-files.ts';
+import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
+import { finishedRun } from '../run-in-memory.ts';
+
+type RunJob = (job: ProgramJob) => Promise<ProgramRun>;
+
+/**
+ * Short steps begin this many election timeouts into a stall, or in its middle if that is sooner.
+ */
+const stalledTimeouts = 15;
+
+const startOf = ({ duringNs }: Finding): number => duringNs?.[0] ?? 0;
+
+/** The earliest first. */
+const stallsIn = ({ spec }: ProgramJob, run: ProgramRun): Finding[] =>
+  ruleFindings(finishedRun(spec, run))
+    .filter(({ valid, rule }) => valid === false && rule !== undefined)
+    .sort((a, b) => startOf(a) - startOf(b));
+
+const isStorm = ({ rule }: Finding): boolean => rule === 'traffic-is-bounded';
+
+/** On the clock of the history. */
+function switchNsOf({ rule, duringNs: [fromNs, untilNs] = [0, 0] }: Finding, waitMs: number) {
+  const ns = Math.min((untilNs - fromNs) / 2, waitMs * 1e6);
+  // This rule's interval is the second of two, and a single change of the leader in it fails.
+  return Math.ceil(rule === 'calm-leader-stays' ? fromNs - ns : fromNs + ns);
+}
+
+async function isUnsafe({ spec }: ProgramJob, run: ProgramRun): Promise<boolean> {
+  const options = { by: ['crash', 'invariant', 'checker'], isBrief: true } as const;
+  return (await checkRun(finishedRun(spec, run), options)).verdict.kind === 'failed';
+}
+
+const withExcuse = (run: ProgramRun, fromNs: number): ProgramRun => ({
+  ...run,
+  probes:
+    run.probes.length === 0 ? [] : run.probes.toSpliced(1, 0, { kind: 'short-steps', fromNs }),
+});
+
+async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promise<ProgramRun> {
+  const { spec, files } = job;
+  const timeoutMs = systems.get(spec.system)?.electionTimeoutMs(spec.systemOptions) ?? 0;
+  const waitMs = stalledTimeouts * timeoutMs;
+  // Most tests are too short for any limit to expire, which spares them the rules.
+  if (first.endNs < Math.min(spec.recoveryTimeoutMs, waitMs) * 1e6) return first;
+  const stalls = stallsIn(job, first);
+  const [stall] = stalls;
+  if (stall === undefined || stalls.some(isStorm) || (await isUnsafe(job, first))) return first;
+  const fromNs = switchNsOf(stall, waitMs);
+  const short = { ...job, shortStepsFromNs: first.originNs + fromNs };
+  const second = await run({ ...short, files: undefined }).catch((error: unknown) => {
+    // Stalled nodes that keep sending may use up the work budget.
+    if (error instanceof Undecided) return first;
+    throw error;
+  });
+  const persists = (one: Finding): boolean =>
+    isStorm(one) || startOf(one) <= Math.max(fromNs, startOf(stall));
+  if (stallsIn(job, second).some(persists)) return first;
+  if (second.ended === 'aborted' && !(await isUnsafe(job, second))) return first;
+  if (files) rmSync(join(files.folder, runFiles.threads), { force: true });
+  return withExcuse(files ? await run(short) : second, fromNs);
+}
+
+/** Returns the first run, unless short steps end its stall. */
+export async function runConfirmingStalls(job: ProgramJob, run: RunJob): Promise<ProgramRun> {
+  const { sim } = job.spec;
+  const hasLongSteps = sim?.stepLoop !== undefined || (sim?.stepMs ?? 0) > shortStepMs;
+  if (!hasLongSteps) return run(job);
+  const first = await run(job).catch((error: unknown) => {
+    if (error instanceof Error && error.message.includes(noLeaderText)) return undefined;
+    throw error;
+  });
+  if (first !== undefined) return confirmed(job, first, run);
+  return withExcuse(await run({ ...job, shortStepsFromNs: 0 }), 0);
+}
