@@ -1,6 +1,9 @@
 /**
- * What one leader has shown of its log in one term or ballot. It only appends, so the order of its
- * messages does not matter. Its commit index says nothing about the entries of any other log.
+ * What one leader has shown of its log in one term or ballot. Its commit index says nothing
+ * about the entries of any other log.
+ *
+ * A leader only appends. But once it is deposed, a thread may send its successor's entries in the
+ * old term. An index then has several versions, and a follower knows only those that it was sent.
  */
 
 import { pushTo } from '#packages/core/maps';
@@ -8,8 +11,6 @@ import type { Entry, Step } from './step.ts';
 
 export interface ShownEntry extends Omit<Entry, 'term'> {
   readonly term: number | undefined;
-  /** Of all that were shown at its index. A deposed leader's thread may read a newer log. */
-  readonly lowestTerm: number | undefined;
   /** The first message that showed it. */
   readonly step: Step;
 }
@@ -23,27 +24,44 @@ export interface LogChange {
 export const noChange: LogChange = { added: [], committed: [] };
 
 export class LeaderLog {
-  readonly #entries = new Map<number, ShownEntry>();
+  /** By index, in the order of their messages. */
+  readonly #versions = new Map<number, ShownEntry[]>();
+  /** The versions whose term differs from that of the one before. */
+  readonly #overwrites: ShownEntry[] = [];
   /** By index. Only a faulty leader shows different entries for one. */
   readonly #uncommitted = new Map<number, ShownEntry[]>();
   #commit = -1;
 
-  at(index: number): ShownEntry | undefined {
-    return this.#entries.get(index);
+  versionsAt(index: number): readonly ShownEntry[] {
+    return this.#versions.get(index) ?? [];
   }
 
-  show(
-    step: Step,
-    entries: readonly Omit<ShownEntry, 'step' | 'lowestTerm'>[],
-    commit: number,
-  ): LogChange {
+  /** The version with the lowest term, which requires the least of any node. */
+  at(index: number): ShownEntry | undefined {
+    return this.#versions
+      .get(index)
+      ?.reduce((lowest, one) => ((one.term ?? 0) <= (lowest.term ?? 0) ? one : lowest));
+  }
+
+  /** The version that this message of the leader carries or follows. */
+  sentIn({ number }: Step, index: number): ShownEntry | undefined {
+    const versions = this.versionsAt(index);
+    return versions.findLast(({ step }) => step.number <= number) ?? versions[0];
+  }
+
+  /** Whether the messages up to this number disagree about an entry up to this index. */
+  isOverwritten(index: number, number: number): boolean {
+    return this.#overwrites.some((one) => one.index <= index && one.step.number <= number);
+  }
+
+  show(step: Step, entries: readonly Omit<ShownEntry, 'step'>[], commit: number): LogChange {
     const added: ShownEntry[] = [];
     for (const { index, term, value } of entries) {
-      const known = this.#entries.get(index);
+      const known = this.#versions.get(index)?.at(-1);
       if (known && known.term === term && (value ?? known.value) === known.value) continue;
-      const lowestTerm = term && Math.min(term, known?.lowestTerm ?? term);
-      const entry = { index, term, lowestTerm, value, step };
-      this.#entries.set(index, entry);
+      const entry = { index, term, value, step };
+      pushTo(this.#versions, index, entry);
+      if (known && known.term !== term) this.#overwrites.push(entry);
       if (index > this.#commit) pushTo(this.#uncommitted, index, entry);
       added.push(entry);
     }

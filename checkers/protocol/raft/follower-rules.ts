@@ -25,7 +25,8 @@ export const acknowledgedMatch: ProtocolRule<RaftState> = {
     const [received, term] = [followers.get(from)?.received, log.at(index)?.term];
     if (index <= (received?.index ?? 0)) return 'holds';
     // A follower may respond with its own commit index, which this leader need not have sent.
-    if ((term || state.mayBeCommitted(index)) && state.mayHave(from, index, term)) return 'holds';
+    if ((term || state.mayBeCommitted(index)) && state.mayShare(leadership, from, index))
+      return 'holds';
     if (state.acknowledgedBy(step) === undefined) return 'unchecked-heartbeat';
     const unmatched = state
       .replica(from)
@@ -34,7 +35,7 @@ export const acknowledgedMatch: ProtocolRule<RaftState> = {
       );
     const { prevIndex = 0 } = unmatched ?? {};
     const fault = unmatched
-      ? `lacks ${entryText(prevIndex, log.at(prevIndex)?.term)}, which the append requires`
+      ? `lacks ${entryText(prevIndex, log.sentIn(unmatched, prevIndex)?.term)}, which the append requires`
       : `never received that entry of ${to}'s log`;
     return {
       text: `${from} acknowledged index ${index} in term ${first.ballot}, but ${fault}`,
@@ -67,7 +68,7 @@ function checkRejection(step: Step, state: RaftState): Finding {
   // A leader may no longer know the term of a compacted entry.
   if (!append || !leadership || (append.prevTerm ?? 1) <= 0) return undefined;
   const progress = leadership.followers.get(from);
-  const held = progress?.acknowledged.lastUntil(append.arrivedAfter ?? 0);
+  const held = state.mustMatch(leadership, from, append.arrivedAfter ?? 0);
   const { prevIndex } = append;
   if (!progress || !held || prevIndex === undefined || state.uncertainty.reconfigured.has(from))
     return undefined;

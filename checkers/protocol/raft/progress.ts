@@ -40,6 +40,8 @@ export class HighWater {
 }
 
 export class Progress {
+  /** The highest number among the appends and snapshots that have arrived. */
+  newest = 0;
   /** The last append with a previous index that has arrived. */
   latest: Step | undefined;
   /** The last append or snapshot that arrived after one that reached further. */

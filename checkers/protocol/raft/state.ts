@@ -62,6 +62,10 @@ class Replica {
 /** Beyond this, the oldest are parked until their previous index or a snapshot arrives. */
 const waitingMax = 32;
 
+/** Of two appends with one previous index. */
+const followsSameEntry = (a: Step, b: Step | undefined): boolean =>
+  a.ballot === b?.ballot && a.prevTerm === b.prevTerm;
+
 export class RaftState {
   readonly elections: Elections;
   readonly uncertainty: Uncertainty;
@@ -132,9 +136,26 @@ export class RaftState {
     const { leadership } = this.replica(node);
     if (!leadership || !(leadership.term < term) || this.uncertainty.reconfigured.has(node))
       return undefined;
-    const mark = leadership.followers.get(node)?.acknowledged.last;
-    const own = mark && leadership.log.at(mark.index)?.lowestTerm;
+    const mark = this.mustMatch(leadership, node);
+    const own = mark && leadership.log.at(mark.index)?.term;
     return mark && own ? { ...mark, term: own } : undefined;
+  }
+
+  /**
+   * The follower's last acknowledgement among the messages up to this number. It no longer binds
+   * once the leader may have sent that follower another version of those entries.
+   */
+  mustMatch({ log, followers }: Leadership, node: string, number = Infinity): Mark | undefined {
+    const progress = followers.get(node);
+    const mark = progress?.acknowledged.lastUntil(number);
+    return progress && mark && !log.isOverwritten(mark.index, progress.newest) ? mark : undefined;
+  }
+
+  /** Whether the node may have any version of a leader's entry. */
+  mayShare({ log }: Leadership, node: string, index: number): boolean {
+    const versions = log.versionsAt(index);
+    if (versions.length === 0) return this.mayHave(node, index, undefined);
+    return versions.some(({ term }) => this.mayHave(node, index, term));
   }
 
   /** The index up to which this response certainly claims to have the leader's log. */
@@ -221,7 +242,7 @@ export class RaftState {
     const { waiting, parked } = replica;
     if (this.uncertainty.isAssuming) {
       for (const [index, steps] of parked)
-        if (steps.some((one, i) => one.ballot !== steps[i - 1]?.ballot && this.#fits(one)))
+        if (steps.some((one, i) => !followsSameEntry(one, steps[i - 1]) && this.#fits(one)))
           replica.unpark([index]);
     }
     const { length } = waiting;
@@ -271,6 +292,7 @@ export class RaftState {
     if (leadership.term >= (replica.leadership?.term ?? 0)) replica.leadership = leadership;
     replica.commit = Math.max(replica.commit, step.commit ?? 0);
     const progress = this.#progress(leadership, to);
+    progress.newest = Math.max(progress.newest, step.number);
     if (lastIndex && lastIndex < progress.received.index) progress.stale = step;
     if (kind === 'installSnapshot') {
       replica.snapshotAt = now;
@@ -333,8 +355,11 @@ export class RaftState {
     return (voters > 0 || this.uncertainty.reconfigured.size > 0) && 2 * support > voters;
   }
 
-  #fits({ from, to, ballot, prevIndex = 0 }: Step): boolean {
-    return this.mayHave(to, prevIndex, this.leadership(from, ballot)?.log.at(prevIndex)?.term);
+  #fits(step: Step): boolean {
+    const { from, to, ballot, prevIndex = 0, prevTerm = 0 } = step;
+    const leadership = this.leadership(from, ballot) as Leadership;
+    if (prevTerm <= 0) return this.mayShare(leadership, to, prevIndex);
+    return this.mayHave(to, prevIndex, leadership.log.sentIn(step, prevIndex)?.term);
   }
 
   #accept(step: Step): void {
@@ -342,7 +367,7 @@ export class RaftState {
     const [replica, leadership] = [this.replica(to), this.leadership(from, ballot) as Leadership];
     // A corrupt message may have any indexes, so only those that were shown are visited.
     for (let index = lastIndex; index > prevIndex; index -= 1) {
-      const entry = leadership.log.at(index);
+      const entry = leadership.log.sentIn(step, index);
       replica.add(index, entry?.term);
       if (entry === undefined) break;
     }
