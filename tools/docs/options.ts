@@ -125,6 +125,7 @@ export const optionsReference = (): string =>
     ),
     '## Simulator',
     'A dotted name is a nested object: `--sim-options \'{"network": {"loss": 0.01}}\'`.',
+    'A hunt keeps the options that you name, and still generates the others of their group.',
     'An option that does not apply to the system draws a warning.',
     table(
       [...head, 'Applies to'],

@@ -1,6 +1,7 @@
 /** Which simulator options apply to a test, and the one that the environment can set. */
 
 import { BadInput } from '#packages/core/errors';
+import { fieldOf, isRecord, withoutUndefined } from '#packages/core/fields';
 import { ignoredOptions, modelledOptions, type SimOptionName } from '../../sim/modelled.ts';
 import { systems } from '../../systems/index.ts';
 import { warnOnce } from '../warn-once.ts';
@@ -19,6 +20,26 @@ export function warnOfIgnoredOptions(given: unknown, spec: TestSpec): void {
     const reason = needs ? `with the default ${needs.join(' and ')}` : `on ${spec.system}`;
     warnOnce(`the simulator option ${name} has no effect ${reason}; see docs/options.md#simulator`);
   }
+}
+
+/**
+ * Groups such as `network` are merged by name. A range within one is replaced as a whole, because a
+ * given bound could contradict a generated one.
+ */
+export function mergedSimOptions(generated: unknown, given: unknown): unknown {
+  if (!isRecord(given)) return given;
+  const merged: Record<string, unknown> = { ...Object(generated) };
+  // Unlike the other faults of datagrams, late duplicates would also occur on a stream.
+  if (fieldOf(given['network'], 'transport') === 'stream')
+    merged['network'] = withoutUndefined({
+      ...Object(merged['network']),
+      lateDuplicates: undefined,
+    });
+  for (const [name, value] of Object.entries(withoutUndefined(given)))
+    merged[name] = isRecord(value)
+      ? { ...Object(merged[name]), ...withoutUndefined(value) }
+      : value;
+  return merged;
 }
 
 /** For commands without `--sim-options`. */

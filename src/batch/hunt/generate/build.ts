@@ -8,7 +8,7 @@ import {
   nodeNames,
   type TestRequest,
 } from '../../../run/spec/build-spec.ts';
-import { warnOfIgnoredOptions } from '../../../run/spec/sim-options.ts';
+import { mergedSimOptions, warnOfIgnoredOptions } from '../../../run/spec/sim-options.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { adapterOf, algorithmOf, systems } from '../../../systems/index.ts';
 import { fixedPartsOf, type HuntSubject } from '../subject.ts';
@@ -31,7 +31,7 @@ export function buildTest(
     ...fixedPartsOf(subject),
     system,
     workloadOptions: { ...generated.workloadOptions, ...workloadOptions },
-    ...(sim !== undefined && { sim: { ...Object(generated.sim), ...Object(sim) } }),
+    ...(sim !== undefined && { sim: mergedSimOptions(generated.sim, sim) }),
   };
   const spec = buildGeneratedSpec(request, seed);
   warnOfIgnoredOptions(sim, spec);
