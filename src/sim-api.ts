@@ -20,7 +20,7 @@ export {
   huntResultSchema,
   merge,
 } from './batch/formats/hunt-result.ts';
-export { type HuntOptions, hunt, huntReal, type RealHuntOptions } from './batch/hunt/hunt.ts';
+export type { HuntOptions, RealHuntOptions } from './batch/hunt/hunt.ts';
 export {
   describeRealReplay,
   describeReplay,
@@ -45,6 +45,7 @@ export {
   checkSimulated as judge,
   type SimulationCheckOptions as JudgeOptions,
 } from './batch/public/check-simulated.ts';
+export { hunt, huntReal } from './batch/public/hunt.ts';
 export {
   type RealReplayed,
   type RealReplayOptions,

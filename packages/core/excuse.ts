@@ -80,6 +80,10 @@ export const excuseTable = {
     cause: 'a voter did not apply the last entry, which only one node had applied',
     remedy: 'check that every voter learns which entries are committed',
   },
+  'distinguished-learner': {
+    cause: 'only one node applied the committed entries, even after further writes',
+    remedy: 'unless the design has a single learner, its followers never learn what is committed',
+  },
   'higher-ballot': {
     cause: 'a voter that had promised a higher ballot than the others did not catch up',
     remedy: 'let an acceptor tell a leader that its ballot is too low',

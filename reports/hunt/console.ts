@@ -1,7 +1,7 @@
 /** The summary of a hunt for a terminal. */
 
 import { duration, grouped, plain, plural } from '../kit/text.ts';
-import { missingEvidence } from './coverage.ts';
+import { activeTestsNeeded, missingEvidence } from './coverage.ts';
 import { coverageLines, excusedLines, listed } from './coverage-lines.ts';
 import { simplestFirst } from './entries.ts';
 import { failureLines } from './failure-lines.ts';
@@ -116,11 +116,15 @@ export const huntNotes = (result: HuntSummary): string[] => [
   ...guidanceLines(result),
 ];
 
+export const huntSummary = (result: HuntSummary): string[] => [
+  ...simplestFirst(result.failures).flatMap((one) => [...failureLines(one), '']),
+  ...verdictLines(result),
+];
+
 /** A failure ends most tests early, so their coverage would say little. */
-export function huntSummary(result: HuntSummary): string[] {
+export function verdictLines(result: HuntSummary): string[] {
   const { failures, valid, source } = result;
   return [
-    ...simplestFirst(failures).flatMap((one) => [...failureLines(one), '']),
     huntHeadline(result),
     ...caveats(result, valid === 'unknown' ? undecidedLinesMax : 1),
     ...signatureLines(result),
@@ -140,9 +144,12 @@ const whyUnknown = ({
   if (interrupted === true) return 'the hunt was interrupted';
   if (undecided > 0) return 'some runs were inconclusive';
   if (runs <= idle && !hasKnown(covered)) return 'no run could have revealed one';
-  // Only an incomplete merge is inconclusive although its tests gave all the evidence.
   const isLacking = runs <= idle || missingEvidence(covered).length > 0;
-  return isLacking ? 'some claims were never tested' : 'not all shards are present';
+  if (isLacking) return 'some claims were never tested';
+  const needed = activeTestsNeeded(runs);
+  return runs - idle < needed
+    ? `only ${plural(runs - idle, 'test')} could have revealed one, and a pass needs ${needed}; run longer tests`
+    : 'not all shards are present';
 };
 
 function verdict({ valid, failures, ...result }: HuntSummary): string {

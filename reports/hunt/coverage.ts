@@ -85,5 +85,15 @@ export function missingEvidence({
   ];
 }
 
+/**
+ * If most tests are idle, the others are those with the mildest faults. Up to half are idle for
+ * correct nodes that recover slowly. The count is what a hunt of 100 tests needs.
+ */
+const activeTests = { oneIn: 5, enough: 20 };
+
+/** How many of a hunt's tests must not be idle. */
+export const activeTestsNeeded = (runs: number): number =>
+  Math.max(1, Math.min(activeTests.enough, Math.ceil(runs / activeTests.oneIn)));
+
 export const coveredText = ({ covered, untested }: Dimension): string =>
   `${covered.length} of ${covered.length + untested.length}`;

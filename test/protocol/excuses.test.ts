@@ -7,6 +7,7 @@ import { checkEvents } from '#checkers/invariants/check-events';
 import { logMonitor } from '#checkers/invariants/log-monitor';
 import { logPattern } from '#checkers/log-pattern';
 import { sumOfClaims, withSeed } from '#packages/core/claim';
+import { enterCommandScope } from '#packages/core/command-scope';
 import { excuse, excused, excusesOf, excuseTable } from '#packages/core/excuse';
 import { excusedLines } from '#reports/hunt/coverage-lines';
 import { coverageFields } from '#src/batch/formats/hunt-coverage';
@@ -15,9 +16,10 @@ import { runConfirmingStalls } from '#src/run/loop/confirm-stall';
 import { probeIdleReplica } from '#src/run/recovery/replication';
 import { finalClaims } from '#src/run/rules/claims';
 import { leasesExpire } from '#src/run/rules/leases';
-import { nodesEndAlike } from '#src/run/rules/replication';
+import { followersApply, nodesEndAlike } from '#src/run/rules/replication';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { EffectPattern } from '#src/system-kind/events/patterns';
+import { addStepped } from '#src/systems/index';
 import { probedVoters } from './support/lagging-voters.ts';
 import { scriptedCluster } from './support/scripted-cluster.ts';
 import { commitOldEntry, paired, raft } from './support/scripted-raft.ts';
@@ -364,6 +366,11 @@ const rows: Record<
     'catch-up: single-applier (n2,n3)',
     'nodes-end-alike',
   ],
+  'distinguished-learner': [
+    (isBug) => afterCatchingUp({ n1: 5, n2: isBug ? 5 : -1, n3: -1 }),
+    'catch-up: distinguished-learner (n2,n3)',
+    'nodes-end-alike',
+  ],
   'higher-ballot': [
     (isBug) =>
       afterCatchingUp({ n1: 5, n2: 5, n3: 4 }, { n1: '2', n2: '2', n3: isBug ? '2' : '3' }),
@@ -436,6 +443,39 @@ describe('a voter that applies nothing', () => {
     assert.deepEqual(await withIdleVoter((n1) => n1('n3', '11', 2, 2)(false)), violated);
     const stopped = { n1: 2, n2: 2, n3: 1 };
     assert.deepEqual(await withIdleVoter((n1) => n1('n3', '11', 1, 2)(), stopped), violated);
+  });
+});
+
+describe('followers that lag behind a single node', () => {
+  /** n1 has applied index 5, and applies further writes. */
+  async function isInconclusive(index: number, messages?: object, learnsAt = Infinity) {
+    using _ = enterCommandScope();
+    addStepped(
+      { name: 'x', stepped: { command: 'x' }, ...(messages && { events: { messages } }) },
+      'x.yaml',
+      'x.yaml',
+    );
+    function onWait(indices: Map<string, number>): void {
+      indices.set('n1', indices.get('n1') + 1);
+      if (indices.get('n1') === learnsAt) indices.set('n2', learnsAt).set('n3', learnsAt);
+    }
+    const run = Object(
+      await probedVoters({ n1: 5, n2: index, n3: index }, {}, { adapter: 'x', onWait }),
+    );
+    assert.deepEqual(nodesEndAlike.check(run), []);
+    return followersApply.check(run).length > 0;
+  }
+  const accept = { type: 'accept', ballot: 'n', slot: 'slot', value: 'value' };
+
+  it('are inconclusive if they never apply, stop applying, or ignore decisions', async () => {
+    assert.ok(await isInconclusive(-1));
+    assert.ok(await isInconclusive(4));
+    assert.ok(await isInconclusive(-1, { accept, decide: { ...accept, type: 'decide' } }));
+  });
+
+  it('pass if they learn in batches, or are only acceptors', async () => {
+    assert.ok(!(await isInconclusive(-1, undefined, 25)));
+    assert.ok(!(await isInconclusive(-1, { accept })));
   });
 });
 

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { analyze, buildSpec, loadSystemFile, runTest } from 'dissent';
-import { judge, simulate } from 'dissent/sim';
+import { hunt, huntReal, judge, simulate } from 'dissent/sim';
+import { enterCommandScope } from '#packages/core/command-scope';
+import { invocation } from '#packages/core/invocation';
 import { useWarmWorker } from '#test/support/warm-worker';
 
 const surface = readFileSync('test/released/surface.txt', 'utf8');
@@ -21,6 +23,23 @@ describe('public results', () => {
     const spec = buildSpec({ ...small, system }, 1);
     assert.deepEqual(unreleased('simulate', await simulate(spec)), []);
     assert.deepEqual(unreleased('judge', await judge(spec)), []);
+  });
+
+  it('come with the caveats of a hunt, and a warning for each ignored option', async () => {
+    using _ = enterCommandScope();
+    let stderr = '';
+    Object.assign(invocation(), { stderr: { write: (text: string) => (stderr += text) } });
+    const test = { ...small, system: 'raft' };
+    await hunt(Object({ ...test, world: 'real', runs: 1, workers: 1, out: store }));
+    assert.match(stderr, /hunt of raft: 1 test .*\n {2}not tested/s);
+    await assert.rejects(huntReal(Object({ system: 'raft', guided: true })), /needs a limit/);
+    await judge(buildSpec(Object({ ...test, faults: ['kill'] }), 1), Object({ seed: 2 }));
+    assert.deepEqual(
+      [...stderr.matchAll(/(\w+)\(\) ignores the option (\w+)/g)].map(
+        ([, f, name]) => `${f} ${name}`,
+      ),
+      ['hunt world', 'huntReal guided', 'buildSpec faults', 'judge seed'],
+    );
   });
 
   it('of a run folder have no internal fields', async () => {

@@ -298,6 +298,22 @@ const table = [
     {},
     probed({ kind: 'failed-join', node: 'n4', line: 'bad checksum' }),
   ],
+  [
+    'followers-apply',
+    'by a single learner that no mapping shows',
+    ...[false, true].map((isDoubtful) =>
+      probed({
+        kind: 'applied',
+        node: 'n2',
+        index: -1,
+        goal: 5,
+        excuse: 'distinguished-learner',
+        isDoubtful,
+        fromNs: 0,
+        untilNs: 1,
+      }),
+    ),
+  ],
   ['calm-majority-serves', 'once a stopping node has exited', shutdown(13), shutdown(1)],
   ['calm-majority-serves', 'after 30 election timeouts', { main: outage(7) }, { main: outage(12) }],
   [

@@ -10,7 +10,7 @@ import { maskOptions } from '#packages/core/credentials';
 import { BadInput, exitCodes } from '#packages/core/errors';
 import { type FailureIdentity, parseSignature } from '#packages/core/failure-identity';
 import { formatFields, modelList } from '#packages/core/format-fields';
-import { missingEvidence } from '#reports/hunt/coverage';
+import { activeTestsNeeded, missingEvidence } from '#reports/hunt/coverage';
 import { simplestFirst } from '#reports/hunt/entries';
 import { exitCodeOf, validityOf } from '../../run/analyze/verdict.ts';
 import { bugOf, familiesOf, isVague } from '../hunt/grouping.ts';
@@ -222,7 +222,7 @@ export const identitiesOf = ({ signatures = [] }: HuntFailure): FailureIdentity[
   signatures.map(parseSignature);
 
 /**
- * False if a test showed a new failure. Otherwise unknown if a test was inconclusive, all were
+ * False if a test showed a new failure. Otherwise unknown if a test was inconclusive, too many were
  * idle, evidence is missing, or the hunt was interrupted.
  */
 export const verdictOf = ({
@@ -237,7 +237,8 @@ export const verdictOf = ({
   HuntCoverage): HuntResult['valid'] => {
   if (failures.length + newSignatures({ signatures }).length > 0) return false;
   const isOpen = undecided > 0 || interrupted === true;
-  const hasEvidence = runs > idle && missingEvidence(covered).length === 0;
+  const hasEvidence =
+    runs - idle >= activeTestsNeeded(runs) && missingEvidence(covered).length === 0;
   return validityOf(exitCodeOf({ kind: isOpen ? 'undecided' : hasEvidence ? 'passed' : 'idle' }));
 };
 

@@ -7,6 +7,7 @@ import { pickFields } from '#packages/core/fields';
 import type { History } from '#packages/core/history/operation';
 import type { SourceCoverage } from '#packages/core/source-coverage';
 import type { Verdict } from '../../run/analyze/verdict.ts';
+import { type OptionNames, warnOfUnknownOptions } from '../../run/public/ignored-options.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Sighting } from '../../run/triggers/observer.ts';
 import type { Feature } from '../../sim/feature.ts';
@@ -28,6 +29,21 @@ export type SimulationCheckOptions = Pick<
   | 'turn'
   | 'witness'
 >;
+
+const optionNames: OptionNames<SimulationCheckOptions> = {
+  by: true,
+  coversLines: true,
+  features: true,
+  findsPoints: true,
+  hash: true,
+  isVerified: true,
+  knownFailures: true,
+  observe: true,
+  onCluster: true,
+  signal: true,
+  turn: true,
+  witness: true,
+};
 
 /** What every world reports of a checked run. */
 export interface CheckedRun {
@@ -89,5 +105,6 @@ export async function checkSimulated(
   spec: TestSpec,
   options: SimulationCheckOptions = {},
 ): Promise<CheckedSimulation> {
+  warnOfUnknownOptions('judge', options, optionNames);
   return pickFields(await runSimulated(spec, options), copied);
 }

@@ -1,6 +1,7 @@
 /** Replays as users get them: their runs have only the fields of `CheckedRun`. */
 
 import type { Results } from '#reports/run/results';
+import { type OptionNames, warnOfUnknownOptions } from '../../run/public/ignored-options.ts';
 import * as internal from '../hunt/repro/replay.ts';
 import type { Repro } from '../hunt/repro/repro.ts';
 import type { CheckedRun } from './check-simulated.ts';
@@ -14,13 +15,25 @@ interface ReplayOptions
   readonly onRun?: (number: number, outcome: CheckedRun) => void;
 }
 
+const optionNames: OptionNames<internal.ReplayOptions> = {
+  variations: true,
+  workers: true,
+  knownFailures: true,
+  signal: true,
+  onDifferences: true,
+  onVariation: true,
+  onRun: true,
+};
+
 /**
  * Replays a simulated repro, and compares the outcome with the recorded one.
  *
  * Rejects with HarnessFailure when the simulation itself fails.
  */
-export const replayRepro: (repro: Repro, options?: ReplayOptions) => Promise<internal.Replayed> =
-  internal.replayRepro;
+export function replayRepro(repro: Repro, options: ReplayOptions = {}): Promise<internal.Replayed> {
+  warnOfUnknownOptions('replayRepro', options, optionNames);
+  return internal.replayRepro(repro, options);
+}
 
 interface RealRun extends CheckedRun {
   readonly results: Results;

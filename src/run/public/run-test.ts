@@ -7,6 +7,27 @@ import {
 } from '../analyze/analyze.ts';
 import { type RunOptions, runTest as runIntoFolder } from '../run-test.ts';
 import type { TestSpec } from '../spec/spec.ts';
+import { type OptionNames, warnOfUnknownOptions } from './ignored-options.ts';
+
+const runOptions: OptionNames<RunOptions> = {
+  store: true,
+  ports: true,
+  toxiproxy: true,
+  network: true,
+  hosts: true,
+  core: true,
+  inspectPort: true,
+  signal: true,
+  words: true,
+  onSightings: true,
+  summary: true,
+};
+
+const analyzeOptions: OptionNames<AnalyzeOptions> = {
+  checkTimeoutMs: true,
+  outageThresholdMs: true,
+  words: true,
+};
 
 const published = ({ folder, results }: Analyzed): Analyzed => ({ folder, results });
 
@@ -18,6 +39,7 @@ const published = ({ folder, results }: Analyzed): Analyzed => ({ folder, result
  * itself fails.
  */
 export async function runTest(spec: TestSpec, options: RunOptions): Promise<Analyzed> {
+  warnOfUnknownOptions('runTest', options, runOptions);
   return published(await runIntoFolder(spec, options));
 }
 
@@ -27,5 +49,6 @@ export async function runTest(spec: TestSpec, options: RunOptions): Promise<Anal
  * Throws BadInput when it is not a run folder.
  */
 export async function analyze(folder: string, options: AnalyzeOptions = {}): Promise<Analyzed> {
+  warnOfUnknownOptions('analyze', options, analyzeOptions);
   return published(await analyzeFolder(folder, options));
 }

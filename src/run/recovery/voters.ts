@@ -3,6 +3,7 @@
  * others form a quorum, and the check needs no outage, so every test can afford it.
  */
 
+import type { MessageKey } from '#checkers/protocol/step';
 import { mappedIn } from '../../system-kind/messages/mapping.ts';
 import { adapterOf } from '../../systems/index.ts';
 import type { RecordOf } from '../rules/probes.ts';
@@ -34,7 +35,8 @@ export async function probeVoters(recovery: Recovery): Promise<boolean> {
       const isIdle = timeouts >= waits.longest;
       if (isIdle) await core.learnMembers();
       const hasWritten = timeouts >= 2 * waits.longest;
-      if (hasWritten && (await excuseOf(recovery, node, voters(), goal))) break;
+      const early = hasWritten ? await excuseOf(recovery, node, voters(), goal) : undefined;
+      if (early && !isDoubtful(recovery, early)) break;
       if (core.signal.aborted || (isIdle && !(await probeWrite(recovery, 'healed', node))))
         return false;
       await wait(recovery, Math.min(timeouts, waits.longest));
@@ -43,11 +45,27 @@ export async function probeVoters(recovery: Recovery): Promise<boolean> {
     if (!voters().includes(node)) continue;
     const excuse = index < goal ? await excuseOf(recovery, node, voters(), goal) : undefined;
     const time = { fromNs, untilNs: core.clock.nowNs() };
-    recovery.record({ kind: 'applied', node, index, goal, ...(excuse && { excuse }), ...time });
+    const doubt = isDoubtful(recovery, excuse) && { isDoubtful: true };
+    recovery.record({
+      kind: 'applied',
+      node,
+      index,
+      goal,
+      ...(excuse && { excuse }),
+      ...doubt,
+      ...time,
+    });
     if (index < goal && excuse === undefined) return false;
   }
   return true;
 }
+
+const maps = ({ spec }: Recovery['run'], message: MessageKey): boolean =>
+  mappedIn(adapterOf(spec.system)?.events).some(({ kind }) => kind === message);
+
+/** Only a Paxos that announces no decisions is known to have a single learner by design. */
+const isDoubtful = ({ run }: Recovery, excuse: RecordOf<'applied'>['excuse']): boolean =>
+  excuse === 'distinguished-learner' && !(maps(run, 'accept') && !maps(run, 'decide'));
 
 /** Why a correct node may lag for ever. */
 async function excuseOf(
@@ -65,9 +83,10 @@ async function excuseOf(
     rolesOf(run.spec).voters.includes(node);
   if (mayBeWitness && run.stage.system.isCaughtUp?.(node)) return 'log-only-voter';
   const ahead = voters.filter((one) => (applied?.get(one) ?? -1) >= goal);
+  if (await hasHigherPromise(run, node, ahead)) return 'higher-ballot';
   // Raft's followers learn the commit index with the next entry at the latest.
-  const mapped = mappedIn(adapterOf(run.spec.system)?.events);
-  const isRaft = mapped.some(({ kind }) => kind === 'appendEntries');
-  if (ahead.length < 2 && !isRaft) return 'single-applier';
-  return (await hasHigherPromise(run, node, ahead)) ? 'higher-ballot' : undefined;
+  if (ahead.length >= 2 || maps(run, 'appendEntries')) return undefined;
+  // No later entry has followed, which could have told the node that these are committed.
+  const lacksOnlyLast = !idle.includes(node) && ahead.every((one) => applied?.get(one) === goal);
+  return lacksOnlyLast ? 'single-applier' : 'distinguished-learner';
 }

@@ -18,6 +18,7 @@ import { inspectedRules, trafficIsBounded } from './monitored.ts';
 import { oldDataIsRead, oldDataSurvives } from './old-data.ts';
 import {
   calmLeaderStays,
+  followersApply,
   newNodesJoin,
   nodesEndAlike,
   requestsAreAnswered,
@@ -52,6 +53,7 @@ export const rules: readonly Rule[] = [
   finalChecksFinish,
   replicasServeReads,
   followersServe,
+  followersApply,
   failedOperationsRecover,
   oldDataIsRead,
   someWriteSucceeds,

@@ -10,7 +10,9 @@ import { finalChecks, toleranceSchema } from '../../system-kind/tolerance.ts';
 
 const nodes = z.array(z.string()).readonly();
 /** Why a correct voter may lag for ever. */
-const lagExcuse = z.enum(['single-applier', 'higher-ballot', 'log-only-voter']).optional();
+const lagExcuse = z
+  .enum(['single-applier', 'distinguished-learner', 'higher-ballot', 'log-only-voter'])
+  .optional();
 const interval = { fromNs: z.number(), untilNs: z.number() };
 
 /** The traits that a system or its environment states. The others are inferred (traits.ts). */
@@ -161,6 +163,8 @@ export const probeSchema = z.discriminatedUnion('kind', [
     index: z.number(),
     goal: z.number(),
     excuse: lagExcuse,
+    /** Nothing shows that the system has the design that the excuse is for. */
+    isDoubtful: z.boolean().optional(),
     ...interval,
   }),
   /** `nodes`: the new leader, or the new members. It was confirmed unless it has an error. */

@@ -16,6 +16,9 @@ export const distinctViews = (views: RecordOf<'members'>['views']): string[] =>
     ([members, nodes]) => `{${members}} at ${nodes.join(', ')}`,
   );
 
+const lagText = (index: number): string =>
+  index < 0 ? 'applied nothing' : `stayed at index ${index}`;
+
 export const nodesEndAlike: Rule = {
   name: 'nodes-end-alike',
   requires:
@@ -39,7 +42,7 @@ export const nodesEndAlike: Rule = {
     ...recordsOf(probes, 'applied')
       .filter(({ index, goal, excuse }) => index < goal && excuse === undefined)
       .map(({ node, index, goal, fromNs, untilNs }) => ({
-        explanation: `${node} ${index < 0 ? 'applied nothing' : `stayed at index ${index}`}, although the other voters applied index ${goal}`,
+        explanation: `${node} ${lagText(index)}, although the other voters applied index ${goal}`,
         fromNs,
         untilNs,
       })),
@@ -49,6 +52,22 @@ export const nodesEndAlike: Rule = {
       return distinct.length < 2 ? [] : { explanation, fromNs, untilNs };
     }),
   ],
+};
+
+/** No failure, because a design may have a single learner. */
+export const followersApply: Rule = {
+  name: 'followers-apply',
+  requires: 'Once further writes have followed an entry, more than one stepped node applies it.',
+  assumes: 'Followers learn what is committed, unless a Paxos mapping has no `decide`.',
+  otherwise: 'inconclusive',
+  check: ({ probes }) =>
+    recordsOf(probes, 'applied')
+      .filter(({ isDoubtful }) => isDoubtful)
+      .slice(0, 1)
+      .map(({ node, index, goal }) => ({
+        explanation: `only one node applied index ${goal}, and ${node} ${lagText(index)}`,
+        suffix: '; if followers never apply by design, return no `apply` effects',
+      })),
 };
 
 export const requestsAreAnswered: Rule = {

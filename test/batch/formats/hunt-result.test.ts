@@ -111,6 +111,14 @@ describe('the merged result of hunt shards', () => {
     const nothing = { failures: [], undecided: 0 };
     assert.equal(verdictOf({ ...nothing, idle: 3, runs: 3 }), 'unknown');
     assert.equal(verdictOf({ ...nothing, idle: 2, runs: 3 }), true);
+    for (const [runs, needed] of [
+      [6, 2],
+      [30, 6],
+      [5000, 20],
+    ] as const) {
+      assert.equal(verdictOf({ ...nothing, runs, idle: runs - needed }), true);
+      assert.equal(verdictOf({ ...nothing, runs, idle: runs - needed + 1 }), 'unknown');
+    }
     const idle = merge(parts(shard(1, { idle: 10 }), shard(2, { idle: 10 }))).merged;
     assert.deepEqual([idle.valid, idle.idle], ['unknown', 20]);
     assert.equal(merge(parts(shard(1, { idle: 10 }), shard(2))).merged.valid, true);

@@ -5,15 +5,20 @@ import { buildSpec } from '#src/run/spec/build-spec';
 export async function probedVoters(
   applied,
   promised,
-  { isCaughtUp = (_node): boolean => false, probe = probeVoters } = {},
+  {
+    isCaughtUp = (_node): boolean => false,
+    probe = probeVoters,
+    adapter = 'raft',
+    onWait = (_indices): unknown => undefined,
+  } = {},
 ) {
   const nodes = Object.keys(applied);
-  const spec = buildSpec({ system: 'raft', world: 'sim', nodes: nodes.length }, 1);
+  const spec = buildSpec({ system: adapter, world: 'sim', nodes: nodes.length }, 1);
+  const indices = new Map(Object.entries<number>(applied).filter(([, index]) => index >= 0));
   const progress = new Map(nodes.map((node) => [node, { promised: promised[node] }]));
   const system = {
     world: { nodes },
-    appliedIndices: () =>
-      new Map(Object.entries<number>(applied).filter(([, index]) => index >= 0)),
+    appliedIndices: () => indices,
     isCaughtUp,
     loggedProgress: () => progress,
   };
@@ -22,6 +27,7 @@ export async function probedVoters(
     nowNs: () => nowNs,
     async sleepUntil(ns) {
       nowNs = ns;
+      onWait(indices);
     },
   };
   const probes = [];
