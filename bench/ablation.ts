@@ -4,7 +4,7 @@
  *
  *     node bench/ablation.ts ADAPTER [BUG...] [--tests 50] [--failures 3] [--seed 1] [--only NAMES]
  *
- * A BUG is a value of the adapter's option `bug`; `protocol-bugs --list` prints the planted ones
+ * A BUG is a value of the adapter's option `bug`; `protocol-bugs` prints the planted ones
  * and their folder. --only skips the tests that have none of these sequences.
  */
 

@@ -12,6 +12,7 @@ import { aligned } from '#reports/kit/aligned';
 import { bugNamed, catalogue, writeProject } from './catalogue/all.ts';
 import { type Bug, parts } from './catalogue/bug.ts';
 import { changesOf, type Row } from './catalogue/changes.ts';
+import { confirmed } from './catalogue/confirm.ts';
 import { type HuntRequest, hunt } from './catalogue/hunt.ts';
 import type { Hunted } from './catalogue/outcome.ts';
 import { linesOf, progressOf, type Side, sideNames, tableOf, totalOf } from './catalogue/report.ts';
@@ -23,6 +24,7 @@ const { values, positionals } = parseArgs({
     part: { type: 'string', default: 'stepped' },
     only: { type: 'string' },
     twins: { type: 'boolean' },
+    confirm: { type: 'boolean' },
     against: { type: 'string' },
     seeds: { type: 'string', default: '1' },
     cpu: { type: 'string' },
@@ -33,9 +35,12 @@ const { values, positionals } = parseArgs({
 });
 
 const chosenParts = selected(values.part, parts);
-const bugs =
+const chosen =
   values.only?.split(',').map(bugNamed) ??
   catalogue.filter(({ part }) => chosenParts.includes(part));
+const isFirstWithTwin = (bug: Bug): boolean =>
+  chosen.find(({ twinKey }) => twinKey === bug.twinKey) === bug;
+const bugs = values.twins ? chosen.filter(isFirstWithTwin) : chosen;
 const variant = values.twins ? 'twin' : 'bug';
 const seeds = values.seeds.split(',').map(count);
 const [cpu, runs] = [values.cpu, values.runs].map((text) => (text ? count(text) : undefined));
@@ -66,9 +71,13 @@ async function measure(bug: Bug, position: number): Promise<Row> {
     const requests = sides.map((side) => [side, prepare(bug, seed, side)] as const);
     const progress = await Promise.all(
       requests.map(async ([side, request]) => {
-        const hunted = await hunt(request);
+        const first = await hunt(request);
+        const hunted =
+          values.confirm && !values.twins ? await confirmed(bug, request, first) : first;
         row[side].push(hunted);
-        const isWrong = values.twins ? hunted.outcome !== 'passed' : hunted.outcome === 'error';
+        const isWrong = values.twins
+          ? hunted.outcome !== 'passed'
+          : ['error', 'unconfirmed'].includes(hunted.outcome);
         if (isWrong) process.exitCode = 1;
         return `${sideNames[side]} ${progressOf(hunted)}${isWrong ? `, see ${request.out}` : ''}`;
       }),

@@ -12,7 +12,7 @@ const commands = [
   ['transactions', '--only', '(rw-register|list-append).* strict-serializable'],
   ['porcupine', '--only', 'warm', '--rounds', '3'],
   ['stepped-rate', '--seconds', '120'],
-  ['protocol-bugs', '--stepped', '--half', 'held-out', '--cpu', '30', '--seeds', '190001'],
+  ['catalogue', '--seeds', '190001'],
 ] as const;
 
 for (const [name, ...args] of commands) {

@@ -4,10 +4,25 @@ import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Bug, Project, Variant } from './bug.ts';
 import { chunkedRaftBugs } from './bugs/chunked-raft.ts';
+import { serverMutants, steppedMutants } from './bugs/mutants.ts';
 import { paxosBugs } from './bugs/paxos.ts';
+import { plantedServerBugs } from './bugs/planted-servers.ts';
+import { replicaBugs } from './bugs/replica.ts';
 import { smallRaftBugs } from './bugs/small-raft.ts';
+import { situationBugs } from './bugs/small-raft-situations.ts';
+import { storeBugs } from './bugs/stores.ts';
 
-export const catalogue: readonly Bug[] = [...smallRaftBugs, ...chunkedRaftBugs, ...paxosBugs];
+export const catalogue: readonly Bug[] = [
+  ...smallRaftBugs,
+  ...situationBugs,
+  ...chunkedRaftBugs,
+  ...paxosBugs,
+  ...steppedMutants,
+  ...replicaBugs,
+  ...storeBugs,
+  ...plantedServerBugs,
+  ...serverMutants,
+];
 
 export function bugNamed(name: string): Bug {
   const bug = catalogue.find((one) => one.name === name);

@@ -3,6 +3,8 @@
 export const parts = ['stepped', 'servers'] as const;
 export type Part = (typeof parts)[number];
 
+export const usualCpuSeconds: Readonly<Record<Part, number>> = { stepped: 20, servers: 90 };
+
 /** A twin is the same program without the defect. */
 export type Variant = 'bug' | 'twin';
 
@@ -19,6 +21,8 @@ export interface Bug {
   readonly part: Part;
   /** The default budget of one hunt. */
   readonly cpuSeconds: number;
+  /** Bugs with the same twin have the same key. */
+  readonly twinKey: string;
   /** Writes the project into an existing folder. A compiled program stays in the build cache. */
   write(folder: string, variant: Variant): Project;
 }

@@ -1,8 +1,8 @@
-/** Bugs that are source edits of a stepped TypeScript node. */
+/** Bugs that are source edits of a JavaScript or TypeScript program. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { Bug } from './bug.ts';
+import { type Bug, type Part, usualCpuSeconds } from './bug.ts';
 
 /** The anchor must occur exactly once in the project. In the text, `$&` stands for it. */
 export type Edit = readonly [anchor: string, text: string];
@@ -18,8 +18,9 @@ export interface EditedBug extends Pick<Bug, 'name' | 'defect'> {
 }
 
 /** Paths are relative to the repository. */
-export interface SteppedNode {
+export interface Program {
   readonly title: string;
+  readonly part: Part;
   readonly adapter: string;
   readonly sources: readonly string[];
 }
@@ -36,18 +37,20 @@ function apply(files: Map<string, string>, [anchor, text]: Edit): void {
   for (const [name, source] of files) files.set(name, source.replace(anchor, text));
 }
 
-export const bugsIn = (node: SteppedNode, bugs: readonly EditedBug[]): Bug[] =>
+export const bugsIn = (program: Program, bugs: readonly EditedBug[]): Bug[] =>
   bugs.map(({ design = [], edits, twinEdits = [], origin, ...described }) => ({
-    part: 'stepped',
-    cpuSeconds: 20,
+    part: program.part,
+    cpuSeconds: usualCpuSeconds[program.part],
+    twinKey: JSON.stringify([program.adapter, design, twinEdits]),
     ...described,
-    origin: `planted in ${node.title}${origin ? `, after ${origin}` : ''}`,
+    origin: `planted in ${program.title}${origin ? `, after ${origin}` : ''}`,
     write(folder, variant) {
-      const files = new Map(node.sources.map((path) => [basename(path), read(path)]));
-      files.set('dissent.yaml', read(node.adapter));
+      const files = new Map(program.sources.map((path) => [basename(path), read(path)]));
+      files.set('dissent.yaml', read(program.adapter));
       for (const edit of [...design, ...(variant === 'bug' ? edits : twinEdits)])
         apply(files, edit);
-      files.set('dissent.ts', read(glue)).set('package.json', '{ "type": "module" }\n');
+      if (program.part === 'stepped') files.set('dissent.ts', read(glue));
+      files.set('package.json', '{ "type": "module" }\n');
       for (const [name, source] of files) writeFileSync(join(folder, name), source);
       return { adapter: join(folder, 'dissent.yaml'), systemOptions: {} };
     },

@@ -2,6 +2,7 @@
 
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Claim, isMissed } from '#packages/core/claim';
 import type { HuntResult } from '#src/batch/formats/hunt-result';
 import type { Repro } from '#src/batch/hunt/repro/repro';
 import { withCpuTime } from '../tree-cpu.ts';
@@ -53,6 +54,14 @@ const commandOf = ({ systemOptions, ...request }: HuntRequest): string[] => [
   ...request.flags,
 ];
 
+function situationsIn(claims: readonly Claim[] = []): Hunted['situations'] {
+  const all = claims.filter(({ kind }) => kind === 'scenario');
+  return {
+    reached: all.filter((one) => !isMissed(one)).map(({ name }) => name),
+    missed: all.filter(isMissed).map(({ name }) => name),
+  };
+}
+
 export async function hunt(request: HuntRequest): Promise<Hunted> {
   const { out } = request;
   mkdirSync(out, { recursive: true });
@@ -73,9 +82,11 @@ export async function hunt(request: HuntRequest): Promise<Hunted> {
   const repro = reproIn(out);
   return {
     outcome: outcomeOf({ result, hasRepro: repro !== undefined, isSpent: end?.isSpent ?? false }),
-    tests: repro ? repro.origin.seed - request.seed + 1 : (result?.runs ?? 0),
+    tests: result?.runs ?? 0,
+    seed: repro?.origin.seed,
     cpuSeconds: end?.cpuSeconds ?? ran.cpuSeconds,
     totalCpuSeconds: ran.cpuSeconds,
+    situations: situationsIn(result?.claims),
     signature: repro && (repro.failure.signature ?? repro.failure.name),
   };
 }

@@ -2,16 +2,23 @@
 
 import type { HuntResult } from '#src/batch/formats/hunt-result';
 
-/** `late`: a test failed while the hunt was stopping, after its budget. */
-export type Outcome = 'found' | 'late' | 'passed' | 'inconclusive' | 'error';
+/**
+ * `late`: a test failed while the hunt was stopping, after its budget. `unconfirmed`: the failing
+ * test does not pass with the twin either.
+ */
+export type Outcome = 'found' | 'late' | 'unconfirmed' | 'passed' | 'inconclusive' | 'error';
 
 export interface Hunted {
   readonly outcome: Outcome;
-  /** The tests and the CPU time until the first failure, or the end of the budget. */
+  /** The tests that ran, including the rest of the failing test's batch. */
   readonly tests: number;
+  /** The CPU time until the first failure, or the end of the budget. */
   readonly cpuSeconds: number;
   /** The CPU time until the command exited. */
   readonly totalCpuSeconds: number;
+  readonly situations: Readonly<Record<'reached' | 'missed', readonly string[]>>;
+  /** The seed and the signature of the failure. */
+  readonly seed?: number | undefined;
   readonly signature?: string | undefined;
 }
 

@@ -7,8 +7,8 @@ import type { Hunted } from './outcome.ts';
 export const sideNames = { ours: 'this', theirs: 'other' } as const;
 export type Side = keyof typeof sideNames;
 
-export const progressOf = ({ outcome, tests, cpuSeconds }: Hunted): string =>
-  `${outcome} (${tests} tests, ${cpuSeconds.toFixed(1)} CPU s)`;
+export const progressOf = ({ outcome, seed, tests, cpuSeconds }: Hunted): string =>
+  `${outcome}${seed === undefined ? '' : ` in seed ${seed}`} (${tests} tests, ${cpuSeconds.toFixed(1)} CPU s)`;
 
 function cellsOf(hunts: readonly Hunted[]): string[] {
   const each = (figure: (hunt: Hunted) => number): string =>

@@ -4,7 +4,7 @@ import { crashPointSearchOf, type Observed } from '#src/batch/hunt/crash-points/
 import { strategyOf } from '#src/batch/hunt/strategies';
 import type { HuntSubject } from '#src/batch/hunt/subject';
 import type { TestSpec } from '#src/run/spec/spec';
-import { generatorParts } from '../protocol-bugs/generator-parts.ts';
+import { generatorParts } from './generator-parts.ts';
 
 export interface Limits {
   readonly seed: number;

@@ -9,10 +9,9 @@ import {
   mkdirSync,
   readFileSync,
   renameSync,
-  rmSync,
-  symlinkSync,
   writeFileSync,
 } from 'node:fs';
+import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type Bug, plant, type Server, servers } from './plant.ts';
 
@@ -25,6 +24,8 @@ export interface Program {
   readonly adapters: Files;
   readonly binaries: readonly [string, ...string[]];
 }
+
+export const defaultCache = join(homedir(), '.cache', 'dissent', 'protocol-bugs');
 
 export const libraries = ['raft', 'omnipaxos'];
 
@@ -82,10 +83,9 @@ export function writePlanted(cache: string, bugs: readonly Bug[]): string {
 }
 
 /** The source of the protocol events, and the server's further flags. */
-export const modes = {
+const modes = {
   none: { events: undefined, flags: '' },
   events: { events: 'events', flags: '' },
-  json: { events: 'events', flags: ' --json=true' },
   messages: { events: 'messages', flags: ' --json=true --quiet=true' },
 } as const;
 export type Mode = keyof typeof modes;
@@ -93,24 +93,13 @@ export type Mode = keyof typeof modes;
 export const adapterName = (server: Server, mode: Mode): string =>
   `${server}${mode === 'none' ? '' : `-${mode}`}.yaml`;
 
-const portableAdapter = 'operations.ts';
-
-/** The adapter of `operations` for another checkout, whose API it imports. It always has events. */
-export function adapterAgainst(folder: string, checkout: string): string {
-  const link = join(folder, 'node_modules', 'dissent');
-  mkdirSync(dirname(link), { recursive: true });
-  rmSync(link, { force: true });
-  symlinkSync(checkout, link);
-  return join(folder, portableAdapter);
-}
-
 /** An adapter with events is the plain one followed by its `events`. */
 export function adapters(
   of: readonly Server[] = servers,
   chosen = Object.keys(modes) as Mode[],
 ): Files {
   const read = (name: string) => readFileSync(join(import.meta.dirname, 'adapters', name));
-  const files: Files = new Map(
+  return new Map(
     of.flatMap((server) =>
       chosen.map((mode) => {
         const { events, flags } = modes[mode];
@@ -120,7 +109,6 @@ export function adapters(
       }),
     ),
   );
-  return of.includes('operations') ? files.set(portableAdapter, read(portableAdapter)) : files;
 }
 
 export const hashOf = (value: unknown): string =>

@@ -15,7 +15,7 @@ import { conditionalRate } from '#src/batch/hunt/repro/preconditions';
 import type { Repro } from '#src/batch/hunt/repro/repro';
 import { missProbability } from '#src/batch/hunt/repro/reproduction-rate';
 import { fewFaults } from '#src/batch/hunt/shrink/shrink';
-import { reproIn } from '../protocol-bugs/hunt.ts';
+import { reproIn } from '../catalogue/hunt.ts';
 import { withCpuTime } from '../tree-cpu.ts';
 
 /** Times are CPU seconds from the start of the hunt. */

@@ -1,14 +1,36 @@
 /** Bugs in a Raft with snapshots, membership changes, transfers and asynchronous writes. */
 
-import { bugsIn, type SteppedNode } from '../edited.ts';
+import { bugsIn, type Edit, type Program } from '../edited.ts';
 
-const chunkedRaft: SteppedNode = {
+const chunkedRaft: Program = {
   title: 'a Raft with chunked snapshots',
+  part: 'stepped',
   adapter: 'bench/catalogue/nodes/chunked.yaml',
   sources: ['chunked', 'chunked-log', 'chunked-messages', 'machine'].map(
     (name) => `bench/catalogue/nodes/${name}.ts`,
   ),
 };
+
+const endsLease = 'this.transferTerm = this.log.term;';
+
+/**
+ * Lease reads for half an election timeout after a confirmed round. A transfer's election does not
+ * wait for the lease, so a leader that has begun one no longer uses it.
+ */
+const lease: readonly Edit[] = [
+  ['[power-loss, clock]', '[power-loss]'],
+  ['transfer, membership]', 'transfer]'],
+  ['  ticks = 0;', '$&\n  transferTerm = 0;\n  sentAt = [-Infinity];'],
+  ['this.round++;', 'this.sentAt[++this.round] = this.io.now;'],
+  ['transfer.isSent = true;', `$&\n      ${endsLease}`],
+  [
+    'read(request: Request): void {',
+    `$&
+    const hasLease = this.isAcknowledged(({ round }) => this.io.now - this.sentAt[round] < 500);
+    if (hasLease && this.hasCommittedInTerm() && this.transferTerm < this.log.term)
+      return this.execute(request);`,
+  ],
+];
 
 export const chunkedRaftBugs = bugsIn(chunkedRaft, [
   {
@@ -55,5 +77,30 @@ export const chunkedRaftBugs = bugsIn(chunkedRaft, [
     origin: 'Camunda 10183',
     cpuSeconds: 45,
     edits: [['else this.partial = undefined;', '']],
+  },
+  {
+    name: 'install-skips-state',
+    defect: 'an installed snapshot is stored, but does not reach the state machine',
+    edits: [['this.machine.restore(base.state);', '']],
+  },
+  {
+    name: 'install-keeps-deleted',
+    defect: 'an installed snapshot is merged into the old state, so deleted keys remain',
+    edits: [['new Map(JSON.parse(state))', 'new Map([...this.values, ...JSON.parse(state)])']],
+  },
+  {
+    name: 'fixed-quorum',
+    defect: 'the size of a quorum does not follow membership changes',
+    edits: [
+      ['  ticks = 0;', '$&\n  size = 0;'],
+      ['this.config = config;', '$&\n    this.size ||= members.length;'],
+      ['> this.config.members.length', '> this.size'],
+    ],
+  },
+  {
+    name: 'lease-survives-transfer',
+    defect: 'a leader keeps its lease after it has told another node to campaign',
+    design: lease,
+    edits: [[endsLease, '']],
   },
 ]);

@@ -1,9 +1,10 @@
 /** Publicly reported defects, rebuilt in a small Sequence Paxos. */
 
-import { bugsIn, type SteppedNode } from '../edited.ts';
+import { bugsIn, type Program } from '../edited.ts';
 
-const paxos: SteppedNode = {
+const paxos: Program = {
   title: 'a Sequence Paxos',
+  part: 'stepped',
   adapter: 'bench/catalogue/nodes/paxos.yaml',
   sources: ['paxos', 'machine'].map((name) => `bench/catalogue/nodes/${name}.ts`),
 };

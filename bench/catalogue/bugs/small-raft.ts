@@ -1,10 +1,11 @@
 /** Textbook bugs in the README's Raft. */
 
-import { bugsIn, type Edit, type SteppedNode } from '../edited.ts';
+import { bugsIn, type Edit, type Program } from '../edited.ts';
 import * as design from './small-raft-designs.ts';
 
-export const smallRaft: SteppedNode = {
+export const smallRaft: Program = {
   title: "the README's Raft",
+  part: 'stepped',
   adapter: 'examples/libraries/typescript/dissent.yaml',
   sources: ['examples/libraries/typescript/raft.ts'],
 };
@@ -87,5 +88,15 @@ export const smallRaftBugs = bugsIn(smallRaft, [
     defect: 'a rewrite of the stored log keeps only its newest entries',
     design: design.compaction,
     edits: [['entries: log }', 'entries: log.slice(-2) }']],
+  },
+  {
+    name: 'stale-vote-counted',
+    defect: 'a candidate counts a vote of an earlier term',
+    edits: [["m.term === term && m.type === 'Vote'", "m.type === 'Vote'"]],
+  },
+  {
+    name: 'followers-never-commit',
+    defect: "followers ignore the leader's commit index",
+    edits: [['this.commitTo(Math.min(commit, prevIndex + entries.length));', '']],
   },
 ]);

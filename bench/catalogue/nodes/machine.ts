@@ -1,4 +1,6 @@
-/** A key-value state machine. Unlike the glue's, it does not hide a request that is applied twice. */
+/**
+ * A key-value state machine. Unlike the glue's, it does not hide a request that is applied twice.
+ */
 
 import type { Request } from '../../../examples/libraries/typescript/dissent.ts';
 

@@ -30,5 +30,11 @@ const libraries: readonly Library[] = [
 export const sitesIn = (folder: string): Site[] =>
   JSON.parse(readFileSync(join(folder, 'sites.json'), 'utf8')) as Site[];
 
+/** An unknown name would select no mutant, and so look like a missed bug. */
+export function requireSite(folder: string, name: string): void {
+  if (sitesIn(folder).some((site) => site.name === name)) return;
+  throw new Error(`the source of ${name} has changed: repeat protocol-bugs --screen`);
+}
+
 export const libraryOf = (server: Server): Library =>
   libraries.find(({ servers }) => servers.includes(server)) as Library;
