@@ -1,9 +1,14 @@
 /** A bug of the catalogue, and the project that contains it. */
 
-export const parts = ['stepped', 'servers'] as const;
+/** `extra` has the stepped bugs for which the default part has no time. */
+export const parts = ['stepped', 'extra', 'servers'] as const;
 export type Part = (typeof parts)[number];
 
-export const usualCpuSeconds: Readonly<Record<Part, number>> = { stepped: 20, servers: 90 };
+export const usualCpuSeconds: Readonly<Record<Part, number>> = {
+  stepped: 20,
+  extra: 20,
+  servers: 90,
+};
 
 /** A twin is the same program without the defect. */
 export type Variant = 'bug' | 'twin';

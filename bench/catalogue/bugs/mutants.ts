@@ -5,26 +5,24 @@ import { adapterName, defaultCache } from '../../protocol-bugs/build.ts';
 import { libraryOf, requireSite } from '../../protocol-bugs/mutants/libraries.ts';
 import {
   halfNames,
+  halfOf,
   type Mutant,
   readMutants,
   summaryOf,
 } from '../../protocol-bugs/mutants/list.ts';
 import { type Bug, type Part, usualCpuSeconds } from '../bug.ts';
 
-/** Mutants are half of the stepped part, so their budget decides its cost. */
-const steppedCpuSeconds = 15;
-
 function bugOf(mutant: Mutant, part: Part): Bug {
   const { name, server, file } = mutant;
   const library = libraryOf(server);
-  const isStepped = part === 'stepped';
+  const isStepped = part !== 'servers';
   const program = isStepped ? library.name : `${server}-server`;
   return {
     name: `${program}-${name}`,
     defect: summaryOf(mutant),
     origin: `a mutant of ${file.split('/')[0]}`,
     part,
-    cpuSeconds: isStepped ? steppedCpuSeconds : usualCpuSeconds.servers,
+    cpuSeconds: usualCpuSeconds[part],
     twinKey: `mutants of ${program}`,
     write(_, variant) {
       const built = isStepped
@@ -43,6 +41,6 @@ const mutants = halfNames.flatMap(readMutants);
 
 export const steppedMutants = mutants
   .filter(({ file }) => !file.startsWith('server/'))
-  .map((one) => bugOf(one, 'stepped'));
+  .map((one) => bugOf(one, halfOf(one.name) === 'held-out' ? 'stepped' : 'extra'));
 
 export const serverMutants = mutants.map((one) => bugOf(one, 'servers'));
