@@ -33,13 +33,13 @@ export const storeBugs = [
       name: 'store-bad-init',
       defect: 'a first start creates its metadata in place, and cannot recover an empty file',
       design: [oneNode],
-      edits: [['mode: correct', 'mode: bad-init']],
+      edits: [['{mode}', 'bad-init']],
     },
     {
       name: 'store-bad-close',
       defect: 'the end of a slow shutdown truncates the log',
       design: [oneNode],
-      edits: [['mode: correct', 'mode: bad-close']],
+      edits: [['{mode}', 'bad-close']],
     },
     {
       name: 'store-drops-huge',
