@@ -23,7 +23,7 @@ import {
   campaignWord,
   outcomeWords,
 } from './text.ts';
-import { changeSentence, isRegression, trendSentences } from './trend.ts';
+import { changeSentence, isRegression, trendSections, trendSentences } from './trend.ts';
 import type { CampaignReportData } from './types.ts';
 
 function failureSections({ failures, failuresLeft }: CampaignReportData, open: number): Section[] {
@@ -92,6 +92,7 @@ export function campaignSheet(data: CampaignReportData, openFailures = 2): Sheet
   const headline =
     regression && data.valid !== false ? changeSentence(regression) : campaignSentence(data);
   const details = [
+    trendSections,
     contestSections,
     groupSections,
     impactSections,

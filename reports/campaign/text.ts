@@ -2,7 +2,16 @@
 
 import { entryLines } from '../hunt/entries.ts';
 import { thresholdNote } from '../kit/availability-text.ts';
-import { duration, grouped, listed, percent, plain, plural, shorten } from '../kit/text.ts';
+import {
+  duration,
+  grouped,
+  listed,
+  percent,
+  plain,
+  plural,
+  printableLines,
+  shorten,
+} from '../kit/text.ts';
 import { trendSentences } from './trend.ts';
 import type { CampaignReportData, ContestRow, Outcome } from './types.ts';
 
@@ -13,6 +22,8 @@ export const outcomeWords: Readonly<Record<Outcome, string>> = {
   unknown: 'inconclusive',
   harness: 'harness failed',
 };
+
+const firstLine = (text: string): string => shorten(printableLines(text)[0] ?? '', 200);
 
 /** One finished real run on a line. */
 export function runLine(run: {
@@ -27,9 +38,9 @@ export function runLine(run: {
 }): string {
   const { system, group, seed, outcome, availability, reasons } = run;
   const head = `${system}, ${group}, seed ${seed}: ${run.known ? 'known failure' : outcomeWords[outcome]}`;
-  if (outcome === 'harness') return shorten(plain(`${head}: ${reasons[0] ?? ''}`), 200);
+  if (outcome === 'harness') return firstLine(`${head}: ${reasons[0] ?? ''}`);
   const why = outcome === 'valid' ? '' : `: ${run.headline ?? reasons[0] ?? ''}`;
-  return shorten(plain(`${head}, ${percent(availability)} available${why}`), 200);
+  return firstLine(`${head}, ${percent(availability)} available${why}`);
 }
 
 /** `16 real runs and 2 340 simulated seeds of raft and paxos`. */
@@ -192,7 +203,10 @@ export function campaignConsole(data: CampaignReportData): string[] {
       .slice(0, 10)
       .flatMap(({ world, system, group, seed, outcome, reasons, replay }) => [
         `- ${outcomeWords[outcome]}: ${world} ${system}, ${group}, seed ${seed}`,
-        ...reasons.slice(0, 2).map((reason) => `    ${plain(reason)}`),
+        ...reasons
+          .slice(0, 2)
+          .flatMap(printableLines)
+          .map((line) => `    ${line}`),
         ...(replay === undefined ? [] : [`    replay: ${replay}`]),
       ]),
     ...(data.failures.length > 10

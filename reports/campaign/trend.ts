@@ -1,31 +1,67 @@
-/** What changed since earlier campaigns, in sentences. */
+/** What changed since earlier campaigns, in sentences and as a table. */
 
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
+import { shortestOutageMs } from '#packages/core/metrics/waits';
 import { largestPart } from '../compare/causes.ts';
+import { type Section, tableSection } from '../curves/sheet.ts';
 import { plain, plural, shorten } from '../kit/text.ts';
-import type { Change, Trend } from './types.ts';
+import type { Change, TestedFigure, Trend } from './types.ts';
 
 export const isRegression = ({ now, before }: Change): boolean => now.mean > before.mean;
 
-export function changeSentence(change: Change): string {
-  const { system, metric, fault, now, before } = change;
-  const [more, less] = isRegression(change) ? [now, before] : [before, now];
-  const part = more.parts && less.parts && largestPart(metric, more.parts, less.parts);
-  const figure = change.isFailover
+const figureName = ({ system, metric, fault, isFailover }: Change): string =>
+  isFailover
     ? `failover time of ${system}`
     : `${metricWords[metric].name} of ${system} ${fault ? `under ${fault}` : 'without faults'}`;
+
+export function changeSentence(change: Change): string {
+  const { metric, now, before } = change;
+  const [more, less] = isRegression(change) ? [now, before] : [before, now];
+  const part = more.parts && less.parts && largestPart(metric, more.parts, less.parts);
   const values = `from ${inWords(metric, before.mean)} to ${inWords(metric, now.mean)}`;
-  return `The ${figure} ${isRegression(change) ? 'rose' : 'fell'} ${values}${part ? `, ${part}` : ''}.`;
+  return `The ${figureName(change)} ${isRegression(change) ? 'rose' : 'fell'} ${values}${part ? `, ${part}` : ''}.`;
 }
+
+/** A downtime near zero is omitted from the range, because its rise in percent says nothing. */
+function sensitivitySentence(figures: readonly TestedFigure[]): string[] {
+  const rises = figures
+    .filter(({ metric, before }) => before.mean > (metric === 'lostMs' ? shortestOutageMs : 0))
+    .map(({ before, upperLimit }) => Math.round(100 * (upperLimit / before.mean - 1)));
+  const [least, most] = [Math.min(...rises), Math.max(...rises)];
+  const range = least === most ? `${least} %` : `${least} to ${most} %, depending on the figure`;
+  const limits = [
+    ...(rises.length > 0 ? [range] : []),
+    ...(figures.some(({ metric }) => metric === 'lostMs')
+      ? [`at least ${shortestOutageMs} ms of downtime`]
+      : []),
+  ];
+  return limits.length === 0 ? [] : [`The smallest detectable rise was ${limits.join(', and ')}.`];
+}
+
+export const trendSections = ({ trend }: { readonly trend: Trend }): Section[] =>
+  tableSection(
+    { id: 'trend', title: 'Figures compared with earlier campaigns' },
+    ['figure', 'before', 'now', 'a rise is reported above'],
+    trend.figures.map((one) => [
+      figureName(one),
+      ...[one.before.mean, one.now.mean, one.upperLimit].map((value) => inWords(one.metric, value)),
+    ]),
+  );
 
 const shownMax = 5;
 
 /** At least one sentence. */
-export function trendSentences({ campaigns, tested, changes, newFailures }: Trend): string[] {
+export function trendSentences(trend: Trend): string[] {
+  const { campaigns, tested, figures, changes, newFailures, returnedFailures } = trend;
   if (campaigns === 0) return ['There is no earlier campaign to compare with.'];
   const since = campaigns === 1 ? 'the previous campaign' : `the ${campaigns} previous campaigns`;
   const all = [
     ...newFailures.map((one) => `Not seen in ${since}: ${shorten(plain(one), 200)}.`),
+    ...returnedFailures.map(({ failure, lastSeenAt }) =>
+      plain(
+        `A failure has returned, last seen on ${lastSeenAt.slice(0, 10)}: ${shorten(failure, 200)}.`,
+      ),
+    ),
     ...changes.map(changeSentence),
   ];
   const count = `${changes.length || 'None'} of ${plural(tested, 'figure')} changed significantly since ${since}.`;
@@ -33,5 +69,6 @@ export function trendSentences({ campaigns, tested, changes, newFailures }: Tren
     ...all.slice(0, shownMax),
     ...(all.length > shownMax ? [`${all.length - shownMax} more changes are not listed.`] : []),
     tested === 0 ? `Too few real runs to compare their figures with ${since}.` : count,
+    ...sensitivitySentence(figures),
   ];
 }

@@ -106,13 +106,22 @@ export interface Change {
   readonly now: Level;
 }
 
+/** A figure that was compared with earlier campaigns, whether or not it changed. */
+export interface TestedFigure extends Change {
+  /** A mean above this is reported as a rise. */
+  readonly upperLimit: number;
+}
+
 export interface Trend {
   /** The number of earlier campaigns, and of the figures with enough runs for a test. */
   readonly campaigns: number;
   readonly tested: number;
+  readonly figures: readonly TestedFigure[];
   readonly changes: readonly Change[];
   /** The signatures that none of them had, after the name of the system. */
   readonly newFailures: readonly string[];
+  /** The signatures that an earlier campaign had, but not the previous one. */
+  readonly returnedFailures: readonly { readonly failure: string; readonly lastSeenAt: string }[];
 }
 
 export interface GroupRow {

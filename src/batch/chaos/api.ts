@@ -1,12 +1,13 @@
 /** `chaos` as the library and the command call it. */
 
 import { availableParallelism } from 'node:os';
-import { maskOptions } from '#packages/core/credentials';
+import { maskOptions, maskText } from '#packages/core/credentials';
 import { BadInput } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
 import type { CampaignReportData } from '#reports/campaign/types';
 import type { RunOptions } from '../../run/run-test.ts';
 import { refuseNetworkInSimulation } from '../../run/spec/network-of.ts';
+import { adapterOf } from '../../systems/index.ts';
 import type { BatchResult, WithDefaults } from '../batch-folder.ts';
 import { commandFor } from '../command-for.ts';
 import { renderCampaign, summaryIn } from '../formats/write-campaign.ts';
@@ -60,19 +61,32 @@ export async function campaignOf(
   }
   if (!worlds.includes('real')) refuseNetworkInSimulation(options.network);
   const systems = await systemsGiven(input.systems, input.machine);
-  const command = commandOf(request, options);
+  const command = commandOf(input, options, systems);
   return runCampaign({ ...options, ...request, systems, worlds, command });
 }
 
-/** The command that repeats a campaign. */
-function commandOf(request: ChaosInput, { network }: RunOptions): string {
+/** The command that repeats a campaign. `names` are those of its loaded systems. */
+export function commandOf(
+  input: ChaosInput,
+  options: RunOptions,
+  names: readonly string[],
+): string {
+  const request = { ...chaosDefaults, ...withoutUndefined(input) };
+  const { network, toxiproxy = 'auto', ports } = options;
+  // An adapter's `world` replaces the default of the flag.
+  const hasDeclaredWorld = names.some((name) => adapterOf(name)?.world !== undefined);
   const { systems, minutes, seed, machine, world, workload, check, corpus, shard } = request;
   return commandFor('chaos', systems, {
     minutes,
     seed,
     machine,
-    world: world === chaosDefaults.world ? undefined : world,
+    world: world === chaosDefaults.world && !hasDeclaredWorld ? undefined : world,
     network,
+    toxiproxy: toxiproxy === 'auto' ? undefined : maskText(toxiproxy),
+    ports: ports && `${ports.from}-${ports.to}`,
+    workers: request.workers,
+    keep: request.keep === chaosDefaults.keep ? undefined : request.keep,
+    'shrink-budget': request.shrinkBudgetSeconds,
     groups: request.groups?.join(','),
     workload: request.workloadFile ?? workload,
     'workload-options': JSON.stringify(request.workloadOptions),
@@ -87,7 +101,7 @@ function commandOf(request: ChaosInput, { network }: RunOptions): string {
     'min-successes': request.minSuccesses,
     corpus,
     known: request.known,
-    shard: shard !== undefined && shard.of > 1 ? `${shard.index}/${shard.of}` : undefined,
+    shard: shard.of > 1 ? `${shard.index}/${shard.of}` : undefined,
     guided: request.guided || undefined,
     fault: request.faultFiles,
   });

@@ -9,7 +9,7 @@ import { meanParts, type Parts } from '#packages/core/metrics/phases';
 import { fewestRounds, significanceOf } from '#packages/core/metrics/significance';
 import { meanOf } from '#packages/core/metrics/student';
 import { shortestOutageMs } from '#packages/core/metrics/waits';
-import type { Change, Trend } from '#reports/campaign/types';
+import type { Change, TestedFigure, Trend } from '#reports/campaign/types';
 import type { Campaign, CampaignRun } from './campaign.ts';
 import { meanDowntime, measuredFaults } from './campaign-downtime.ts';
 import { measuredAt } from './campaign-threshold.ts';
@@ -80,22 +80,21 @@ function summary(values: readonly Value[]): Change['now'] {
 
 interface Candidate extends Pick<Change, 'system' | 'metric' | 'fault' | 'isFailover'> {
   readonly now: readonly Value[];
-  /** By campaign. */
+  /** By campaign, the latest first. */
   readonly earlier: readonly (readonly Value[])[];
 }
 
 const ratioOf = ({ now, before }: Change): number => now.mean / before.mean;
 
-function changeOf({ now, earlier, ...about }: Candidate, share: number): Change[] {
+interface Tested {
+  readonly figure: TestedFigure;
+  readonly isChange: boolean;
+}
+
+/** Tests a figure against the pooled runs of `earlier`. `share` is its fraction of the level. */
+function testAgainst({ now, earlier, ...about }: Candidate, share: number): Tested {
   const change = { ...about, now: summary(now), before: summary(earlier.flat()) };
-  const [a, b] = [change.now.mean, change.before.mean];
   const isDowntime = about.metric === 'lostMs';
-  if (Math.max(a, b) < smallestRatio * Math.min(a, b)) return [];
-  if (isDowntime && Math.abs(a - b) < shortestOutageMs) return [];
-  // What an earlier campaign has already reached is no news.
-  const isBeyond = (night: readonly Value[]): boolean =>
-    night.length === 0 || Math.sign(a - summary(night).mean) === Math.sign(a - b);
-  if (!earlier.every(isBeyond)) return [];
   const means = (values: readonly Value[]): number[] => values.map(({ mean }) => mean);
   const hypothesis = {
     runs: [means(now), means(earlier.flat())],
@@ -103,19 +102,62 @@ function changeOf({ now, earlier, ...about }: Candidate, share: number): Change[
     ...(isDowntime && { leastDeviation: shortestOutageMs / 2 }),
   } as const;
   const [tested] = significanceOf([hypothesis], level * share);
-  return tested && Math.abs(tested.difference) > tested.critical * tested.standardError
-    ? [change]
-    : [];
+  const noise = tested === undefined ? Infinity : tested.critical * tested.standardError;
+  const margin = Math.max(noise, isDowntime ? shortestOutageMs : 0);
+  const before = change.before.mean;
+  // A change must exceed each pooled campaign, or it would be reported again every night.
+  const nights = earlier.filter(({ length }) => length > 0).map((night) => summary(night).mean);
+  const upperLimit = Math.max(before * smallestRatio, before + margin, ...nights);
+  const lowerLimit = Math.min(before / smallestRatio, before - margin, ...nights);
+  return {
+    figure: { ...change, upperLimit },
+    isChange: change.now.mean > upperLimit || change.now.mean < lowerLimit,
+  };
 }
 
-const signaturesIn = ({ runs, hunts }: Campaign): string[] =>
-  [...runs, ...hunts.map(({ result }) => result)].flatMap(({ system, signatures = [] }) =>
-    signatures.flatMap(({ signature, known }) =>
-      known === undefined ? `${system}: ${signature}` : [],
-    ),
+/**
+ * The previous campaign reveals a regression that has returned, and all earlier ones together a
+ * gradual one. Without a change, the result is that of the more sensitive test.
+ */
+function testFigure(candidate: Candidate, share: number): Tested {
+  const nights = candidate.earlier.filter(({ length }) => length > 0);
+  const previous = nights.slice(0, 1);
+  const hasBoth = nights.length > 1 && previous.flat().length >= fewestRounds;
+  const baselines = hasBoth ? [previous, nights] : [nights];
+  const tests = baselines.map((earlier) =>
+    testAgainst({ ...candidate, earlier }, share / baselines.length),
   );
+  return (
+    tests.find(({ isChange }) => isChange) ??
+    tests.reduce((a, b) => (b.figure.upperLimit < a.figure.upperLimit ? b : a))
+  );
+}
 
-/** Regressions come first, the largest ratio first. */
+const signaturesIn = ({ runs, hunts }: Campaign, system: string): string[] =>
+  [...runs, ...hunts.map(({ result }) => result)]
+    .flatMap((one) => (one.system === system ? (one.signatures ?? []) : []))
+    .flatMap(({ signature, known }) => (known === undefined ? `${system}: ${signature}` : []));
+
+function failureChanges(
+  campaign: Campaign,
+  earlier: readonly Campaign[],
+): Pick<Trend, 'newFailures' | 'returnedFailures'> {
+  const failures = (earlier.length === 0 ? [] : campaign.systems).flatMap((system) => {
+    const nights = earlier.filter(({ systems }) => systems.includes(system));
+    return [...new Set(signaturesIn(campaign, system))].map((failure) => {
+      const last = nights.find((night) => signaturesIn(night, system).includes(failure));
+      return { failure, last, previous: nights[0] };
+    });
+  });
+  return {
+    newFailures: failures.flatMap(({ failure, last }) => (last === undefined ? failure : [])),
+    returnedFailures: failures.flatMap(({ failure, last, previous }) =>
+      last === undefined || last === previous ? [] : { failure, lastSeenAt: last.startedAt },
+    ),
+  };
+}
+
+/** `earlier` has the latest campaign first. Regressions come first, the largest ratio first. */
 export function trendOf(campaign: Campaign, earlier: readonly Campaign[]): Trend {
   const thresholdMs = commonThresholdMs(campaign.runs);
   const candidates = campaign.systems.flatMap((system) => {
@@ -134,16 +176,14 @@ export function trendOf(campaign: Campaign, earlier: readonly Campaign[]): Trend
   const testable = candidates.filter(
     ({ now, earlier }) => Math.min(now.length, earlier.flat().length) >= fewestRounds,
   );
-  const seen = new Set(earlier.flatMap(signaturesIn));
+  const tests = testable.map((one) => testFigure(one, 1 / testable.length));
   return {
     campaigns: earlier.length,
-    tested: testable.length,
-    changes: testable
-      .flatMap((one) => changeOf(one, 1 / testable.length))
+    tested: tests.length,
+    figures: tests.map(({ figure }) => figure),
+    changes: tests
+      .flatMap(({ figure, isChange }) => (isChange ? figure : []))
       .sort((a, b) => ratioOf(b) - ratioOf(a)),
-    newFailures:
-      earlier.length === 0
-        ? []
-        : [...new Set(signaturesIn(campaign))].filter((one) => !seen.has(one)),
+    ...failureChanges(campaign, earlier),
   };
 }

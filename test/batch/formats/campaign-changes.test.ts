@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { campaignSheet } from '#reports/campaign/sheet';
+import { campaignConsole } from '#reports/campaign/text';
 import { summaryOf } from '#src/batch/formats/campaign-summary';
 import { summaryIn } from '#src/batch/formats/write-campaign';
 import { campaign, fault, huntOf, run } from '#test/batch/chaos/support';
@@ -34,6 +35,7 @@ describe('a campaign after earlier ones', () => {
     assert.match(headline, /^No failure in 5 real runs/);
     assert.deepEqual(findings, [
       'None of 2 figures changed significantly since the previous campaign.',
+      'The smallest detectable rise was 50 %, and at least 100 ms of downtime.',
     ]);
   });
 
@@ -44,9 +46,27 @@ describe('a campaign after earlier ones', () => {
     );
   });
 
-  it('reports no change that an earlier campaign has already reached', () => {
-    const earlier = [night(1, 1000), ...Array(6).fill(night(2, 100))];
-    assert.deepEqual(summaryOf(night(3, 900), '', earlier).trend.changes, []);
+  it('reports a slowdown that has returned, but not again on the next night', () => {
+    const earlier = [...Array(5).fill(night(2, 300)), night(1, 1000)];
+    assert.match(sheetOf(night(3, 900), ...earlier).headline, /rose from 330 ms to 930 ms/);
+    assert.deepEqual(summaryOf(night(4, 900), '', [night(3, 900), ...earlier]).trend.changes, []);
+  });
+
+  it('reports a gradual slowdown', () => {
+    const earlier = [night(3, 500), night(2, 350), night(1, 200)];
+    assert.match(sheetOf(night(4, 700), ...earlier).headline, /rose from 380 ms to 730 ms/);
+  });
+
+  it('lists each figure with the value above which a rise is reported', () => {
+    const { sections, headline } = sheetOf(night(2, 460), night(1, 300));
+    assert.deepEqual(sections.find(({ id }) => id === 'trend').table.rows[0], [
+      'failover time of raft',
+      '330 ms',
+      '490 ms',
+      '495 ms',
+    ]);
+    assert.match(headline, /^No failure/);
+    assert.match(sheetOf(night(2, 470), night(1, 300)).headline, /rose from 330 ms to 500 ms/);
   });
 
   it('leaves the headline to a failure, and says whether it is new', () => {
@@ -56,6 +76,17 @@ describe('a campaign after earlier ones', () => {
     assert.match(headline, /^1 failure/);
     assert.equal(findings[0], 'Not seen in the previous campaign: raft: two leaders.');
     assert.deepEqual(summaryOf(failing(3), '', [failing(2)]).trend.newFailures, []);
+    assert.deepEqual(summaryOf(failing(3), '', [failing(2)]).trend.returnedFailures, []);
+    assert.equal(
+      sheetOf(failing(3), night(2, 900), failing(1)).findings[0],
+      'A failure has returned, last seen on 2026-01-01: raft: two leaders.',
+    );
+  });
+
+  it('prints the lines of evidence as lines', () => {
+    const runs = [run({ exitCode: 1, reasons: ['two leaders\nn1 \u001b[2J'] })];
+    const text = campaignConsole(summaryOf(campaign({ runs }), '', [])).join('\n');
+    assert.ok(text.includes('    two leaders\n    n1 \\u001b[2J'), text);
   });
 
   it('draws the longest of read and write downtime for each fault, and collapses the rest', () => {

@@ -42,9 +42,12 @@ describe('the README', () => {
   const run = (line: string) => dissentInProcess(line.split(' '), { cwd: folder.path });
 
   it('runs from its first block to its last', async () => {
-    // The gate itself runs `npm ci` and `npm test` in the checkout.
+    // The gate itself runs `npm ci` and `npm test` in the checkout, and `sim-stepped/real` the
+    // campaign on real processes.
     const printed = await follow('README.md', (text) =>
-      text.replace(/^```sh\nnpm ci .*?^```$/ms, ''),
+      text
+        .replace(/^```sh\nnpm ci .*?^```$/ms, '')
+        .replace(/^npx dissent chaos .*--world real.*/m, ':'),
     );
     assert.match(printed, /pass 1\n.*small-raft and paxos: linearizable.*✓ Linearizable/s);
     assert.match(printed, /✗ Invariant violated: up-to-date-vote.*Vote term=\d+ granted=true/s);

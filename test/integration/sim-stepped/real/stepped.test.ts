@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { until } from '../../../safety/support/counting-cluster.ts';
 import { needGo } from '../../sim-go/support.ts';
 import { useProjects } from '../support.ts';
 
@@ -17,6 +20,26 @@ describe('real stepped nodes', () => {
       assert.match(output, /invariant state-machine-safety +tested/);
     });
   }
+
+  it('are started behind Toxiproxy by the nightly recipe of the README and the manual', async () => {
+    const [recipe, inManual] = ['README.md', 'docs/nightly.md'].map(
+      (page) => /dissent (chaos .*--minutes 30)/.exec(readFileSync(page, 'utf8'))?.[1],
+    );
+    assert.equal(recipe, inManual);
+    const { cwd, dissent } = project('typescript');
+    const read = (name) =>
+      globSync(join(cwd, 'store/chaos/*/real/*/*', name))
+        .map((file) => readFileSync(file, 'utf8'))
+        .join('');
+    const stop = new AbortController();
+    const hasServed = async () => read('history.jsonl').includes('"ok"');
+    await Promise.all([
+      dissent(`${recipe} --groups cuts`, 130, { signal: stop.signal }),
+      until('a response', hasServed, 120_000)
+        .then(() => assert.match(read('test.json'), /"proxy": ?"\w/))
+        .finally(() => stop.abort()),
+    ]);
+  });
 
   it('are not blamed for a socket of their own', async () => {
     const { dissent, edit } = project('typescript');
