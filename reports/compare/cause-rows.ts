@@ -3,25 +3,42 @@
 import { ranked } from '#packages/core/metrics/attribution';
 import type { ComparedMetric } from '#packages/core/metrics/compare';
 import { phases } from '#packages/core/metrics/phases';
+import { listed } from '../kit/text.ts';
 import { causeName, partInWords, phaseNames } from './causes.ts';
 import { capital, costName, costRows, faultFreeCostRows, mainRows } from './text.ts';
 import type { Overview, TitledMetric } from './types.ts';
 
-/** With its head. Empty if no system with downtime shows its phases. */
+/**
+ * With its head, and without the phases that took no time. Empty if no system with downtime shows
+ * its phases.
+ */
 export function phaseTable({ systems, table }: Overview): string[][] {
+  const spreads = mainRows(table).flatMap(({ values }) => Object.values(values));
+  const used = phases.filter((phase) => spreads.some((one) => (one?.parts?.[phase] ?? 0) >= 0.5));
   const rows = mainRows(table).flatMap(({ title, values }) => {
     if (!systems.some((system) => values[system]?.parts && values[system].mean)) return [];
     return systems.map((system, at) => [
       at === 0 ? capital(title) : '',
       system,
-      ...phases.map((phase) => {
+      ...used.map((phase) => {
         const ms = values[system]?.parts?.[phase];
         return ms === undefined ? '–' : partInWords('lostMs', ms);
       }),
     ]);
   });
-  const head = ['downtime by phase', '', ...phases.map((phase) => phaseNames[phase])];
+  const head = ['downtime by phase', '', ...used.map((phase) => phaseNames[phase])];
   return rows.length === 0 ? [] : [head, ...rows];
+}
+
+/** Says why the downtime of some systems has no phases. */
+export function missingPhasesNote({ systems, table }: Overview): string[] {
+  const { values = {} } = mainRows(table)[0] ?? {};
+  const lacking = systems.filter((system) => values[system]?.mean && !values[system].parts);
+  return lacking.length === 0
+    ? []
+    : [
+        `No phases of downtime for ${listed(lacking)}: they need election events, which --no-trace and some adapters omit.`,
+      ];
 }
 
 /** Smaller parts, and those beyond this many of one system, are added up as `others`. */

@@ -1,38 +1,23 @@
-/**
- * The result of a comparison for a terminal: the verdicts, the systems over time, a table of the
- * faults, and the cost.
- */
+/** The result of a comparison on one screen of a terminal. What does not fit is in the report. */
 
-import type { ComparedMetric } from '#packages/core/metrics/compare';
-import { aligned } from '../kit/aligned.ts';
 import { thresholdNote } from '../kit/availability-text.ts';
-import { timeoutsInWords } from '../kit/setup-text.ts';
-import { plain, plural } from '../kit/text.ts';
-import { causeRows, dividedCosts, phaseTable } from './cause-rows.ts';
+import { listed, plain, plural, printableLines, shorten } from '../kit/text.ts';
+import { wrap } from '../kit/wrap.ts';
+import { missingPhasesNote } from './cause-rows.ts';
+import { costTable, faultTable, lineWidth, regionTable } from './console-tables.ts';
 import { differingSettings, otherDifferences, stoppingNote } from './findings.ts';
-import { regionHead, regionRows } from './regions.ts';
-import { sparklines } from './sparklines.ts';
+import { labelled, legendOf, relabeller } from './labelled.ts';
 import {
-  accessInWords,
   capital,
   consistencyInWords,
-  costName,
-  costRows,
-  downtimeDifferences,
+  downtimeRows,
   endedEarly,
   episodeRows,
-  estimateInWords,
-  faultFreeCostRows,
-  ifDowntime,
-  intervalNote,
-  isBetter,
-  latencyRows,
   notCompared,
   overall,
   rankingWarnings,
-  unmeasuredNote,
 } from './text.ts';
-import type { Overview } from './types.ts';
+import type { Overview, TitledMetric } from './types.ts';
 
 export interface CompareSummary extends Overview {
   readonly rounds: number;
@@ -44,77 +29,117 @@ export interface CompareSummary extends Overview {
   readonly harnessFailure?: string;
 }
 
-/** More are in the report. */
-const notValidMax = 4;
+/** With the one or two lines that announce it, a comparison of two systems has at most 30 lines. */
+const linesMax = (systems: number): number => 28 + 8 * Math.max(0, systems - 2);
 
-const cell = (row: ComparedMetric | undefined, system: string): string =>
-  `${estimateInWords(row, system)}${isBetter(row, system) ? ' *' : ''}`;
+const notValidMax = 2;
 
-/** One row per system, with the difference in downtime below the name of the fault. */
-const faultTable = ({ systems, table }: Overview): string[][] => [
-  ['fault, and difference in downtime', '', 'downtime', 'p50 latency', 'p99 latency', ''],
-  ...episodeRows(table).flatMap((row) => {
-    const labels = [
-      capital(row.title),
-      ...downtimeDifferences(table, row).map((text) => `  ${text}`),
-    ];
-    const lines = systems.map((system, at) => [
-      labels[at] ?? '',
-      system,
-      ...[ifDowntime(row), ...latencyRows(table, row)].map((one) => cell(one, system)),
-      accessInWords(table, row, system),
-    ]);
-    return [...lines, ...labels.slice(systems.length).map((label) => [label])];
-  }),
-];
+/** This many findings take precedence over the rows of the faults. */
+const findingsMin = 3;
 
-const regionTable = ({ systems, latencyByRegion }: Overview): string[][] =>
-  latencyByRegion ? [[regionHead, ...systems], ...regionRows(systems, latencyByRegion)] : [];
+const paragraph = (text: string): string[] => wrap(plain(text), lineWidth);
 
-function costTable(overview: Overview): string[][] {
-  const { systems, table } = overview;
-  const rows = [...costRows(table), ...faultFreeCostRows(table)];
+/** A text of unbounded length, such as a node's error, on about two lines. */
+const excerpt = (text: string): string[] =>
+  paragraph(shorten(printableLines(text)[0] ?? '', 1.5 * lineWidth));
+
+/** The parts of the summary that are dropped if it is too long. */
+interface Optional {
+  readonly findings: string[];
+  /** The most important first. */
+  readonly rows: TitledMetric[];
+  readonly tables: string[][];
+  readonly notes: string[];
+}
+
+/** The whole run comes first, then significant differences, and then the longest downtime. */
+function byImportance(table: readonly TitledMetric[]): TitledMetric[] {
+  const rows = episodeRows(table);
+  const differs = (row: TitledMetric): number =>
+    Number(downtimeRows(table, row).some(({ verdict }) => verdict.kind === 'larger-than-noise'));
+  const downtime = ({ isMain, values }: TitledMetric): number =>
+    isMain ? Math.max(...Object.values(values).map((one) => one?.mean ?? 0)) : -1;
   return [
-    ['throughput and cost', ...systems],
-    ...rows.flatMap((row) => [
-      [costName(row, overview), ...systems.map((system) => cell(row, system))],
-      ...(dividedCosts(table).includes(row) ? causeRows(row, systems) : []).map(
-        ([name, ...cells]) => [`  ${name}`, ...cells],
-      ),
-    ]),
+    ...rows.slice(0, 1),
+    ...rows.slice(1).sort((a, b) => differs(b) - differs(a) || downtime(b) - downtime(a)),
   ];
 }
 
-/** Plain text, no trailing line break. */
-export function compareSummary(comparison: CompareSummary): string {
-  const { table, rounds, time, network, notValid = [], report, harnessFailure } = comparison;
+function verdictLines(comparison: CompareSummary): string[] {
+  const { notValid = [], harnessFailure } = comparison;
   return [
-    '',
-    consistencyInWords(comparison),
-    ...notValid.slice(0, notValidMax).map((why) => `  · ${why}`),
+    ...paragraph(consistencyInWords(comparison)),
+    ...notValid.slice(0, notValidMax).map((why) => `  · ${printableLines(why)[0]}`),
     ...(notValid.length > notValidMax ? [`  · and ${notValid.length - notValidMax} more`] : []),
-    overall(comparison),
-    ...otherDifferences(table),
-    ...differingSettings(comparison),
-    ...rankingWarnings(comparison),
-    ...[
-      sparklines(comparison),
-      faultTable(comparison),
-      phaseTable(comparison),
-      regionTable(comparison),
-      costTable(comparison),
-    ].flatMap((rows) => (rows.length === 0 ? [] : ['', ...aligned(rows)])),
-    '',
-    ...notCompared(table),
-    ...unmeasuredNote(table),
-    `${intervalNote} * Significantly better.`,
+    ...(harnessFailure === undefined
+      ? []
+      : printableLines(endedEarly(harnessFailure)).flatMap(paragraph)),
+    ...[overall(comparison), ...rankingWarnings(comparison)].flatMap(paragraph),
+  ];
+}
+
+function layOut(comparison: CompareSummary, shown: Optional): string[] {
+  const { table, rounds, time, network, report } = comparison;
+  const rows = episodeRows(table);
+  const omitted = Object.entries({
+    'more difference': otherDifferences(table).length - shown.findings.length,
+    'more row': rows.length - shown.rows.length,
+  }).flatMap(([what, count]) => (count === 0 ? [] : plural(count, what)));
+  const notes = [
     ...thresholdNote(comparison.outageThreshold),
-    ...timeoutsInWords(comparison.timeouts),
-    `${plural(rounds, 'round')} of ${time} s; ${network}.`,
+    `${shorten(capital(network), lineWidth)}.`,
     ...stoppingNote(comparison),
-    ...(harnessFailure === undefined ? [] : [endedEarly(harnessFailure)]),
-    `Report: ${report}`,
-  ]
-    .map(plain)
-    .join('\n');
+    ...(omitted.length === 0 ? [] : [`The report has ${listed(omitted)}.`]),
+  ];
+  const faults = faultTable(
+    comparison,
+    rows.filter((row) => shown.rows.includes(row)),
+  );
+  const lines = [
+    '',
+    ...verdictLines(comparison),
+    ...shown.findings.flatMap(paragraph),
+    ...differingSettings(comparison).flatMap(excerpt),
+    ...[faults, ...shown.tables].flatMap((own) => (own.length < 2 ? [] : ['', ...own])),
+    '',
+    ...shown.notes,
+    rounds === 1
+      ? `1 round of ${time} s.`
+      : `Means of ${rounds} rounds of ${time} s; ± is their 95 % confidence interval, and * marks the significantly better one.`,
+    ...paragraph(notes.join(' ')),
+  ];
+  // The path stays whole, so that it can be opened.
+  return [...lines.map((line) => shorten(plain(line), lineWidth)), plain(`Report: ${report}`)];
+}
+
+/** Drops the least important part. Returns false if only the essentials are left. */
+function dropPart({ findings, rows, tables, notes }: Optional): boolean {
+  const minimums = [
+    [tables, 0],
+    [findings, findingsMin],
+    [rows, 1],
+    [findings, 0],
+    [notes, 0],
+  ] as const;
+  return minimums.find(([parts, least]) => parts.length > least)?.[0].pop() !== undefined;
+}
+
+/** Plain text, no trailing line break. */
+export function compareSummary(given: CompareSummary): string {
+  const { systems, notValid = [] } = given;
+  const comparison = { ...labelled(given), notValid: notValid.map(relabeller(systems)) };
+  const { table } = comparison;
+  const shown: Optional = {
+    findings: otherDifferences(table),
+    rows: byImportance(table),
+    tables: [regionTable(comparison), costTable(comparison)],
+    notes: [
+      ...legendOf(systems),
+      ...[...notCompared(table), ...missingPhasesNote(comparison)].flatMap(excerpt),
+    ],
+  };
+  let lines = layOut(comparison, shown);
+  while (lines.length > linesMax(systems.length) && dropPart(shown))
+    lines = layOut(comparison, shown);
+  return lines.join('\n');
 }

@@ -4,11 +4,12 @@ import { thresholdNote } from '../kit/availability-text.ts';
 import { timeoutsInWords } from '../kit/setup-text.ts';
 import { type Case, junitSuite } from '../run/junit.ts';
 import { fenced, md, table } from '../run/markdown.ts';
-import { causeTables, phaseTable } from './cause-rows.ts';
+import { causeTables, missingPhasesNote, phaseTable } from './cause-rows.ts';
 import { differingSettings, otherDifferences, stoppingNote } from './findings.ts';
 import { regionHead, regionRows } from './regions.ts';
 import {
   accessInWords,
+  availabilityInWords,
   capital,
   consistencyInWords,
   costName,
@@ -72,11 +73,12 @@ export function compareMarkdown(data: CompareReportData): string {
     `# ${md(systems.join(' vs '))}`,
     `**${md(consistencyInWords(data))}**`,
     ...[headlines[0] ?? '', ...otherDifferences(data.table), ...differingSettings(data)].map(md),
-    ...warnings.map(md),
+    ...[...warnings, ...(data.legend ?? [])].map(md),
     table(
       [
         ['fault', 'left'],
         ['system', 'left'],
+        ['availability', 'right'],
         ['downtime', 'right'],
         ['p50 latency', 'right'],
         ['p99 latency', 'right'],
@@ -88,6 +90,7 @@ export function compareMarkdown(data: CompareReportData): string {
           return [
             at === 0 ? md(capital(row.title)) : '',
             md(system),
+            availabilityInWords(data.table, row, system),
             `${estimateInWords(ifDowntime(row), system)}${access === '' ? '' : ` (${access})`}`,
             ...latencyRows(data.table, row).map((one) => estimateInWords(one, system)),
             at === 0 ? md(downtimeDifferences(data.table, row).join('; ')) : '',
@@ -97,6 +100,7 @@ export function compareMarkdown(data: CompareReportData): string {
     ),
     ...notCompared(data.table).map(md),
     ...plainTable(phaseTable(data)),
+    ...missingPhasesNote(data).map(md),
     table(
       [['metric', 'left'], ...right, ['difference', 'left']],
       [...costRows(data.table), ...faultFreeCostRows(data.table)].map((row) => [

@@ -4,25 +4,19 @@ import { type ComparedMetric, isHeadline } from '#packages/core/metrics/compare'
 import { faultFree, wholeRun } from '#packages/core/metrics/episodes';
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
 import { smallShare, undecidedRows } from '#packages/core/metrics/sequential';
-import { listed, plural } from '../kit/text.ts';
+import { listed, plural, shorten } from '../kit/text.ts';
 import { costCause } from './causes.ts';
 import {
   downtimeCause,
+  downtimeFindings,
   downtimeName,
-  downtimeRows,
-  mainRows,
+  isSignificant,
   metricName,
   roughly,
+  type Significant,
   siblingRow,
 } from './text.ts';
 import type { Overview, TitledMetric } from './types.ts';
-
-type Significant = TitledMetric & {
-  readonly verdict: Extract<ComparedMetric['verdict'], { kind: 'larger-than-noise' }>;
-};
-
-const isSignificant = (row: TitledMetric | undefined): row is Significant =>
-  row?.verdict.kind === 'larger-than-noise';
 
 const meanOf = (row: ComparedMetric | undefined, system: string): number =>
   row?.values[system]?.mean ?? Number.NaN;
@@ -82,13 +76,9 @@ function headlineSentences(table: readonly TitledMetric[]): string[] {
   return rows.filter((row) => !isRepeated(row)).map((row) => headlineSentence(table, row));
 }
 
-/** All but the downtime of the whole run, which is the main result. */
+/** All but the downtime of the whole run and its origin, which are the main result. */
 export const otherDifferences = (table: readonly TitledMetric[]): string[] => [
-  ...mainRows(table)
-    .filter(({ fault }) => fault !== wholeRun)
-    .flatMap((row) => downtimeRows(table, row))
-    .filter(isSignificant)
-    .map(faultSentence),
+  ...downtimeFindings(table).faults.map(faultSentence),
   ...headlineSentences(table),
 ];
 
@@ -105,7 +95,9 @@ export function differingSettings({ systems, differences, timeouts }: Overview):
     .filter((name) => new Set(valuesOf(name)).size > 1)
     .sort((a, b) => Number(timeoutNames.includes(b)) - Number(timeoutNames.includes(a)));
   const shown = names.slice(0, settingsShown).map((name) => {
-    const values = systems.map((one) => `${differences?.[one]?.[name] ?? 'unknown'} in ${one}`);
+    const values = systems.map(
+      (one) => `${shorten(differences?.[one]?.[name] ?? 'unknown', 40)} in ${one}`,
+    );
     return `${name} is ${listed(values)}`;
   });
   const more = names.length > shown.length ? [`${names.length - shown.length} more`] : [];

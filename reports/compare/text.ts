@@ -168,6 +168,26 @@ export function accessInWords(
   return `reads ${inWords('lostMs', reads)}, writes ${inWords('lostMs', writes)}`;
 }
 
+/** The read and write downtime of each system in which they differ. */
+export const accessNotes = (
+  table: readonly TitledMetric[],
+  row: ComparedMetric,
+  systems: readonly string[],
+): string[] =>
+  systems.flatMap((system) => {
+    const access = accessInWords(table, row, system);
+    return access === '' ? [] : `${system}: ${access}`;
+  });
+
+/**
+ * Availability over the same span as the downtime in `row`, which has the interval and the test.
+ */
+export const availabilityInWords = (
+  table: readonly TitledMetric[],
+  row: ComparedMetric,
+  system: string,
+): string => meanInWords(siblingRow(table, row, 'availability'), system);
+
 export const isBetter = (row: ComparedMetric | undefined, system: string): boolean =>
   row?.verdict.kind === 'larger-than-noise' && row.verdict.better === system;
 
@@ -181,12 +201,16 @@ export function spreadInWords({ metric }: ComparedMetric, spread: Spread | null 
 }
 
 /** The mean alone; a dash where nothing was measured. */
-function meanInWords({ metric, values }: ComparedMetric, system: string): string {
+function bareMean({ metric, values }: ComparedMetric, system: string): string {
   const spread = values[system];
-  return spread === null || spread === undefined
-    ? '–'
-    : inWords(metric, spread.mean ?? spread.median);
+  return spread ? inWords(metric, spread.mean ?? spread.median) : '–';
 }
+
+/** The mean without its interval, marked if it is a lower bound. */
+export const meanInWords = (row: ComparedMetric | undefined, system: string): string =>
+  row === undefined
+    ? '–'
+    : `${row.values[system]?.isLowerBound ? 'at least ' : ''}${bareMean(row, system)}`;
 
 /** Two digits: a few rounds support no more. */
 export const roughly = ({ metric }: ComparedMetric, value: number): string =>
@@ -206,8 +230,10 @@ const unitSizes: Readonly<Record<string, number>> = {
  */
 export function estimateInWords(row: ComparedMetric | undefined, system: string): string {
   if (row === undefined) return '–';
-  const written = meanInWords(row, system);
+  const written = bareMean(row, system);
   const { mean = 0, margin = 0, isLowerBound = false } = row.values[system] ?? {};
+  // A downtime below a millisecond is only the edge of a neighbouring outage.
+  if (row.isMain && mean < 1) return meanInWords(row, system);
   const unit = /[^\d.]*$/.exec(written)?.[0] ?? '';
   const size = unitSizes[unit] ?? 1;
   const digits = Math.min(
@@ -285,6 +311,54 @@ export function downtimeDifferences(table: readonly TitledMetric[], row: TitledM
     : rows.map((one) => `${accessName(one)}s: ${describeDifference(one)}`);
 }
 
+export type Significant = TitledMetric & {
+  readonly verdict: Extract<ComparedMetric['verdict'], { kind: 'larger-than-noise' }>;
+};
+
+export const isSignificant = (row: TitledMetric): row is Significant =>
+  row.verdict.kind === 'larger-than-noise';
+
+interface DowntimeFindings {
+  readonly whole: Significant | undefined;
+  /** The only fault with the difference of the whole run, if it accounts for most of that. */
+  readonly origin: Significant | undefined;
+  /** The differences under faults, except for the origin. */
+  readonly faults: readonly Significant[];
+}
+
+/** The significant differences in downtime, divided so that each is stated once. */
+export function downtimeFindings(table: readonly TitledMetric[]): DowntimeFindings {
+  const rows = mainRows(table)
+    .flatMap((row) => downtimeRows(table, row))
+    .filter(isSignificant);
+  const whole = rows.find(({ fault }) => fault === wholeRun);
+  const faults = rows.filter(({ fault }) => fault !== wholeRun);
+  const same = faults.filter(
+    ({ verdict }) =>
+      verdict.better === whole?.verdict.better && verdict.worse === whole.verdict.worse,
+  );
+  const total = ({ verdict, values }: Significant): number =>
+    verdict.difference.by * (values[verdict.worse]?.n ?? 0);
+  const [origin] = same;
+  return whole &&
+    origin &&
+    same.every(({ title }) => title === origin.title) &&
+    total(origin) > total(whole) / 2
+    ? { whole, origin, faults: faults.filter((row) => !same.includes(row)) }
+    : { whole, origin: undefined, faults };
+}
+
+/** The fault and the phase that account for the difference of the whole run, if they are known. */
+function originSentence(table: readonly TitledMetric[]): string[] {
+  const { whole, origin, faults } = downtimeFindings(table);
+  if (whole === undefined) return [];
+  const subject = `The difference${whole.isSeparate ? ` in ${downtimeName(whole)}` : ''}`;
+  if (origin) return [`${subject} arises when ${origin.title}${downtimeCause(origin)}.`];
+  // The sentences of the faults name their own phases.
+  const cause = faults.length === 0 ? downtimeCause(whole) : '';
+  return cause === '' ? [] : [`${subject} arises${cause.slice(1)}.`];
+}
+
 export interface Compared extends Pick<Overview, 'systems' | 'time' | 'table' | 'invalid'> {
   readonly rounds: number;
 }
@@ -300,6 +374,7 @@ export function overall(compared: Compared): string {
   const needed = rounds < fewestRounds ? 'rounds' : 'rounds with the same fault targets';
   return [
     ...downtimeRows(table, row).map((one) => downtimeSentence(one, compared)),
+    ...originSentence(table),
     ...(unlike > 0
       ? [
           `The whole run covers the ${alike} of ${alike + unlike} rounds in which all faults hit the same roles.`,
@@ -320,7 +395,9 @@ function downtimeSentence(row: ComparedMetric, { systems, time }: Compared): str
   switch (verdict.kind) {
     case 'larger-than-noise': {
       const { by, from, to } = verdict.difference;
-      return `${verdict.better} had ${roughly(row, by)} less ${downtime} (${roughly(row, from)} to ${roughly(row, to)}): ${each}${downtimeCause(row).replace(',', `; ${verdict.worse} lost it`)}.`;
+      const { worse, better } = verdict;
+      const pair = `${meanInWords(row, worse)} against ${meanInWords(row, better)} ${run}`;
+      return `${worse} had ${roughly(row, by)} more ${downtime} than ${better} (${roughly(row, from)} to ${roughly(row, to)}): ${systems.length > 2 ? each : pair}.`;
     }
     case 'within-noise':
       return smallest === undefined || smallest === 0

@@ -108,6 +108,8 @@ export interface CompareReportData extends Overview {
   readonly differences: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** The result in sentences: downtime of the whole run first, then of each fault. */
   readonly headlines: readonly string[];
+  /** What the labels stand for, if `systems` has labels instead of full names. */
+  readonly legend?: readonly string[];
   /** Why there is less data than was requested. */
   readonly warnings: readonly string[];
   /** Whether all runs of a round had the same faults; stored runs may not. */

@@ -1,5 +1,6 @@
 /**
- * A run's live progress: one line that is redrawn on a terminal, and an occasional line elsewhere.
+ * The live progress of a run or a comparison: one line that is redrawn on a terminal, and an
+ * occasional line elsewhere.
  */
 
 import { styleText } from 'node:util';
@@ -23,6 +24,8 @@ export interface StatusLine {
   phase(name: string): void;
   /** May be called at any rate; it redraws at most ten times a second. */
   progress(progress: RunProgress): void;
+  /** Shows the progress of a batch of runs. Without a terminal, most calls write nothing. */
+  update(text: string): void;
   /** Removes the line. Idempotent; later calls of the other methods are ignored. */
   end(): void;
 }
@@ -97,7 +100,7 @@ function describe(progress: RunProgress, rate: number | undefined): string {
     .join(' · ');
 }
 
-const silent: StatusLine = { phase: () => {}, progress: () => {}, end: () => {} };
+const silent: StatusLine = { phase: () => {}, progress: () => {}, update: () => {}, end: () => {} };
 
 /** Redraws the last line of a terminal. */
 function redrawn(stream: StatusStream, nowMs: () => number): StatusLine {
@@ -118,6 +121,9 @@ function redrawn(stream: StatusStream, nowMs: () => number): StatusLine {
       drawnMs = now;
       const done = progress.answered + progress.fail + progress.info;
       draw(describe(progress, rate.at(now, done)));
+    },
+    update(text) {
+      if (!ended) draw(plain(text));
     },
     end() {
       if (!ended) stream.write(clearLine);
@@ -142,6 +148,11 @@ function appended(stream: StatusStream, nowMs: () => number): StatusLine {
       writtenMs = now;
       const done = progress.answered + progress.fail + progress.info;
       stream.write(`${describe(progress, rate.at(now, done))}\n`);
+    },
+    update(text) {
+      if (ended || nowMs() - writtenMs < plainEveryMs) return;
+      writtenMs = nowMs();
+      stream.write(`${plain(text)}\n`);
     },
     end() {
       ended = true;

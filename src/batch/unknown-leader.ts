@@ -1,21 +1,17 @@
 /** Tells a system that has no leader from one whose leader Dissent cannot see. */
 
-import { mappedIn, showsLeaders } from '../system-kind/messages/mapping.ts';
+import { isLeaderless } from '../run/spec/build-spec.ts';
+import type { TestSpec } from '../run/spec/spec.ts';
 import { adapterOf, systems } from '../systems/index.ts';
 
 /** Whether it may have a leader, but reports none. */
-export function hasUnknownLeader({
-  system,
-  world,
-}: {
-  readonly system: string;
-  readonly world?: string;
-}): boolean {
+export function hasUnknownLeader(spec: TestSpec): boolean {
+  const { system } = spec;
   const kind = systems.get(system);
   return (
     kind?.leaderless === true &&
     kind.algorithm === undefined &&
-    !(world === 'sim' && showsLeaders(mappedIn(adapterOf(system)?.events))) &&
+    isLeaderless(spec) &&
     adapterOf(system)?.leaderless !== true
   );
 }

@@ -5,17 +5,15 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { BadInput } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
 import { fewestRounds } from '#packages/core/metrics/significance';
-import { compareSummary } from '#reports/compare/console';
 import { planCapacity } from '../batch/compare/capacity/plan.ts';
 import { faultTitle } from '../batch/compare/capacity/words.ts';
 import { type AnyRequest, compareAny, summaryOf } from '../batch/compare/modes.ts';
-import { compareStored, storedRun } from '../batch/compare/stored.ts';
+import { areStored } from '../batch/compare/stored.ts';
 import { parseDimension } from '../batch/compare/vary/dimension.ts';
 import { planAcross } from '../batch/compare/vary/vary.ts';
 import { systemsGiven } from '../batch/system-argument.ts';
 import { buildSpec } from '../run/spec/build-spec.ts';
 import { subjectOf } from '../run/spec/subjects.ts';
-import { systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { machineOption, milliseconds, number } from './options.ts';
 import { enterProject, findProjectFile } from './project.ts';
@@ -31,24 +29,11 @@ interface Flags extends TestFlags {
   readonly vary?: string;
 }
 
-/** Whether these are stored runs and not systems. Throws BadInput for both together. */
-function areStored(names: readonly string[], { out: store }: Flags): boolean {
-  const isStored = (name: string): boolean =>
-    !systems.has(name.replace(/:.*/, '')) &&
-    (name.includes('/') || storedRun(name, store) !== undefined);
-  const stored = names.filter(isStored);
-  if (stored.length === 0 || stored.length === names.length) return stored.length > 0;
-  const others = names.filter((name) => !stored.includes(name));
-  throw new BadInput(
-    `${stored.join(', ')}: a stored run, but not ${others.join(', ')}; compare takes either systems or stored runs`,
-  );
-}
-
 /** The project's system comes first if the command line names too few. */
 async function namesOf(given: readonly string[], flags: Flags, command: Command) {
   const named = await systemsGiven(given, flags.machine);
   const needsSecond =
-    named.length === 1 && !flags.capacity && !flags.vary && !areStored(named, flags);
+    named.length === 1 && !flags.capacity && !flags.vary && !areStored(named, flags.out);
   if (named.length > 0 && !(needsSecond && findProjectFile())) return named;
   return [...(await systemsGiven([enterProject(command)], flags.machine)), ...named];
 }
@@ -65,16 +50,13 @@ async function run(
   if (maxP99Ms !== undefined && !capacity) {
     throw new BadInput('--max-p99 is the objective of a capacity search.\nnext: add --capacity');
   }
-  if (areStored(names, flags)) {
+  if (areStored(names, flags.out)) {
     if (capacity || vary)
       throw new BadInput(`--${capacity ? 'capacity' : 'vary'} needs systems, not stored runs`);
-    if (flags.minSuccesses !== undefined)
-      throw new BadInput('--min-successes needs systems, not stored runs');
-    const { result, exitCode } = await compareStored(names, {
-      store: flags.out,
-      outageThresholdMs: flags.outageThreshold,
-    });
-    shell.line(compareSummary(result));
+    const { minSuccesses, outageThreshold: outageThresholdMs } = flags;
+    const input = { systems: names, ...withoutUndefined({ minSuccesses, outageThresholdMs }) };
+    const { result, exitCode } = await compareAny(input, { store: flags.out });
+    shell.line(summaryOf(result));
     return { result, exitCode };
   }
   const { rounds, seed = randomInt(2 ** 31) } = flags;

@@ -6,6 +6,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  watch,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -123,7 +124,7 @@ describe('compare --capacity and --vary', () => {
     ]);
     assert.match(
       summaryOf(result),
-      /saturated in runs of raft,.*throughput +at least [\d.]+\/s +\d/s,
+      /saturated in runs of raft,.*raft +at least [\d.]+\/s.*paxos +\d/s,
     );
   });
 
@@ -135,9 +136,14 @@ describe('compare --capacity and --vary', () => {
       nodes: 3,
       time: 2,
       rate: 20,
-      check: `test -e '${marker}' #`,
+      check: `touch '${store}/checked'; test -e '${marker}' #`,
     };
-    const { folder } = await compareAny(request, stoppingAt('round 1 of 1: raft'));
+    // The check runs after the workload, so its first call interrupts a run that has a violation.
+    const stop = new AbortController();
+    const watcher = watch(store, (_, name) => name === 'checked' && stop.abort());
+    const { folder } = await compareAny(request, { store, signal: stop.signal }).finally(() =>
+      watcher.close(),
+    );
     writeFileSync(marker, '');
     const { result, exitCode } = await compareAny(request, { store, folder });
     assert.deepEqual([exitCode, result.invalid], [1, ['raft']]);

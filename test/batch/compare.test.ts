@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { exitCodes } from '#packages/core/errors';
 import { useBudgetClock } from '#src/batch/budget-clock';
-import { compare } from '#src/batch/compare/compare';
+import { compare, planRounds } from '#src/batch/compare/compare';
 import { concludeAgain } from '#src/batch/compare/conclude-again';
 import { budgetSeconds } from '#src/batch/compare/looks';
 import { compareStored, storedRun } from '#src/batch/compare/stored';
+import { hasUnknownLeader } from '#src/batch/unknown-leader';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 
@@ -18,9 +19,9 @@ describe('a comparison', () => {
 
   it('keeps the rounds completed before a harness failure, and can be reanalyzed', async () => {
     // A file in place of its folder makes the third round fail.
-    const words = new PassThrough().setEncoding('utf8');
+    const words = Object.assign(new PassThrough(), { isTTY: true }).setEncoding('utf8');
     words.on('data', (text: string) => {
-      if (!text.startsWith('round 2 of 3: paxos')) return;
+      if (!text.includes('round 2 of 3: paxos')) return;
       writeFileSync(join(store, 'latest', 'runs', 'round-3-raft'), '');
     });
     const request = { systems: ['raft', 'paxos'], rounds: 3, seed: 1, world: 'sim' } as const;
@@ -54,10 +55,12 @@ describe('a comparison', () => {
 
   it('runs one system with different options, and can be reanalyzed', async () => {
     const systems = ['raft', 'raft:preVote=false,electionTimeoutMs=400'];
+    const words = new PassThrough().setEncoding('utf8');
     const { folder, result: comparison } = await compare(
       { ...small, systems, rounds: 1 },
-      { store },
+      { store, words },
     );
+    assert.doesNotMatch(words.read(), /successful operations/, 'no line for each run');
     const names = ['raft', 'raft:electionTimeoutMs=400,preVote=false'];
     assert.deepEqual([comparison.valid, comparison.systems], [true, names]);
     assert.deepEqual(Object.keys(comparison.table[0]?.values ?? {}), names);
@@ -67,16 +70,20 @@ describe('a comparison', () => {
 
     const junit = readFileSync(join(folder, 'junit.xml'), 'utf8');
     assert.match(junit, /tests="3" failures="0" errors="1"/, 'concluded after a kill: unknown');
-    assert.match(readFileSync(join(folder, 'summary.md'), 'utf8'), /^# raft vs raft:/);
+    assert.match(
+      readFileSync(join(folder, 'summary.md'), 'utf8'),
+      /^# raft vs raft:400,preVote=false\n/,
+    );
   });
 
   it('stops by itself in simulation, divides downtime and cost, and can be reanalyzed', async () => {
-    // Each line of progress takes 11 % of the budget, so that five rounds would not fit.
+    // Three rounds take 77 % of the budget, so that five rounds would not fit.
     let nowMs = 0;
     using _clock = useBudgetClock({ nowMs: () => nowMs, after: () => undefined });
-    const words = new PassThrough().on('data', () => {
-      nowMs += budgetSeconds * 110;
-    });
+    const write = (text: string) => {
+      if (text.includes('round 3 of 3')) nowMs = budgetSeconds * 770;
+    };
+    const words = { isTTY: true, write };
     const schedule = [
       { at: 1200, for: 1000, fault: { kind: 'kill' }, target: 'leader' },
       { at: 2400, for: 400, fault: { kind: 'pause' }, target: 'all' },
@@ -140,6 +147,14 @@ describe('a comparison', () => {
     );
   });
 
+  it('plans with the options of each system, however long they are', () => {
+    const node = `maelstrom:bin=examples/maelstrom/lin-kv.js,args=["${'x'.repeat(300)}"]`;
+    const systems = [`${node},events=etcd`, node];
+    const [specs] = planRounds({ ...small, systems, rounds: 1 }).specs;
+    assert.deepEqual(specs.map(hasUnknownLeader), [false, true]);
+    for (const { name } of specs) mkdirSync(join(store, name));
+  });
+
   it('rejects invalid options and identical systems', async () => {
     const refused = (...systems: readonly string[]) =>
       compare({ ...small, systems, rounds: 1 }, { store }).then(
@@ -160,7 +175,7 @@ describe('a comparison', () => {
     assert.equal(storedRun('never', store), undefined);
 
     const runs = [first, 'latest'];
-    const { folder, result: comparison, exitCode } = await compareStored(runs, { store });
+    const { folder, result: comparison, exitCode } = await compare({ systems: runs }, { store });
     assert.deepEqual([exitCode, comparison.systems], [0, ['before', 'after']]);
     assert.deepEqual(comparison.runs, runs);
     const again = await concludeAgain(folder, { checks: false });

@@ -124,7 +124,7 @@ describe('the ranking of downtime', () => {
   it('separates writes from reads that hide their outages', () => {
     assert.match(
       headline(),
-      /^quorum had 4 s less write downtime .* local had 2\S* s less read downtime/,
+      /^local had 4 s more write downtime .* quorum had 2\S* s more read downtime/,
     );
     assert.deepEqual(winners(), {
       readDowntimeMs: 'local',

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { compareEpisodes } from '#packages/core/metrics/compare';
 import { wholeRun } from '#packages/core/metrics/episodes';
+import { phaseTable } from '#reports/compare/cause-rows';
 import { compareSummary } from '#reports/compare/console';
+import { systemLabels } from '#reports/compare/labels';
 import { consistencyInWords, verdictName } from '#reports/compare/text';
 import { titled } from '#reports/kit/fault-sentence';
 
@@ -12,6 +14,7 @@ const run = (lostMs: number, writeDowntimeMs: number, bytesPerOp: number) => [
     atLeast: {},
     figures: {
       lostMs,
+      availability: 1 - lostMs / 9000,
       readDowntimeMs: lostMs,
       writeDowntimeMs,
       bytesPerOp,
@@ -22,7 +25,7 @@ const run = (lostMs: number, writeDowntimeMs: number, bytesPerOp: number) => [
 ];
 
 describe('reports: a comparison in the terminal', () => {
-  it('shows verdict, timeline, downtime with intervals, write outages, cost and the Toxiproxy server', () => {
+  it('shows verdict, availability, downtime with intervals, write outages, cost and the Toxiproxy server', () => {
     const rounds = [0, 10, 20].map((more) => ({
       a: run(400 + more, 400 + more, 1000 + more),
       b: run(1200 + more, 2600, 2000 + more),
@@ -41,16 +44,72 @@ describe('reports: a comparison in the terminal', () => {
     });
     for (const expected of [
       /^a and b: linearizable in all 6 runs\.$/m,
-      /^a had 2\.2 s less write downtime .* a had 800 ms less read downtime \(\d+ ms to \d+ ms\): a 410 ms, b 1\.21 s per 9 s run\.$/m,
+      /^b had 2\.2 s more write downtime than a .* 800 ms more read downtime\sthan a \(\d+ ms to \d+ ms\): 1\.21 s against 410 ms per 9 s run\.$/ms,
       /^b sent 2\.01 kB per operation and a 1\.01 kB\.$/m,
-      /throughput +a +█▁▅ +0 to 200\/s/,
-      /p99 latency +a +▁ █ +4 ms to 400 ms/,
-      / a +410 ± 25 ms \* +2 ms +40 ms$/m,
-      / b +1\.21 ± 0\.02 s +2 ms +40 ms +reads 1\.21 s, writes 2\.6 s$/m,
+      / a +95\.4 % +410 ± 25 ms \* +2 ms +40 ms$/m,
+      / b +86\.5 % +1\.21 ± 0\.02 s +2 ms +40 ms\n +b: reads 1\.21 s, writes 2\.6 s$/m,
+      /^No phases of downtime for a and b: .*--no-trace/m,
       /Toxiproxy server: embedded/,
     ]) {
       assert.match(text, expected);
     }
+  });
+
+  /** The second system loses a second more under each of these faults. */
+  function comparisonOf(systems, faults) {
+    const episode = (fault, role, lostMs) => ({
+      fault,
+      role,
+      atLeast: {},
+      figures: { lostMs, availability: 0.9 },
+      parts: { lostMs: { detection: lostMs, election: 0 } },
+    });
+    const episodes = (ms) => [
+      episode(wholeRun, 'all', ms * faults.length),
+      ...faults.map((fault) => episode(fault, 'leader', ms)),
+    ];
+    const round = { [systems[0]]: episodes(300), [systems[1]]: episodes(1300) };
+    return {
+      systems,
+      rounds: 3,
+      time: 9,
+      table: titled(compareEpisodes(Array(3).fill(round))),
+      verdicts: Object.fromEntries(systems.map((name) => [name, ['linearizable']])),
+      network: 'deterministic simulation',
+      timeline: { binMs: 200, systems: {} },
+      report: 'report.html',
+    };
+  }
+
+  it('states a difference that one fault causes once, and omits phases without time', () => {
+    const comparison = comparisonOf(['a', 'b'], ['kill']);
+    const text = compareSummary(comparison).replace(/\s+/g, ' ');
+    assert.equal(text.match(/detection/g).length, 1);
+    assert.match(text, /arises when the leader is killed, mostly in detection/);
+    assert.deepEqual(phaseTable(comparison)[0].slice(2), ['detection']);
+  });
+
+  it('fits one screen with long names and many faults, and says what it omits', () => {
+    const systems = ['old', 'new'].map((one) => `maelstrom:bin=/${'deep/'.repeat(50)}${one}/node`);
+    const faults = Array.from({ length: 14 }, (_, at) => `fault ${at} ${'of mine '.repeat(at)}`);
+    const text = compareSummary(comparisonOf(systems, faults));
+    assert.ok(text.split('\n').length <= 28, text);
+    assert.doesNotMatch(text, /.{121}/);
+    assert.match(text, /The whole run +maelstrom:old +90\.0 %/);
+    assert.match(text.replace(/\s+/g, ' '), /The report has 11 more differences and \d+ more rows/);
+  });
+
+  it('labels systems by what distinguishes them', () => {
+    const long = 'x'.repeat(30);
+    for (const [names, labels] of [
+      ['raft raft:preVote=false', 'raft,raft:preVote=false'],
+      ['raft raft:electionTimeoutMs=900', 'raft,raft:900'],
+      [`kv:path=${long},batch=1 kv:path=${long},batch=2`, 'kv:batch=1,kv:batch=2'],
+      [`maelstrom:bin=${long} paxos`, 'maelstrom,paxos'],
+      [`${long}-before ${long}-after`, 'before,after'],
+      [`kv:a=${long}1 kv:a=${long}2`, 'kv #1,kv #2'],
+    ])
+      assert.equal(systemLabels(names.split(' ')).join(), labels);
   });
 
   it('names the verdict of each system when they differ, and never calls an inconclusive run linearizable', () => {

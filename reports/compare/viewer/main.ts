@@ -25,8 +25,8 @@ function page(data: CompareReportData): readonly HTMLElement[] {
   runs.toggleAttribute('open', data.valid !== true);
   return [
     compareSummary(data),
-    overTime(data, shared),
     h('div', { class: 'side-by-side' }, faultTable(data)),
+    overTime(data, shared),
     h('div', { id: 'causes', class: 'side-by-side' }, costTable(data), ...causeSections(data)),
     ...(data.latencyByRegion ? [regionTable(data)] : []),
     runs,

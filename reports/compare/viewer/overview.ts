@@ -1,6 +1,6 @@
 /**
- * The tables of a comparison's first screen: downtime and latency under each fault, and the cost
- * per operation.
+ * The tables of a comparison's first screen: availability, downtime and latency under each fault,
+ * and the cost per operation.
  */
 
 import type { ComparedMetric } from '#packages/core/metrics/compare';
@@ -8,11 +8,12 @@ import { wholeRun } from '#packages/core/metrics/episodes';
 import { thresholdNote } from '../../kit/availability-text.ts';
 import { type Child, h, table } from '../../kit/viewer/dom.ts';
 import { systemName } from '../../kit/viewer/system-mark.ts';
-import { causeTables, phaseTable } from '../cause-rows.ts';
+import { causeTables, missingPhasesNote, phaseTable } from '../cause-rows.ts';
 import { stoppingNote } from '../findings.ts';
 import { regionHead, regionRows } from '../regions.ts';
 import {
-  accessInWords,
+  accessNotes,
+  availabilityInWords,
   capital,
   costName,
   costRows,
@@ -47,7 +48,8 @@ const differences = (all: readonly TitledMetric[], row: TitledMetric): HTMLEleme
 const lines = (systems: readonly string[], line: (system: string) => Child[]): HTMLElement =>
   h('div', { class: 'lines' }, ...systems.map((system) => h('div', {}, ...line(system))));
 
-export function faultTable({ systems, table: all }: CompareReportData): HTMLElement {
+export function faultTable(data: CompareReportData): HTMLElement {
+  const { systems, table: all } = data;
   const rows = episodeRows(all);
   const bars = mainRows(all).flatMap(({ values }) => Object.values(values));
   // One wide interval must not shrink all bars.
@@ -56,11 +58,12 @@ export function faultTable({ systems, table: all }: CompareReportData): HTMLElem
     'section',
     { id: 'main-figures' },
     table(
-      'Downtime and latency from each fault to the next',
+      'Availability, downtime and latency from each fault to the next',
       [
         { head: 'fault, and difference in downtime' },
         { head: 'system' },
         { head: 'downtime' },
+        { head: 'availability', number: true },
         { head: 'p50 latency', number: true },
         { head: 'p99 latency', number: true },
       ],
@@ -71,16 +74,14 @@ export function faultTable({ systems, table: all }: CompareReportData): HTMLElem
             {},
             row.fault === wholeRun ? h('b', {}, 'The whole run') : capital(row.title),
             ...differences(all, row),
-            ...systems.flatMap((system) => {
-              const access = accessInWords(all, row, system);
-              return access === '' ? [] : [h('small', {}, `${system}: ${access}`)];
-            }),
+            ...accessNotes(all, row, systems).map((text) => h('small', {}, text)),
           ),
           lines(systems, (system) => [systemName(systems, system)]),
           lines(systems, (system) => [
             drawBar(ifDowntime(row)?.values[system], most),
             estimate(ifDowntime(row), system),
           ]),
+          lines(systems, (system) => [availabilityInWords(all, row, system)]),
           ...latencyRows(all, row).map((one) =>
             lines(systems, (system) => [estimate(one, system)]),
           ),
@@ -88,7 +89,9 @@ export function faultTable({ systems, table: all }: CompareReportData): HTMLElem
       })),
     ),
     phaseKeys(bars),
-    ...notCompared(all).map((text) => h('p', { class: 'note' }, text)),
+    ...[...notCompared(all), ...missingPhasesNote(data), ...(data.legend ?? [])].map((text) =>
+      h('p', { class: 'note' }, text),
+    ),
   );
 }
 

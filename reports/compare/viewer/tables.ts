@@ -159,6 +159,7 @@ const hints: readonly Term[] = [
     'downtime',
     'The total length of the outages. An outage is an interval in which requests are pending and none gets a response, if it reaches the outage threshold or ends in a failure.',
   ],
+  ['availability', 'The fraction of the time that was not downtime.'],
   ...phases.map((phase): Term => [phaseNames[phase], phaseDefinitions[phase]]),
   [
     'confidence interval',

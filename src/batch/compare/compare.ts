@@ -14,10 +14,14 @@ import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { z } from 'zod';
 import { validateSchedule } from '#nemesis/schedule/validate';
-import { BadInput } from '#packages/core/errors';
+import { BadInput, exitCodes } from '#packages/core/errors';
 import { levelShareAt, looks, type Stopping } from '#packages/core/metrics/sequential';
 import { fewestRounds } from '#packages/core/metrics/significance';
+import { lineWidth } from '#reports/compare/console-tables';
+import { systemLabels } from '#reports/compare/labels';
+import { CompareProgress } from '#reports/compare/progress';
 import { listed, plain, plural } from '#reports/kit/text';
+import { wrap } from '#reports/kit/wrap';
 import { readResults } from '../../run/folder/folder.ts';
 import { type RunOptions, runTest } from '../../run/run-test.ts';
 import { fittedToAll } from '../../run/spec/abilities.ts';
@@ -39,6 +43,7 @@ import { type CompareRequest, type Comparison, conclude, type Run, runOf } from 
 import { prepareFolder } from './folder.ts';
 import { budgetSeconds, look, nextLook } from './looks.ts';
 import { withFixedMix } from './same-mix.ts';
+import { areStored, compareStored } from './stored.ts';
 
 export type CompareInput = WithDefaults<Omit<CompareRequest, 'runs' | 'systemFiles'>, 'systems'>;
 
@@ -54,6 +59,14 @@ export async function compare(
 ): Promise<BatchResult<Comparison>> {
   const { rounds = fewestRounds, seed = randomInt(2 ** 31) } = input;
   const given = { ...input, systems: await systemsGiven(input.systems), rounds, seed };
+  if (areStored(given.systems, options.store)) {
+    if (input.minSuccesses !== undefined)
+      throw new BadInput('--min-successes needs systems, not stored runs');
+    return compareStored(given.systems, {
+      store: options.store,
+      outageThresholdMs: input.outageThresholdMs,
+    });
+  }
   if (given.systems.length < 2) throw needsDifferent(given.systems);
   return compareAtRate(given, options, input.rounds === undefined);
 }
@@ -86,16 +99,20 @@ export async function compareAtRate(
   const request = await fittedToAll(given, subjects, options);
   const { first, names } = planRounds(request);
   const isSequential = mayContinue && !worldKindOf(first).hasHosts;
-  const rounds = new Rounds(request, isSequential, options);
-  const name = `compare-${names.map(folderPart).join('-').slice(0, 100)}-${first.workload}`;
+  const labels = systemLabels(names);
+  const rounds = new Rounds(request, labels, isSequential, options);
+  const name = `compare-${labels.map(folderPart).join('-').slice(0, 100)}-${first.workload}`;
   const stored = { name, request, schema: finishedSchema };
   const batchIn = (folder: string): Batch<Job, Finished> => {
     prepareFolder(folder, first.schedule);
     const size = sizeInWords(request, first.time, isSequential);
-    options.words?.write(`${plain(`Comparing ${listed(names)}: ${size}`)}\n`);
+    const lines = wrap(plain(`Comparing ${listed(labels)}: ${size}`), lineWidth);
+    options.words?.write(`${lines.join('\n')}\n`);
     return rounds.batchIn(folder);
   };
-  const { failure, ...batch } = await runInFolder(stored, options, batchIn, rounds.watch);
+  const { failure, ...batch } = await runInFolder(stored, options, batchIn, rounds.watch).finally(
+    () => rounds.progress.end(),
+  );
   const { runs, planned } = rounds;
   if (runs.length === 0) {
     if (failure !== undefined) throw failure;
@@ -104,7 +121,7 @@ export async function compareAtRate(
   const place = placeOf(
     Math.floor(runs.length / names.length) + 1,
     planned,
-    names[runs.length % names.length],
+    labels[runs.length % names.length],
   );
   const unfinished: Stopping = { reason: 'interrupted', levelShare: levelShareAt(planned, true) };
   return conclude({
@@ -154,15 +171,24 @@ interface Job {
 class Rounds {
   readonly watch = new Stopwatch();
   readonly runs: Run[] = [];
+  readonly progress: CompareProgress;
   planned = 0;
   stopping: Stopping | undefined;
   readonly #request: CompareRequest;
+  readonly #labels: readonly string[];
   readonly #isSequential: boolean;
   readonly #options: RunOptions & ResumeOptions;
   readonly #jobs: Job[] = [];
 
-  constructor(request: CompareRequest, isSequential: boolean, options: RunOptions & ResumeOptions) {
+  constructor(
+    request: CompareRequest,
+    labels: readonly string[],
+    isSequential: boolean,
+    options: RunOptions & ResumeOptions,
+  ) {
+    this.progress = new CompareProgress(options.words);
     this.#request = request;
+    this.#labels = labels;
     this.#isSequential = isSequential;
     this.#options = options;
     this.#plan(request.rounds);
@@ -201,22 +227,24 @@ class Rounds {
   }
 
   async #run(folder: string, round: number, spec: TestSpec): Promise<Finished | undefined> {
-    const { words, ...options } = this.#options;
+    const { words: _, ...options } = this.#options;
     const system = subjectName(spec);
-    // A terminal redraws and erases the live status; anywhere else it would add several lines per
-    // run.
-    const status = words?.isTTY === true ? { words } : {};
     const store = join(folder, 'runs');
     // The remains of a killed attempt would count as a run of their own.
     if (options.folder) rmSync(join(store, spec.name), { recursive: true, force: true });
-    const analyzed = await runTest(spec, { ...options, ...status, store, summary: false });
+    const { runs, planned } = this;
+    const progress = {
+      place: placeOf(round, planned, this.#labels[runs.length % this.#labels.length]),
+      finished: runs.length,
+      planned: planned * this.#labels.length,
+      notValid: runs.filter(({ results }) => results.exitCode !== exitCodes.valid).length,
+      seconds: this.watch.seconds,
+    };
+    const analyzed = await this.progress.during(progress, () =>
+      runTest(spec, { ...options, store, summary: false }),
+    );
     const run = await runOf(folder, { system, round }, analyzed);
     this.runs.push(run);
-    // No downtime here: it depends on the common outage threshold, which is known only at the end.
-    const served = plural(run.results.counts.ok, 'successful operation');
-    words?.write(
-      `${plain(`${placeOf(round, this.planned, system)}: ${run.verdict}, ${served}`)}\n`,
-    );
     // An interrupted run is repeated, which must not erase a violation.
     if (options.signal?.aborted === true && run.results.valid !== false) return undefined;
     return { system, round, folder: relative(folder, analyzed.folder) };
@@ -249,9 +277,15 @@ function specsOf(request: CompareRequest): TestSpec[][] {
   const { systems: names, rounds, seed, ...asked } = request;
   const subjects = names.map(subjectOf);
   const test = { ...asked, alike: subjects.map(({ system }) => system) };
-  const first = buildSpec({ ...test, system: subjects[0]?.system ?? '' }, seed);
+  const first = buildSpec({ ...test, system: '', ...subjects[0] }, seed);
   // Aiming only at the leaders that are known would favour the systems that do not report theirs.
-  const isBlind = asked.schedule === undefined && subjects.some(hasUnknownLeader);
+  const isBlind =
+    asked.schedule === undefined &&
+    subjects.some((subject) =>
+      hasUnknownLeader(
+        buildSpec({ ...test, workload: first.workload, ...subject, schedule: [] }, seed),
+      ),
+    );
   const schedule = isBlind ? first.schedule.map(withoutRoles) : first.schedule;
   const load = withFixedMix(first, test.workloadOptions);
   return Array.from({ length: rounds }, (_, i) => {

@@ -21,6 +21,7 @@ import type { FaultFigures, Leadership } from '#packages/core/metrics/types';
 import { shortPath } from '#packages/core/short-path';
 import { compareJunit, compareMarkdown } from '#reports/compare/files';
 import { renderCompareHtml } from '#reports/compare/html';
+import { labelledReport } from '#reports/compare/labelled';
 import { endedEarly, headlines, rankingWarnings, verdictName } from '#reports/compare/text';
 import type {
   ComparedRound,
@@ -276,9 +277,10 @@ export async function conclude(given: Finished): Promise<Compared> {
   writeWhole(folder, 'schedules.json', `${JSON.stringify(schedulesOf(runs), null, 2)}\n`);
   const data = reportDataOf(finished, overview, valid);
   if (data !== undefined) {
-    writeWhole(folder, runFiles.report, renderCompareHtml(data));
+    const shown = labelledReport(data);
+    writeWhole(folder, runFiles.report, renderCompareHtml(shown));
     writeWhole(folder, runFiles.junit, compareJunit(data));
-    writeWhole(folder, runFiles.summary, compareMarkdown(data));
+    writeWhole(folder, runFiles.summary, compareMarkdown(shown));
   }
   const notValid = notValidIn(runs);
   const comparison = {

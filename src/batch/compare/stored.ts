@@ -6,6 +6,7 @@ import { BadInput } from '#packages/core/errors';
 import { createRunFolder, readTest, writeWhole } from '../../run/folder/folder.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
 import { folderPart, namesOf } from '../../run/spec/subjects.ts';
+import { systems as known } from '../../systems/index.ts';
 import { linksTo } from './command.ts';
 import type { Compared } from './comparison.ts';
 import { concludeAgain } from './conclude-again.ts';
@@ -27,6 +28,19 @@ export function storedRun(text: string, store: string): string | undefined {
   const places = [text, join(store, text)];
   const found = places.find(isRun) ?? places.map(newestIn).find((run) => run !== undefined);
   return found === undefined ? undefined : realpathSync(found);
+}
+
+/** Whether these are stored runs and not systems. Throws BadInput for both together. */
+export function areStored(names: readonly string[], store: string): boolean {
+  const isStored = (name: string): boolean =>
+    !known.has(name.replace(/:.*/, '')) &&
+    (name.includes('/') || storedRun(name, store) !== undefined);
+  const stored = names.filter(isStored);
+  if (stored.length === 0 || stored.length === names.length) return stored.length > 0;
+  const others = names.filter((name) => !stored.includes(name));
+  throw new BadInput(
+    `${stored.join(', ')}: a stored run, but not ${others.join(', ')}; compare takes either systems or stored runs`,
+  );
 }
 
 interface StoredOptions {

@@ -20,7 +20,7 @@ import type { FailoverResult } from '#reports/failover/types';
 import type { Setup } from '#reports/kit/setup-text';
 import { writeWhole } from '../../run/folder/folder.ts';
 import type { RunOptions } from '../../run/run-test.ts';
-import { buildSpec } from '../../run/spec/build-spec.ts';
+import { buildSpec, isLeaderless } from '../../run/spec/build-spec.ts';
 import { isExcluded } from '../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { folderPart, subjectName, subjectOf } from '../../run/spec/subjects.ts';
@@ -182,7 +182,8 @@ class Subject implements MeasuredSystem {
     this.name = subjectName(spec);
     this.#kind = known.get(spec.system) as SystemKind;
     this.#longestMs = Math.max(10_000, 10 * this.#kind.electionTimeoutMs(spec.systemOptions));
-    if (hasUnknownLeader(spec)) {
+    // A failover asks the nodes who leads, so events alone do not suffice.
+    if (hasUnknownLeader(spec) || (this.#kind.leaderless === true && !isLeaderless(spec))) {
       throw new BadInput(
         `the leader of ${this.name} is unknown.\nnext: add \`leads\` to its adapter`,
       );

@@ -2,15 +2,18 @@
 
 import { unreachable } from '#packages/core/errors';
 import { plain } from '#reports/kit/text';
+import { wrap } from '#reports/kit/wrap';
 import { quorumWords } from '#reports/scenario/quorum-text';
 import type { Frame, FrameEvent, PlayedScenario } from '#reports/scenario/types';
+
+const widthMax = 110;
 
 export function narrate(played: PlayedScenario): readonly string[] {
   const { title, about, system, nodes, frames } = played;
   const head = [
     title,
     '='.repeat(title.length),
-    ...(about === '' ? [] : wrap(about, '')),
+    ...(about === '' ? [] : wrap(about, widthMax)),
     '',
     `${system}, nodes ${nodes.join(', ')}; ${quorumWords(played)}.`,
   ];
@@ -28,7 +31,7 @@ function frameLines(frame: Frame, before: Frame | undefined): string[] {
   const outcome = frame.outcome.words === before?.outcome.words ? [] : [frame.outcome.words];
   return [
     ...head,
-    ...(frame.say === '' ? [] : wrap(frame.say, '   ')),
+    ...(frame.say === '' ? [] : wrap(frame.say, widthMax, '   ')),
     ...frame.events.flatMap(eventLines),
     ...changed.map(
       ({ node, health, rows }) =>
@@ -43,7 +46,7 @@ function frameLines(frame: Frame, before: Frame | undefined): string[] {
 }
 
 function eventLines(event: FrameEvent): string[] {
-  if (event.kind === 'at') return event.words.flatMap((line) => wrap(line, '   '));
+  if (event.kind === 'at') return event.words.flatMap((line) => wrap(line, widthMax, '   '));
   const link = `${event.from} -> ${event.to}: ${event.label}`;
   switch (event.kind) {
     case 'sent':
@@ -53,8 +56,8 @@ function eventLines(event: FrameEvent): string[] {
     case 'received':
       return [
         `   receives  ${link}`,
-        ...wrap(`before: ${event.before}`, '      '),
-        ...event.words.flatMap((line) => wrap(line, '      ')),
+        ...wrap(`before: ${event.before}`, widthMax, '      '),
+        ...event.words.flatMap((line) => wrap(line, widthMax, '      ')),
       ];
     case 'lost':
     case 'doubled':
@@ -62,20 +65,4 @@ function eventLines(event: FrameEvent): string[] {
     default:
       return unreachable(event);
   }
-}
-
-const widthMax = 110;
-
-/** Lines of at most `widthMax` characters, where words allow. */
-function wrap(text: string, indent: string): string[] {
-  const lines: string[] = [];
-  let line = indent;
-  for (const word of text.split(' ')) {
-    if (line.length + word.length + 1 > widthMax && line !== indent) {
-      lines.push(line);
-      line = indent;
-    }
-    line += line === indent ? word : ` ${word}`;
-  }
-  return [...lines, line];
 }

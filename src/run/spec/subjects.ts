@@ -3,6 +3,7 @@
  * `raft:preVote=false,electionTimeoutMs=600`.
  */
 
+import { hash } from 'node:crypto';
 import { maskOption, maskOptions } from '#packages/core/credentials';
 import { BadInput } from '#packages/core/errors';
 import { parseExactJson } from '#packages/core/large-integers';
@@ -52,8 +53,16 @@ export function subjectName({ system, systemOptions }: Subject): string {
   return changed.length === 0 ? system : `${system}:${changed.join(',')}`;
 }
 
+/** File systems allow 255 bytes in a name, and a prefix such as `round-12-` needs some. */
+const folderPartMax = 240;
+
 /** As a part of a folder's name. */
-export const folderPart = (subject: string): string => subject.replace(/[^\w.]+/g, '-');
+export function folderPart(subject: string): string {
+  const part = subject.replace(/[^\w.]+/g, '-');
+  return part.length <= folderPartMax
+    ? part
+    : `${part.slice(0, 60)}-${hash('sha256', subject).slice(0, 8)}`;
+}
 
 /** Distinct even for `limit=1` and `limit=-1`, and on a file system that ignores case. */
 export function folderParts(subjects: readonly string[]): string[] {

@@ -50,7 +50,7 @@ describe('reports: comparison headlines', () => {
     );
     assert.match(
       answer ?? '',
-      /^raft had 1 s less downtime \(\d+ ms to 1(\.\d+)? s\): raft 1\.01 s, paxos 2\.01 s per 20 s run\.$/,
+      /^paxos had 1 s more downtime than raft \(\d+ ms to 1(\.\d+)? s\): 2\.01 s against 1\.01 s per 20 s run\.$/,
     );
     assert.match(
       killed ?? '',
@@ -112,8 +112,8 @@ describe('reports: comparison headlines', () => {
       systems: [...data.systems, attack],
     });
     assert.doesNotMatch(text, /[^\P{Cc}\n]|\p{Cf}|NaN|undefined|Infinity/u);
-    assert.match(text, /A follower is killed +raft +\d/);
-    assert.match(text, /· round 3, raft: .*\n {2}· and 2 more\n/);
+    assert.match(text, /A follower is killed +raft #1 +\d/);
+    assert.match(text, /· round 1, raft.*\n {2}· and 4 more\n/);
   });
 });
 
@@ -222,6 +222,7 @@ describe('reports: comparison report in a browser', () => {
       await main.innerText(),
       /The (leader is isolated|network is partitioned around the leader)[\s\S]*shorter with raft \(/,
     );
+    assert.match(await main.innerText(), /\tavailability\t[\s\S]*\d %/);
     assert.equal(await page.locator('#figures').isVisible(), false);
     assert.deepEqual(complaints, []);
     await page.close();
