@@ -5,7 +5,15 @@ import type { ComparedMetric } from '#packages/core/metrics/compare';
 import { phases } from '#packages/core/metrics/phases';
 import { listed } from '../kit/text.ts';
 import { causeName, partInWords, phaseNames } from './causes.ts';
-import { capital, costName, costRows, faultFreeCostRows, mainRows } from './text.ts';
+import {
+  capital,
+  costName,
+  costRows,
+  faultFreeCostRows,
+  mainRows,
+  missingBaselineNote,
+  notCompared,
+} from './text.ts';
 import type { Overview, TitledMetric } from './types.ts';
 
 /**
@@ -31,7 +39,7 @@ export function phaseTable({ systems, table }: Overview): string[][] {
 }
 
 /** Says why the downtime of some systems has no phases. */
-export function missingPhasesNote({ systems, table }: Overview): string[] {
+function missingPhasesNote({ systems, table }: Overview): string[] {
   const { values = {} } = mainRows(table)[0] ?? {};
   const lacking = systems.filter((system) => values[system]?.mean && !values[system].parts);
   return lacking.length === 0
@@ -40,6 +48,13 @@ export function missingPhasesNote({ systems, table }: Overview): string[] {
         `No phases of downtime for ${listed(lacking)}: they need election events, which --no-trace and some adapters omit.`,
       ];
 }
+
+/** What the table of the faults lacks, and why. */
+export const faultNotes = (overview: Overview): string[] => [
+  ...notCompared(overview.table),
+  ...missingBaselineNote(overview.table),
+  ...missingPhasesNote(overview),
+];
 
 /** Smaller parts, and those beyond this many of one system, are added up as `others`. */
 const shown = { parts: 5, share: 0.02 };

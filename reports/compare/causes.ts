@@ -51,9 +51,10 @@ export const phasesInWords = (parts: Parts): string =>
 
 /** The name of a part of a cost, as a row of a table. */
 export const causeName = (metric: EpisodeMetric, part: string): string =>
-  metric === 'fsyncsPerOp' ? `after ${part}` : part;
+  metric === 'fsyncsPerOp' && part !== untyped.unexplained ? `after ${part}` : part;
 
 function subjectOf(metric: EpisodeMetric, part: string): string {
+  if (part === untyped.unexplained) return 'an unexplained remainder';
   if (metric === 'fsyncsPerOp') return `fsyncs ${causeName(metric, part)}`;
   if (metric.endsWith('PerOp')) return part === untyped.framing ? part : `${part} messages`;
   return phaseSubjects[part] ?? part;

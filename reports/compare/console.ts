@@ -3,7 +3,7 @@
 import { thresholdNote } from '../kit/availability-text.ts';
 import { listed, plain, plural, printableLines, shorten } from '../kit/text.ts';
 import { wrap } from '../kit/wrap.ts';
-import { missingPhasesNote } from './cause-rows.ts';
+import { faultNotes } from './cause-rows.ts';
 import { costTable, faultTable, lineWidth, regionTable } from './console-tables.ts';
 import { differingSettings, otherDifferences, stoppingNote } from './findings.ts';
 import { labelled, legendOf, relabeller } from './labelled.ts';
@@ -13,7 +13,6 @@ import {
   downtimeRows,
   endedEarly,
   episodeRows,
-  notCompared,
   overall,
   rankingWarnings,
 } from './text.ts';
@@ -133,10 +132,7 @@ export function compareSummary(given: CompareSummary): string {
     findings: otherDifferences(table),
     rows: byImportance(table),
     tables: [regionTable(comparison), costTable(comparison)],
-    notes: [
-      ...legendOf(systems),
-      ...[...notCompared(table), ...missingPhasesNote(comparison)].flatMap(excerpt),
-    ],
+    notes: [...legendOf(systems), ...faultNotes(comparison).flatMap(excerpt)],
   };
   let lines = layOut(comparison, shown);
   while (lines.length > linesMax(systems.length) && dropPart(shown))

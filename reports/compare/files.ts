@@ -4,7 +4,7 @@ import { thresholdNote } from '../kit/availability-text.ts';
 import { timeoutsInWords } from '../kit/setup-text.ts';
 import { type Case, junitSuite } from '../run/junit.ts';
 import { fenced, md, table } from '../run/markdown.ts';
-import { causeTables, missingPhasesNote, phaseTable } from './cause-rows.ts';
+import { causeTables, faultNotes, phaseTable } from './cause-rows.ts';
 import { differingSettings, otherDifferences, stoppingNote } from './findings.ts';
 import { regionHead, regionRows } from './regions.ts';
 import {
@@ -23,7 +23,6 @@ import {
   ifDowntime,
   intervalNote,
   latencyRows,
-  notCompared,
   unmeasuredNote,
 } from './text.ts';
 import type { CompareReportData } from './types.ts';
@@ -98,9 +97,8 @@ export function compareMarkdown(data: CompareReportData): string {
         }),
       ),
     ),
-    ...notCompared(data.table).map(md),
+    ...faultNotes(data).map(md),
     ...plainTable(phaseTable(data)),
-    ...missingPhasesNote(data).map(md),
     table(
       [['metric', 'left'], ...right, ['difference', 'left']],
       [...costRows(data.table), ...faultFreeCostRows(data.table)].map((row) => [

@@ -4,6 +4,7 @@ import { type ComparedMetric, isHeadline } from '#packages/core/metrics/compare'
 import { faultFree, wholeRun } from '#packages/core/metrics/episodes';
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
 import { smallShare, undecidedRows } from '#packages/core/metrics/sequential';
+import { untyped } from '#packages/core/metrics/traffic';
 import { listed, plural, shorten } from '../kit/text.ts';
 import { costCause } from './causes.ts';
 import {
@@ -39,6 +40,9 @@ function sizeCause(table: readonly TitledMetric[], row: Significant): string | u
 function causeOf(table: readonly TitledMetric[], row: Significant): string {
   const { worse, better } = row.verdict;
   const [more, less] = [row.values[worse]?.parts, row.values[better]?.parts];
+  const [rest = 0, otherRest = 0] = [more, less].map((parts) => parts?.[untyped.unexplained]);
+  if (rest - otherRest > row.verdict.difference.by / 2)
+    return `, mostly in an unexplained remainder (${inWords(row.metric, rest)} against ${inWords(row.metric, otherRest)})`;
   const bySize = row.metric === 'bytesPerOp' ? sizeCause(table, row) : undefined;
   return bySize ?? (more && less && costCause(row.metric, worse, more, less)) ?? '';
 }

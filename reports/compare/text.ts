@@ -90,6 +90,16 @@ export function notCompared(table: readonly TitledMetric[]): string[] {
     : [`Not compared in the rounds in which the fault hit different roles: ${titles.join('; ')}.`];
 }
 
+/** Says why the time without faults has costs but no latency. */
+export function missingBaselineNote(table: readonly TitledMetric[]): string[] {
+  const rows = table.filter(({ fault }) => fault === faultFree);
+  return rows.length === 0 || rows.some(({ metric }) => metric === 'latencyP50Ms')
+    ? []
+    : [
+        'No time without faults was left after the warm-up. To measure its latency, use --nemesis none.',
+      ];
+}
+
 export const errorNote =
   'Equal systems show a significant difference in at most 5 % of comparisons.';
 
@@ -352,7 +362,8 @@ export function downtimeFindings(table: readonly TitledMetric[]): DowntimeFindin
 function originSentence(table: readonly TitledMetric[]): string[] {
   const { whole, origin, faults } = downtimeFindings(table);
   if (whole === undefined) return [];
-  const subject = `The difference${whole.isSeparate ? ` in ${downtimeName(whole)}` : ''}`;
+  const row = origin ?? whole;
+  const subject = `The difference${row.isSeparate ? ` in ${downtimeName(row)}` : ''}`;
   if (origin) return [`${subject} arises when ${origin.title}${downtimeCause(origin)}.`];
   // The sentences of the faults name their own phases.
   const cause = faults.length === 0 ? downtimeCause(whole) : '';

@@ -135,7 +135,7 @@ describe('metrics: episodes', () => {
     assert.equal(figures.recoveryMs, null);
     assert.deepEqual(atLeast, { timeToFirstOkMs: 2000, degradedMs: 1500, recoveryMs: 1500 });
     assert.equal(figures.availability, 0);
-    assert.equal(figures.latencyDuringP50Ms, null);
+    assert.equal(figures.latencyDuringP50Ms, 1952, 'the failures last until the outage ends');
     assert.equal(named(episodes, 'pause').figures.timeToFirstOkMs, 202);
   });
 

@@ -56,7 +56,7 @@ describe('cost by cause', () => {
     assert.deepEqual(tally.bins()[0].fsyncs, { append: 1 });
   });
 
-  it('shows the bytes beyond the payloads as framing', () => {
+  it('calls the bytes beyond those of the messages unexplained', () => {
     const samples = [0, 1].map((i) => ({
       timeNs: i * 100 * ms,
       node: 'n1',
@@ -65,7 +65,21 @@ describe('cost by cause', () => {
     }));
     const { figures, parts } = costOf(log, samples);
     assert.deepEqual(figures, { messagesPerOp: 1, bytesPerOp: 100, fsyncsPerOp: 1.5 });
-    assert.deepEqual(parts.bytesPerOp, { Append: 50, Heartbeat: 10, framing: 40 });
+    assert.deepEqual(parts.bytesPerOp, { Append: 50, Heartbeat: 10, unexplained: 40 });
+  });
+
+  it('does not spread a burst between two samples into a span after it', () => {
+    const traffic = trafficOfLog([message(10, 'Append', 5000), message(410, 'Append', 100)]).bins();
+    const usage = [0, 1].map((i) => ({
+      timeNs: i * 500 * ms,
+      nodes: { n1: { peerBytes: i * 5100 } },
+    }));
+    const { figures, parts } = costIn(
+      { samples: [], usage, traffic },
+      [{ fromNs: 300 * ms, toNs: 500 * ms }],
+      1,
+    );
+    assert.deepEqual([figures.bytesPerOp, parts.bytesPerOp], [100, { Append: 100 }]);
   });
 
   it('counts the messages of a program without counters only if all are decoded', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { compareEpisodes } from '#packages/core/metrics/compare';
 import { faultFree } from '#packages/core/metrics/episodes';
 import { differingSettings, otherDifferences } from '#reports/compare/findings';
-import { estimateInWords } from '#reports/compare/text';
+import { estimateInWords, missingBaselineNote } from '#reports/compare/text';
 import { titled } from '#reports/kit/fault-sentence';
 
 const total = (parts) => Object.values(parts).reduce((a, b) => a + b);
@@ -71,6 +71,14 @@ describe('reports: the cause of a difference', () => {
     );
   });
 
+  it('is not invented for an unexplained remainder', () => {
+    const cost = (unexplained) => ({
+      messagesPerOp: { Append: 4 },
+      bytesPerOp: { Append: 400, unexplained },
+    });
+    assert.match(sentences(faultFree, cost(0), cost(900))[0], /mostly in an unexplained remainder/);
+  });
+
   it('comes with the settings that differ, timeouts first', () => {
     const overview = {
       systems: ['a', 'b'],
@@ -92,6 +100,11 @@ describe('reports: the cause of a difference', () => {
       timeouts: { a: ['heartbeatMs=50'], b: [] },
     };
     assert.deepEqual(differingSettings(overview), ['The timeouts of b are unknown.']);
+  });
+
+  it('comes with a note if the warm-up left no latency without faults', () => {
+    const notes = (metric) => missingBaselineNote([{ fault: faultFree, metric }]).length;
+    assert.deepEqual([notes('bytesPerOp'), notes('latencyP50Ms')], [1, 0]);
   });
 
   it('never has an interval below zero', () => {

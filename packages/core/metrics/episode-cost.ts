@@ -1,14 +1,14 @@
 /** The messages, bytes and fsyncs per successful operation in some spans of a run, and by cause. */
 
+import { withoutUndefined } from '../fields.ts';
 import type { CounterSample } from './cost.ts';
 import type { EpisodeEvidence, TimedCounters } from './episodes.ts';
 import type { Parts } from './phases.ts';
-import { type TrafficCounter, trafficIn, untyped } from './traffic.ts';
-import { resourcesIn } from './usage.ts';
+import { type TrafficBin, type TrafficCounter, trafficIn, untyped } from './traffic.ts';
+import { type Resources, resourcesIn } from './usage.ts';
 import type { Span } from './waits.ts';
 
-export const costMetrics = ['messagesPerOp', 'bytesPerOp', 'fsyncsPerOp'] as const;
-type CostMetric = (typeof costMetrics)[number];
+type CostMetric = `${TrafficCounter}PerOp`;
 
 type Counters = CounterSample['counters'];
 
@@ -46,18 +46,83 @@ export function betweenSamples(samples: readonly TimedCounters[], span: Span): S
 
 const sum = (values: Iterable<number>): number => [...values].reduce((a, b) => a + b, 0);
 
-/** Less is explained by the intervals at which counters are sampled. */
-const framingShareMin = 0.03;
+/** A sampled counter: its increase in a span, or NaN, and the times of its samples. */
+interface Counter {
+  readonly increaseIn: (span: Span) => number;
+  readonly samples: readonly { readonly timeNs: number }[];
+}
 
-/** Counted bytes may include envelopes that the typed ones lack. */
-function partsOf(figure: number, counted: ReadonlyMap<string, number>, isBytes: boolean): Parts {
-  const total = sum(counted.values());
-  const rest = figure - total;
-  if (isBytes && rest > framingShareMin * figure) {
-    const framing = (counted.get(untyped.framing) ?? 0) + rest;
-    return { ...Object.fromEntries(counted), [untyped.framing]: framing };
-  }
-  return Object.fromEntries([...counted].map(([name, one]) => [name, (one * figure) / total]));
+/** The counters of each cost, the preferred one first. */
+function countersOf({ samples, usage = [] }: EpisodeEvidence): Record<TrafficCounter, Counter[]> {
+  const reported = (name: keyof Counters): Counter => ({
+    increaseIn: (span) => increase(samples, name, span),
+    samples,
+  });
+  const observed = (of: (resources?: Resources) => number | null | undefined): Counter => ({
+    increaseIn: (span) => of(resourcesIn(usage, span, 1)) ?? Number.NaN,
+    samples: usage,
+  });
+  return {
+    messages: [reported('messagesSent')],
+    // Unlike the systems' own counters, the network's byte count is comparable across systems.
+    bytes: [observed((resources) => resources?.total.peerBytesPerOp), reported('bytesSent')],
+    fsyncs: [reported('fsyncs'), observed((resources) => resources?.fsyncs)],
+  };
+}
+
+/** Less is explained by the intervals at which counters are sampled. */
+const unexplainedShareMin = 0.03;
+
+/**
+ * The part of a counter in `spans` that the traffic lacks. The two are compared from the counter's
+ * first sample to its last, since interpolation would move bursts into or out of a shorter span.
+ * That remainder is then divided evenly among the messages, or among the fsyncs.
+ */
+function remainderIn(
+  traffic: readonly TrafficBin[],
+  name: TrafficCounter,
+  { increaseIn, samples }: Counter,
+  spans: readonly Span[],
+): number {
+  const total = (counter: TrafficCounter, span: Span): number =>
+    sum(trafficIn(traffic, counter, span).values());
+  const whole = { fromNs: samples[0]?.timeNs ?? 0, toNs: samples.at(-1)?.timeNs ?? 0 };
+  const rest = increaseIn(whole) - total(name, whole);
+  const unit = name === 'fsyncs' ? name : 'messages';
+  const share = sum(spans.map((span) => total(unit, span))) / total(unit, whole);
+  return Number.isFinite(share) && rest > unexplainedShareMin * increaseIn(whole)
+    ? share * rest
+    : 0;
+}
+
+interface Cost {
+  readonly figure: number | null;
+  readonly parts?: Parts;
+}
+
+/**
+ * Where causes are known, the figure is the sum of its parts. Otherwise it is that of a counter.
+ */
+function costOf(
+  evidence: EpisodeEvidence,
+  name: TrafficCounter,
+  spans: readonly Span[],
+  okCount: number,
+): Cost {
+  if (okCount === 0) return { figure: null };
+  const { traffic = [] } = evidence;
+  const totalOf = ({ increaseIn }: Counter): number => sum(spans.map(increaseIn));
+  const counter = countersOf(evidence)[name].find((one) => Number.isFinite(totalOf(one)));
+  const parts = new Map<string, number>();
+  for (const [cause, amount] of spans.flatMap((span) => [...trafficIn(traffic, name, span)]))
+    parts.set(cause, (parts.get(cause) ?? 0) + amount / okCount);
+  const traced = sum(parts.values());
+  // An undecoded write may hold any number of messages.
+  if (traced === 0 || (name === 'messages' && parts.has(untyped.undecoded)))
+    return { figure: counter ? totalOf(counter) / okCount : null };
+  const rest = counter ? remainderIn(traffic, name, counter, spans) : 0;
+  if (rest > 0) parts.set(untyped.unexplained, rest / okCount);
+  return { figure: sum(parts.values()), parts: Object.fromEntries(parts) };
 }
 
 export interface EpisodeCost {
@@ -67,41 +132,22 @@ export interface EpisodeCost {
 
 /** `okCount`: the successful operations in the spans. */
 export function costIn(
-  { samples, usage = [], traffic = [] }: EpisodeEvidence,
+  evidence: EpisodeEvidence,
   spans: readonly Span[],
   okCount: number,
 ): EpisodeCost {
-  const perOp = (of: (span: Span) => number | null | undefined): number | null => {
-    const value = sum(spans.map((span) => of(span) ?? Number.NaN)) / okCount;
-    return Number.isFinite(value) ? value : null;
+  const of = (name: TrafficCounter): Cost => costOf(evidence, name, spans, okCount);
+  const [messages, bytes, fsyncs] = [of('messages'), of('bytes'), of('fsyncs')];
+  return {
+    figures: {
+      messagesPerOp: messages.figure,
+      bytesPerOp: bytes.figure,
+      fsyncsPerOp: fsyncs.figure,
+    },
+    parts: withoutUndefined({
+      messagesPerOp: messages.parts,
+      bytesPerOp: bytes.parts,
+      fsyncsPerOp: fsyncs.parts,
+    }),
   };
-  const sampled = (name: keyof Counters) => perOp((span) => increase(samples, name, span));
-  const byCause = (counter: TrafficCounter): ReadonlyMap<string, number> => {
-    const totals = new Map<string, number>();
-    for (const [name, amount] of spans.flatMap((span) => [...trafficIn(traffic, counter, span)]))
-      totals.set(name, (totals.get(name) ?? 0) + amount / okCount);
-    return totals;
-  };
-  const causes = {
-    messagesPerOp: byCause('messages'),
-    bytesPerOp: byCause('bytes'),
-    fsyncsPerOp: byCause('fsyncs'),
-  };
-  const { messagesPerOp: types } = causes;
-  const isDecoded = okCount > 0 && types.size > 0 && !types.has(untyped.undecoded);
-  const figures = {
-    messagesPerOp: sampled('messagesSent') ?? (isDecoded ? sum(types.values()) : null),
-    // Prefer the network's byte count: unlike the systems' own counters, it is comparable across
-    // systems.
-    bytesPerOp:
-      perOp((span) => resourcesIn(usage, span, 1)?.total.peerBytesPerOp) ?? sampled('bytesSent'),
-    fsyncsPerOp: sampled('fsyncs') ?? perOp((span) => resourcesIn(usage, span, 1)?.fsyncs),
-  };
-  const parts = costMetrics.flatMap((metric) => {
-    const [figure, counted] = [figures[metric], causes[metric]];
-    return figure === null || !(sum(counted.values()) > 0)
-      ? []
-      : [[metric, partsOf(figure, counted, metric === 'bytesPerOp')] as const];
-  });
-  return { figures, parts: Object.fromEntries(parts) };
 }

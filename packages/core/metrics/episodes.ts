@@ -12,21 +12,19 @@ import type { Attempts } from './attempts.ts';
 import { availability, downtimeSpans } from './availability.ts';
 import type { CounterSample } from './cost.ts';
 import { betweenSamples, costIn } from './episode-cost.ts';
+import { latencyIn } from './episode-latency.ts';
 import { faultFigures } from './faults.ts';
-import { firstAtLeast } from './gaps.ts';
 import { describeTargets } from './hits.ts';
 import { impactsOf } from './impact.ts';
-import { quantiles } from './latency.ts';
 import { leaderChanges } from './leaderships.ts';
 import { faultFreeSpans, measuredAttempts } from './outage-threshold.ts';
-import { outcomeCodes } from './outcome-codes.ts';
 import { downtimeByPhase, type Milestones, type Parts } from './phases.ts';
 import { successesIn, throughputIn } from './throughput.ts';
 import type { TrafficBin } from './traffic.ts';
 import type { Availability, FaultImpact, Leadership } from './types.ts';
 import { resourcesIn, type UsageSample } from './usage.ts';
 import type { Span } from './waits.ts';
-import { measuredSpan, type Workload } from './warm-up.ts';
+import { baselineFromNs, measuredSpan, type Workload } from './warm-up.ts';
 
 /** What the nodes used in a whole run, all together and on the busiest one. */
 export const resourceMetrics = [
@@ -297,8 +295,10 @@ export function faultFreeEpisode(evidence: EpisodeEvidence): Episode | undefined
     { fromNs: measuredSpan(attempts, evidence).fromNs, toNs: first.toNs },
     ...later.map(settled),
   ].filter(({ fromNs, toNs }) => fromNs < toNs);
-  const { p50, p99 } = latencyIn(attempts, spans, true);
-  if (p50 === null) return undefined;
+  if (spans.every((span) => successesIn(attempts, span) === 0)) return undefined;
+  const warmNs = baselineFromNs(attempts, evidence);
+  const warm = spans.map(({ fromNs, toNs }) => ({ fromNs: Math.max(fromNs, warmNs), toNs }));
+  const { p50, p99 } = latencyIn(attempts, warm, true);
   // In short spans, counting operations and costs over different times would bias their ratio.
   const sampled = spans.flatMap((span) => betweenSamples(evidence.samples, span));
   const okCount = sampled.reduce((sum, span) => sum + successesIn(attempts, span), 0);
@@ -373,35 +373,4 @@ function resourceFigures({ evidence, attempts }: View, span: Span): EpisodeFigur
     busiestDiskBytesPerOp: busiest.diskBytesPerOp,
     busiestBytesPerOp: busiest.peerBytesPerOp,
   };
-}
-
-/**
- * A p99 of so few is noisy, but a comparison averages it over the rounds and reports the interval.
- */
-const fewestForP99 = 200;
-
-const nothing = { p50: null, p99: null };
-
-/**
- * Of the successful operations that were invoked in one of the spans, and with `isCompleted` also
- * completed in it. Null if there are too few.
- */
-function latencyIn(
-  attempts: Attempts,
-  spans: readonly Span[],
-  isCompleted = false,
-): { readonly p50: number | null; readonly p99: number | null } {
-  const { invokeNs, completionNs, outcome } = attempts;
-  const values: number[] = [];
-  for (const { fromNs, toNs } of spans) {
-    const end = firstAtLeast(invokeNs, toNs);
-    for (let at = firstAtLeast(invokeNs, fromNs); at < end; at += 1) {
-      const doneNs = completionNs[at] as number;
-      if (outcome[at] !== outcomeCodes.ok || (isCompleted && doneNs > toNs)) continue;
-      values.push((doneNs - (invokeNs[at] as number)) / 1e6);
-    }
-  }
-  if (values.length === 0) return nothing;
-  const { p50, p99 } = quantiles(Float64Array.from(values));
-  return { p50, p99: values.length >= fewestForP99 ? p99 : null };
 }

@@ -36,7 +36,7 @@ const count = (name: string, definition: string): MetricWords => ({
 
 const latency = (quantile: 'p50' | 'p99', when: string, definition: string): MetricWords => ({
   name: `${quantile} latency ${when}`.trim(),
-  definition: `The ${quantile === 'p50' ? 'median' : '99th percentile'} latency of successful operations, of those invoked ${definition}.`,
+  definition: `The ${quantile === 'p50' ? 'median' : '99th percentile'} latency of successes and slow failures, of those invoked ${definition}.`,
   unit: 'ms',
   better: 'lower',
 });

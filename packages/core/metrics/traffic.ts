@@ -19,6 +19,7 @@ const binNs = trafficBinMs * 1e6;
 export const untyped = {
   undecoded: 'undecoded',
   framing: 'framing',
+  unexplained: 'unexplained',
   noMessage: 'no message',
   queued: 'another fsync',
 } as const;

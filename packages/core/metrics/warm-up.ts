@@ -65,3 +65,12 @@ export function measuredSpan(attempts: Attempts, workload: Workload): Span {
   );
   return { fromNs: Math.max(firstNs, fromNs), toNs };
 }
+
+/**
+ * The latency of real processes keeps falling for about this long, while their code is compiled.
+ */
+const compilationNs = 2e9;
+
+/** The earliest time at which latency counts as that without faults. */
+export const baselineFromNs = (attempts: Attempts, { isColdStart }: Workload): number =>
+  (attempts.invokeNs[0] ?? 0) + (isColdStart === true ? 0 : compilationNs);

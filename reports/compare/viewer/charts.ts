@@ -135,7 +135,7 @@ export function overTime(data: CompareReportData, shared: Shared): HTMLElement {
       ...systems.map((system, at) =>
         h('span', {}, lineSample(at), ' ', systemName(systems, system)),
       ),
-      h('span', { class: 'muted' }, 'all rounds pooled; latency on a log scale'),
+      h('span', { class: 'muted' }, 'all rounds pooled; latency of successes on a log scale'),
       toolbar(shared.view),
     ),
     row('', strip),

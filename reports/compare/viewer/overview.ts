@@ -8,7 +8,7 @@ import { wholeRun } from '#packages/core/metrics/episodes';
 import { thresholdNote } from '../../kit/availability-text.ts';
 import { type Child, h, table } from '../../kit/viewer/dom.ts';
 import { systemName } from '../../kit/viewer/system-mark.ts';
-import { causeTables, missingPhasesNote, phaseTable } from '../cause-rows.ts';
+import { causeTables, faultNotes, phaseTable } from '../cause-rows.ts';
 import { stoppingNote } from '../findings.ts';
 import { regionHead, regionRows } from '../regions.ts';
 import {
@@ -27,7 +27,6 @@ import {
   isBetter,
   latencyRows,
   mainRows,
-  notCompared,
   unmeasuredNote,
 } from '../text.ts';
 import type { CompareReportData, TitledMetric } from '../types.ts';
@@ -89,9 +88,7 @@ export function faultTable(data: CompareReportData): HTMLElement {
       })),
     ),
     phaseKeys(bars),
-    ...[...notCompared(all), ...missingPhasesNote(data), ...(data.legend ?? [])].map((text) =>
-      h('p', { class: 'note' }, text),
-    ),
+    ...[...faultNotes(data), ...(data.legend ?? [])].map((text) => h('p', { class: 'note' }, text)),
   );
 }
 

@@ -214,7 +214,8 @@ describe('reports: comparison report in a browser', () => {
     );
     assert.match(await page.locator('#cost').innerText(), /messages[\s\S]*bytes[\s\S]*fsyncs/);
     const main = page.locator('#main-figures');
-    const box = await main.boundingBox();
+    // The charts are below the table.
+    const box = await page.locator('#over-time').boundingBox();
     assert.ok(box !== null && box.y + box.height <= 900, JSON.stringify(box));
     const rows = data.table.filter(({ isMain }) => isMain === true);
     assert.equal(await main.locator('tbody tr').count(), rows.length);
