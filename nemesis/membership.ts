@@ -1,6 +1,7 @@
 /**
  * Membership changes. A change counts once the cluster has confirmed it, and healing does not undo
- * it. Removed nodes keep running, as they do in production when no one shuts them down.
+ * it. Unless they are decommissioned, removed nodes keep running, as they do in production when no
+ * one shuts them down.
  */
 
 import { z } from 'zod';
@@ -20,35 +21,46 @@ import {
   type World,
 } from './world/world.ts';
 
-const schema = z.strictObject({
-  kind: z.literal('membership'),
-  /**
-   * `replace`: replaces each target with a new node, one at a time. `add`: adds a new node.
-   * `remove`: removes the targets. `demote`: makes them learners. `restore`: makes the last node
-   * that was demoted or removed a voter again.
-   */
-  change: z.enum(['add', 'remove', 'replace', 'demote', 'restore']).default('replace'),
-  /** Isolates the targets first, until the heal, so that the change happens without them. */
-  cutOff: z.boolean().optional(),
-  /**
-   * The leader is killed as soon as it has appended the change, if possible before it is committed.
-   */
-  crash: z.boolean().optional(),
-  /**
-   * During the change, the leader is asked to transfer leadership to the node that joins, or else
-   * to one that leaves.
-   */
-  transfer: z.boolean().optional(),
-  /** Does not wait for earlier membership changes and transfers. Only with an adapter. */
-  overlap: z.boolean().optional(),
-  /** `remove` and `demote` do not repeat a request that failed. Only with an adapter. */
-  once: z.boolean().optional(),
-  /** Is skipped unless the members come to report the same voters. Only with an adapter. */
-  ifAgreed: z.boolean().optional(),
-  /** `remove` and `demote` are skipped if they would leave fewer members. */
-  minMembers: z.int().min(1).optional(),
-});
+const schema = z
+  .strictObject({
+    kind: z.literal('membership'),
+    /**
+     * `replace`: replaces each target with a new node, one at a time. `add`: adds a new node.
+     * `remove`: removes the targets. `demote`: makes them learners. `restore`: makes the last node
+     * that was demoted or removed a voter again.
+     */
+    change: z.enum(['add', 'remove', 'replace', 'demote', 'restore']).default('replace'),
+    /** Isolates the targets first, until the heal, so that the change happens without them. */
+    cutOff: z.boolean().optional(),
+    /**
+     * The leader is killed as soon as it has appended the change, if possible before it is
+     * committed.
+     */
+    crash: z.boolean().optional(),
+    /**
+     * During the change, the leader is asked to transfer leadership to the node that joins, or else
+     * to one that leaves.
+     */
+    transfer: z.boolean().optional(),
+    /** Does not wait for earlier membership changes and transfers. Only with an adapter. */
+    overlap: z.boolean().optional(),
+    /** `remove` and `demote` do not repeat a request that failed. Only with an adapter. */
+    once: z.boolean().optional(),
+    /** Is skipped unless the members come to report the same voters. Only with an adapter. */
+    ifAgreed: z.boolean().optional(),
+    /** `remove` stops its targets for good, once the cluster has confirmed their removal. */
+    decommission: z.boolean().optional(),
+    /** `remove` and `demote` are skipped if they would leave fewer members. */
+    minMembers: z.int().min(1).optional(),
+  })
+  .refine(({ change, decommission }) => !decommission || change === 'remove', {
+    path: ['decommission'],
+    message: 'only with "change": "remove"',
+  });
 type Membership = z.infer<typeof schema>;
+
+/** The owner of the kills of decommissioned nodes. No heal releases them. */
+const decommissioner = 'decommission';
 
 /** A confirmed membership change. */
 interface Changed {
@@ -242,10 +254,10 @@ async function change(parameters: Membership, firing: Firing): Promise<Observed>
     return { ...installed, detail, during };
   }
   if (kind === 'remove' || kind === 'demote') {
-    return {
-      ...installed,
-      detail: { before, ...(await remove(changer, targets, parameters.minMembers)), ...cut },
-    };
+    const removal = await remove(changer, targets, parameters.minMembers);
+    if (parameters.decommission)
+      for (const node of targets) await world.processes.kill(decommissioner, node);
+    return { ...installed, detail: { before, ...removal, ...cut } };
   }
   // An added member changes every node's quorum.
   return {
@@ -294,11 +306,12 @@ export const membership: ShippedFault<Membership> = {
   storageEffect: () => 'delays-all',
   onRequest: true,
   state: 'changing',
-  sentence(subject, { change, cutOff: isCutOff }) {
+  sentence(subject, { change, cutOff: isCutOff, decommission }) {
     const { who } = subject;
     const how = isCutOff === true ? ' while isolated' : '';
     if (change === 'add') return `a node joins ${who}${how}`;
-    if (change === 'remove') return `${who} ${isOrAre(subject)} removed from the cluster${how}`;
+    if (change === 'remove')
+      return `${who} ${isOrAre(subject)} removed from the cluster${how}${decommission ? ', and stopped for good' : ''}`;
     if (change === 'demote') return `${who} ${isOrAre(subject)} demoted to learner${how}`;
     if (change === 'restore') return 'a former voter returns';
     if (change === undefined) return `the membership changes (target: ${who})`;

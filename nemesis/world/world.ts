@@ -294,6 +294,11 @@ export interface RequestOptions {
   readonly once?: boolean | undefined;
   /** For a membership change: is unavailable unless the members agree on the earlier ones. */
   readonly ifAgreed?: boolean | undefined;
+  /**
+   * For a removal: the node will be stopped for good, so every remaining member must confirm the
+   * change, and not only a majority.
+   */
+  readonly decommission?: boolean | undefined;
   /** Does not wait for earlier requests. Only for systems with an adapter. */
   readonly overlap?: boolean | undefined;
 }

@@ -82,8 +82,8 @@ class UserOperator implements Operator {
   readonly #nodes: OperatorHooks;
   readonly #cluster: Cluster;
   readonly #spares: Node[];
-  /** The initial members and all spares. */
-  readonly #all: ReadonlySet<Node>;
+  /** The initial members and all spares, unless they were decommissioned. */
+  readonly #all: Set<Node>;
   readonly #serialize = serial();
   readonly #upgraded = new Set<Node>();
   readonly #timing: OperatorTiming;
@@ -359,6 +359,20 @@ class UserOperator implements Operator {
     });
     const outcome = await this.#change(node, false, request);
     if (this.#cluster.members.nodes.includes(node)) this.#nodes.setLeaving(node, false);
+    return outcome.kind === 'confirmed' && options?.decommission ? this.#retire(node) : outcome;
+  }
+
+  /** Waits until no member needs the removed node. One that still names it may need its vote. */
+  async #retire(node: Node): Promise<Said> {
+    const mismatch = async (): Promise<string | undefined> => {
+      const { nodes } = this.#cluster.members;
+      const views = await this.#viewsOf(nodes);
+      const lagging = nodes.find((one) => !sameNodes(views[one] ?? [], nodes));
+      return lagging && `${lagging} has not confirmed the removal`;
+    };
+    const { patienceMs } = this.#timing;
+    const outcome = await this.#requestAndConfirm(async () => undefined, mismatch, patienceMs);
+    if (outcome.kind === 'confirmed') this.#all.delete(node);
     return outcome;
   }
 

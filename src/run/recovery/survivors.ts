@@ -4,6 +4,9 @@
  * others, so the later outages never see one.
  */
 
+import { fieldOf } from '#packages/core/fields';
+import { remarksIn } from '#packages/core/history/long';
+import type { History } from '#packages/core/history/operation';
 import { isReadOnly } from '#packages/core/metrics/read-only';
 import type { Miss } from '#packages/core/observation';
 import { shuffle } from '#packages/core/random/random';
@@ -28,9 +31,23 @@ const noProbeKey = skipped(
   'test a program with several keys, or use the final check failover',
 );
 
-/** These faults may use up the cluster's tolerance beyond their heal. */
+/**
+ * These faults may use up the cluster's tolerance beyond their heal. A decommission does not, once
+ * every member has confirmed it.
+ */
 export const mayLoseVoters = ({ schedule }: TestSpec): boolean =>
-  schedule.some(({ fault }) => ['membership', 'damage', 'disk'].includes(fault.kind));
+  schedule.some(
+    ({ fault }) => ['membership', 'damage', 'disk'].includes(fault.kind) && !fault['decommission'],
+  );
+
+/** Whether a requested membership change is still pending, or has ended without a confirmation. */
+function hasUnconfirmedChange(history: History): boolean {
+  const events = remarksIn(history).filter(({ f }) => f === 'membership');
+  const settled = events.filter(({ value }) =>
+    ['installed', 'skipped'].includes(String(fieldOf(fieldOf(value, 'outcome'), 'kind'))),
+  );
+  return settled.length < events.filter(({ type }) => type === 'invoke').length;
+}
 
 /** The leader first, or the nodes that are already down or isolated. */
 async function chooseAbsent(recovery: Recovery, nemesis: Nemesis) {
@@ -57,7 +74,8 @@ export async function probeSurvivors(early: Recovery, nemesis: Nemesis): Promise
   if (write === undefined || !hasProbeKey) return noProbeKey;
   const fault = outageFaultOf(run.spec, 'failover');
   const { down, primary } = await chooseAbsent(early, nemesis);
-  if ((fault !== 'kill' && fault !== 'pause') || down.length === 0 || mayLoseVoters(run.spec)) {
+  const isUncertain = mayLoseVoters(run.spec) || hasUnconfirmedChange(run.recorder.operations);
+  if ((fault !== 'kill' && fault !== 'pause') || down.length === 0 || isUncertain) {
     return skipped(
       'the cluster could spare no node at the heal',
       'test more nodes, without membership changes and disk faults',
