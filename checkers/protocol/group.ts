@@ -17,6 +17,7 @@ import { PaxosState } from './paxos/state.ts';
 import { commitOwnTerm, commitQuorum } from './raft/commit-rules.ts';
 import { candidateLog } from './raft/election-rules.ts';
 import { RaftState } from './raft/state.ts';
+import { Truncations } from './raft/truncations.ts';
 import type { RuleChecker } from './rule-checker.ts';
 import { Statements } from './statements.ts';
 import { type Entry, isPaxos, type MessageKey, requestKinds, type Step } from './step.ts';
@@ -37,6 +38,7 @@ export class Group {
   readonly paxos: PaxosState;
   readonly #elections: Elections;
   readonly #rules: RuleChecker;
+  readonly #truncations = new Truncations();
   /** By node, for its current process. */
   readonly #statements = new Map<string, Statements>();
   /** Of the first copy of each request, since a node may repeat its response to that one. */
@@ -91,7 +93,10 @@ export class Group {
   /** The protocol events of a message that `sent` has recorded. */
   eventsOf(step: Step, change: LogChange): Matched[] {
     const statements = getOrCreate(this.#statements, step.from, () => new Statements());
-    return statements.of(step, change, this.#elections.mayBeStale(step));
+    const events = statements.of(step, change, this.#elections.mayBeStale(step));
+    return this.#truncations.record(step, this.raft)
+      ? [...events, { ev: 'conflictTruncated' }]
+      : events;
   }
 
   /** `now`: how many messages have been sent. */

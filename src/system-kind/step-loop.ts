@@ -67,6 +67,8 @@ export interface LoopCluster extends Disposable {
 export interface StepLoop {
   /** Whether messages must be neither reordered nor duplicated. */
   readonly needsFifo: boolean;
+  /** A scale-down leaves at least this many voters. */
+  readonly minVoters: number;
   /** Whether a node can return after it was demoted, and after it was removed. */
   readonly returns: { readonly demoted: boolean; readonly removed: boolean };
   load(): Promise<(context: LoopContext) => LoopCluster>;

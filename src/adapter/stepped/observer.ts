@@ -19,6 +19,7 @@ import { type EventEffect, eventLine, recordEffect } from './events.ts';
 import { type StackCounts, threadsOf } from './go/stacks.ts';
 import type { Payload } from './payload.ts';
 import type { ReplicaParts } from './replica.ts';
+import { StepDetector } from './step-detector.ts';
 
 const loggedCharacters = 2000;
 const noLine = { timeNs: 0, text: '' };
@@ -30,6 +31,7 @@ export interface ObserverParts {
   readonly capture: MessageCapture | undefined;
   /** Whether the nodes' logs have a line for each event. */
   readonly printsEvents: boolean;
+  readonly electionTimeoutMs: number;
   readonly nowNs: () => number;
   readonly onNodeEvent: (event: NodeEvent) => void;
   /** Gets each kind of effect and each type of message, in words. */
@@ -41,10 +43,15 @@ export class NodeObserver {
   readonly #logs = new Map<string, SimLog>();
   readonly #applied = new Map<string, number>();
   readonly #stacks = new Map<string, StackCounts>();
+  readonly #detector: StepDetector;
   #highestApplied = 0;
 
   constructor(parts: ObserverParts) {
     this.#parts = parts;
+    this.#detector = new StepDetector({
+      ...parts,
+      emit: (node, text) => parts.onNodeEvent({ node, source: 'event', text }),
+    });
   }
 
   /**
@@ -71,7 +78,9 @@ export class NodeObserver {
     const { recorder, printsEvents, onNodeEvent, onActivity } = this.#parts;
     this.logOf(node).startProcess();
     recorder.started(node);
+    this.#detector.started(node);
     return {
+      detector: this.#detector,
       log: (line) => {
         this.#print(node, line);
         onNodeEvent({ node, source: 'log', text: line });
@@ -84,6 +93,7 @@ export class NodeObserver {
         onActivity?.(node, `the effect "${effect.type === 'role' ? effect.role : effect.type}"`);
         this.#noteProgress(effect);
         recordEffect(recorder, effect, line);
+        this.#detector.reported(effect);
       },
       onReplace: () => onActivity?.(node, 'the effect "write" with `replace`'),
       onStacks: (stacks) => this.#stacks.set(node, stacks),

@@ -18,6 +18,7 @@ import type { EventEffect } from './events.ts';
 import type { Exchange, Receiver } from './exchange.ts';
 import type { StackCounts } from './go/stacks.ts';
 import type { Payload } from './payload.ts';
+import type { StepDetector } from './step-detector.ts';
 
 /** JSON omits the function, and a simulated link passes it on. */
 type Envelope = Extract<PeerMessage, { kind: 'algorithm' }> & {
@@ -26,6 +27,7 @@ type Envelope = Extract<PeerMessage, { kind: 'algorithm' }> & {
 
 export interface ReplicaParts {
   readonly exchange: Exchange;
+  readonly detector?: StepDetector;
   /** Has the driver tick, unless the node is paused or down. */
   wake(): void;
   log(line: string): void;
@@ -46,6 +48,10 @@ type Output = Exclude<Effect, { type: 'write' | 'log' | 'panic' | 'stacks' }>;
 /** A node gets the ticks that it missed in a pause or a clock jump, for this many timeouts. */
 const missedTimeoutsMax = 2;
 
+/** Whether a peer or a client may rely on the effect. */
+const isVisible = (effect: ReplicaEffect): boolean =>
+  effect.kind === 'send' || (effect.kind === 'reply' && effect.response.kind === 'ok');
+
 /** `step` throws it for a `panic` effect. */
 export class Panic extends Error {}
 
@@ -57,8 +63,8 @@ export class SteppedReplica implements Replica, Receiver {
   #nextTickMs: number;
   #now: number;
   #status: Status;
-  /** The driver's number of each request, by its `id`. */
-  readonly #pending = new Map<number, RequestId>();
+  /** By `id`: each request with the driver's number for it. */
+  readonly #pending = new Map<number, { readonly request: RequestId; readonly body: Request }>();
   #received: Effect[] = [];
   /** The outputs that follow a blocking write, until that is durable. */
   readonly #held: { readonly after: number; readonly output: Output }[] = [];
@@ -125,13 +131,15 @@ export class SteppedReplica implements Replica, Receiver {
     } else if (input.kind === 'client' && input.body.kind === 'command') {
       const { sequence: id, session: client, command } = input.body;
       const body: Request = { id, client, ...command };
-      this.#pending.set(id, input.request);
+      this.#pending.set(id, { request: input.request, body });
+      this.#parts.detector?.requested(node, body);
       exchange.submit({ type: 'request', node, now, body });
     } else if (input.kind === 'durable') this.#onDurable(input.sequence, effects);
     if (this.#received.length === 0) return effects;
     const received = this.#received;
     this.#received = [];
     for (const effect of received) this.#perform(effect, effects);
+    if (effects.some(isVisible)) this.#parts.detector?.sent(node, this.#lastWrite > this.#durable);
     return effects;
   }
 
@@ -191,10 +199,11 @@ export class SteppedReplica implements Replica, Receiver {
 
   /** Every replica may respond when it applies a request. Only its recipient has a client. */
   #respond(id: number, response: ClientResponse, effects: ReplicaEffect[]): void {
-    const request = this.#pending.get(id);
-    if (request === undefined) return;
+    const pending = this.#pending.get(id);
+    if (pending === undefined) return;
     this.#pending.delete(id);
-    effects.push({ kind: 'reply', request, response });
+    if (response.kind === 'ok') this.#parts.detector?.responded(pending.body);
+    effects.push({ kind: 'reply', request: pending.request, response });
   }
 
   #onEvent(event: EventEffect): void {

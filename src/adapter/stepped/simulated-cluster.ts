@@ -46,6 +46,7 @@ export class SteppedCluster {
       record: simulation.record,
       capture: simulation.network.capture,
       printsEvents: true,
+      electionTimeoutMs: program.timing.electionTimeoutMs,
       nowNs: () => simulation.timeline.nowNs(),
       onNodeEvent: (event) => simulation.onNodeEvent?.(event),
       onActivity: context.onActivity,

@@ -17,6 +17,7 @@ const operations = [
   'membership',
   'learners',
   'rejoin',
+  'single-voter',
 ] as const;
 
 export interface Stepped {
@@ -71,8 +72,8 @@ export const steppedSchema = fieldsOf(
         ({ operations: given }) =>
           !Array.isArray(given) ||
           given.includes('membership') ||
-          !given.some((one) => one === 'learners' || one === 'rejoin'),
-        '`membership` beside `learners` or `rejoin`',
+          !given.some((one) => ['learners', 'rejoin', 'single-voter'].includes(one)),
+        '`membership` beside `learners`, `rejoin` or `single-voter`',
       ),
     hunt: huntData,
     logs: fieldsOf(logPatternFields),

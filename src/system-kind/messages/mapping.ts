@@ -192,7 +192,7 @@ export function yieldOf({ kind, mapping }: Mapped): {
       };
     }
     case 'appended':
-      return { events: [], invariants: ['I8'] };
+      return { events: ['conflictTruncated'], invariants: ['I8'] };
     case 'rejected':
     case 'installSnapshot':
       return { events: [], invariants: [] };

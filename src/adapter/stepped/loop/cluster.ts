@@ -115,6 +115,7 @@ export class StepLoopCluster implements LoopCluster {
       recorder: this.#recorder,
       sink: this.#recorder.readMessages(),
       printsEvents: context.record !== undefined,
+      electionTimeoutMs: this.#electionTimeoutMs,
       nowNs,
     });
     this.#conditions = { ...options.network };
