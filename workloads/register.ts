@@ -64,6 +64,13 @@ const optionsSchema = keyedOptions(5, 150).extend({
     .boolean()
     .optional()
     .describe('some writes store the empty string; by default with --odd-values, for a program'),
+  erasureOneIn: z
+    .int()
+    .min(1)
+    .optional()
+    .describe(
+      'one in so many updates of a written key is a delete or an empty value; 8 by default',
+    ),
   ...valueSizeOption,
   ...modelOptionSchemas<RegisterOptions>(model.options),
 });
@@ -98,12 +105,13 @@ function drawUpdate(random: Random, state: KeyState, hasCas: boolean): Invocatio
   return { f: 'cas', value: [random.below(8) === 0 ? neverWritten : seen, nextValue] };
 }
 
-/** A delete or an empty value, each for one in eight updates of a key that was written before. */
+/** A delete or an empty value, each for some updates of a key that was written before. */
 function drawErasure(random: Random, state: KeyState, options: Options): Invocation | undefined {
+  const { erasureOneIn = 8 } = options;
   if (state.nextValue === 0) return undefined;
   if (state.nullWrite === 'due') return { f: 'write', value: null };
-  if (options.delete && random.below(8) === 0) return { f: 'delete', value: null };
-  const isEmpty = options.emptyValues && !state.hadEmptyValue && random.below(8) === 0;
+  if (options.delete && random.below(erasureOneIn) === 0) return { f: 'delete', value: null };
+  const isEmpty = options.emptyValues && !state.hadEmptyValue && random.below(erasureOneIn) === 0;
   return isEmpty ? { f: 'write', value: '' } : undefined;
 }
 
