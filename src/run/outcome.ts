@@ -9,7 +9,7 @@ import type { SimulatedRun } from './execute/simulated-run.ts';
 import type { Sighting } from './triggers/observer.ts';
 
 /** What every world reports of a checked run. */
-export interface Outcome {
+export interface Outcome extends Pick<SimulatedRun, 'electedNs' | 'snapshots'> {
   readonly verdict: Verdict;
   readonly history: History;
   readonly claims: readonly Claim[];

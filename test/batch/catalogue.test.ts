@@ -3,6 +3,7 @@ import { mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
+import { situations } from '#src/batch/hunt/situations/table';
 import { catalogue, writeProject } from '../../bench/catalogue/all.ts';
 import type { Variant } from '../../bench/catalogue/bug.ts';
 import { chunkedRaftBugs } from '../../bench/catalogue/bugs/chunked-raft.ts';
@@ -30,6 +31,15 @@ describe('the catalogue of bugs', () => {
   it('has unique names', () => {
     const names = catalogue.map(({ name }) => name);
     assert.deepEqual(names, [...new Set(names)]);
+  });
+
+  it('has a bug for each situation that a hunt reports', () => {
+    for (const { title, bug } of Object.values(situations))
+      assert.equal(
+        catalogue.some(({ name }) => name === bug),
+        title !== undefined,
+        title,
+      );
   });
 
   it('has edits that apply, parse, and make each bug differ from its twin', () => {

@@ -17,8 +17,6 @@ import { hasCrashPoints } from './crash-points/search.ts';
 import { upTo } from './generate/deal.ts';
 import { declaredSpace } from './generate/declared.ts';
 import { electionSpace } from './generate/election-test.ts';
-import { agendaOf, seedOfTurn } from './generate/plan.ts';
-import { programStrategy } from './generate/program.ts';
 import { familyOf, fits, sequences } from './generate/sequences.ts';
 import type { Strategy } from './generate/strategy.ts';
 import { workloadChoices } from './generate/workload.ts';
@@ -26,7 +24,7 @@ import { newSymptoms } from './known/match.ts';
 import { operationCounts } from './operation-counts.ts';
 import { showsElections } from './protocol-depth.ts';
 import type { Run } from './runner.ts';
-import { shownClaims } from './situations/claims.ts';
+import { isSupersededBySign, shownClaims } from './situations/claims.ts';
 import { knownVariations, variationsIn } from './situations/option-values.ts';
 import type { HuntSubject } from './subject.ts';
 import { claimsOfTest, type TestClaims } from './test-claims.ts';
@@ -80,10 +78,7 @@ function possibleSequences(
 }
 
 export function searchSpace(subject: HuntSubject, strategy: Strategy): SearchSpace {
-  const { loop, round } = agendaOf(subject, 'sim');
-  const ofRound = loop && strategy === programStrategy ? upTo(round.length) : [];
-  const seeds = [...upTo(sampledSeeds), ...ofRound.map(seedOfTurn)];
-  const tests = seeds.map((seed) => strategy.generate(subject, seed));
+  const tests = upTo(sampledSeeds).map((seed) => strategy.generate(subject, seed));
   const chosen = tests.map((spec) => optionsIn(spec, subject));
   const varied = distinct(chosen.flat()).filter((one) => chosen.some((all) => !all.includes(one)));
   const faults = subject.nemesis ?? strategy.defaultKinds(subject);
@@ -110,6 +105,7 @@ export function factsOf({ spec, outcome }: Run, subject: HuntSubject): TestFacts
   const byKind = Map.groupBy(faults, ({ kind }) => kind);
   const { claims, ...cutShort } = claimsOfTest({ spec, outcome });
   const isConclusive = !cutShort.isCutShort && ['passed', 'failed'].includes(verdict.kind);
+  const hasSituations = declaredSpace(subject) !== undefined;
   let operations = 0;
   for (const { type } of history) if (type === 'ok') operations += 1;
   return {
@@ -124,10 +120,10 @@ export function factsOf({ spec, outcome }: Run, subject: HuntSubject): TestFacts
     ...(elections !== undefined && showsElections(spec) && { elections }),
     outcomes: operationCounts(spec, history),
     claims: sumOfClaims([
-      ...claims.map((claim) => (isUnrequested(claim, subject) ? asOptional(claim) : claim)),
-      ...(isConclusive && declaredSpace(subject)
-        ? shownClaims({ spec, outcome }, subject, faults)
-        : []),
+      ...claims
+        .filter((claim) => !(hasSituations && isSupersededBySign(claim, outcome)))
+        .map((claim) => (isUnrequested(claim, subject) ? asOptional(claim) : claim)),
+      ...(isConclusive && hasSituations ? shownClaims({ spec, outcome }, subject, faults) : []),
     ]),
     ...cutShort,
   };
@@ -177,6 +173,8 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
     ...(elections !== undefined && { elections: { [elections]: 1 } }),
     ...(electionTimeout && { electionTimeout }),
   };
+  // A hunt in the step loop owes no sequences, so those of its few other tests are no coverage.
+  const sequences = space['sequences']?.length === 0 ? [] : (line.sequences ?? []);
   const invariants = testedIn(claims, 'invariant');
   const isIdle = verdict === 'idle' || isCutShort;
   const isConclusive = !isIdle && verdict !== 'undecided';
@@ -191,7 +189,7 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
     claims: claims.map((one) => withSeed(one, seed)),
     tested: {
       faults: testedIn(claims, 'fault'),
-      ...eachCounted({ ...had, options, sequences: line.sequences ?? [] }, Number(isConclusive)),
+      ...eachCounted({ ...had, options, sequences }, Number(isConclusive)),
       ...(Object.keys(invariants).length > 0 && { invariants }),
     },
     ...(Object.keys(protocol).length > 0 && { protocol }),

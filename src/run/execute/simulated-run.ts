@@ -66,6 +66,8 @@ export interface ProgramFields extends DebugResults {
   readonly lineDelays: number;
   /** When nodes became leaders, on the clock of the history. */
   readonly electedNs: readonly number[];
+  /** Where and when snapshots were installed, on the same clock. */
+  readonly snapshots: readonly { readonly node: string; readonly timeNs: number }[];
   /** The result of checking the protocol events, with their `eventCounts`. */
   readonly invariants: CheckResult;
   /** What the patterns of `events` matched, by event. */

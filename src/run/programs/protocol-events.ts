@@ -41,11 +41,14 @@ export function eventSummary(
   system: Pick<SimulatedSystem, 'protocolEvents' | 'patternMatches'>,
   history: History,
   originNs: number,
-): Pick<ProgramRun, 'electedNs' | 'invariants' | 'matches'> {
+): Pick<ProgramRun, 'electedNs' | 'snapshots' | 'invariants' | 'matches'> {
   const events = system.protocolEvents();
   return {
     electedNs: events.flatMap(({ ev, timeNs, isSecondary }) =>
       ev === 'becomeLeader' && !isSecondary ? timeNs - originNs : [],
+    ),
+    snapshots: events.flatMap(({ ev, node, timeNs }) =>
+      ev === 'snapshotInstalled' ? { node, timeNs: timeNs - originNs } : [],
     ),
     invariants: checkEvents(events, logMonitor(history, originNs, storageEffectOf), Infinity),
     matches: system.patternMatches?.(),

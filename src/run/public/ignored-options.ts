@@ -1,4 +1,7 @@
-/** Warns about the options that a public function ignores, since Node runs a suite without its types. */
+/**
+ * Warns about the options that a public function ignores, since Node runs a suite without its
+ * types.
+ */
 
 import { warnOnce } from '../warn-once.ts';
 

@@ -60,6 +60,9 @@ describe('the step loop', () => {
       'slow-link',
       'loss',
       'flapping',
+      'reset',
+      'bandwidth',
+      'slow-cpu',
     ];
     schedule(
       ...faults.map((fault, i) => ({
@@ -69,7 +72,7 @@ describe('the step loop', () => {
         fault,
       })),
     );
-    const { claims } = jsonIn(await dissent(`${test} --time 15 --json ${inLoop}`));
+    const { claims } = jsonIn(await dissent(`${test} --time 19 --json ${inLoop}`));
     const tested = claims.filter((one) => one.observation.kind === 'observed');
     for (const name of [...faults, 'catch-up', 'commit-quorum'])
       assert.ok(

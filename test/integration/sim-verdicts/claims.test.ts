@@ -199,8 +199,8 @@ describe('the claims of a program', () => {
         summary,
         /a membership change: add `members: .*a leadership transfer: add `transfer: /s,
       );
-      assert.doesNotMatch(summary, /an installed snapshot/);
-      assert.equal(result.claims.find(({ name }) => name === 'snapshot').tests, 1);
+      // The nodes log their snapshots before any write, so no read depends on one.
+      assert.match(summary, /an installed snapshot: run more tests/);
       await adapter('operated', events, Object.values(linesToAdd).flat());
     });
   });

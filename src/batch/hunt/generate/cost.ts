@@ -26,6 +26,9 @@ export const runCost = (test: TestSpec): number =>
   fixedCost +
   costOf(test.operations ? { ...test, rate: test.operations.length / test.time } : test);
 
+/** A test of the step loop takes about as long as this many units in the slower simulator. */
+export const loopTestCost = 50;
+
 /** What a test of scale 1 may cost. */
 const baseCost = 180;
 
@@ -59,6 +62,13 @@ export function affordableRate(scale: number, nodes: number, seconds: number): n
   // Clients cost the same however few nodes there are.
   const rate = (baseCost * scale) / Math.max(2, nodes) / seconds - perSecond;
   return Math.round(Math.min(rates.max, Math.max(rates.min, rate)));
+}
+
+/** Lowers the rate of a test until its `runCost` is at most this, or the rate is the lowest. */
+export function withinCost(test: TestSpec, costMax: number): TestSpec {
+  const idleCost = runCost({ ...test, rate: 0 });
+  const rate = (test.rate * (costMax - idleCost)) / (runCost(test) - idleCost);
+  return { ...test, rate: Math.min(test.rate, Math.max(rates.min, Math.floor(rate))) };
 }
 
 /** The longest time for which all clients are cut off, and so send hardly any requests. */

@@ -192,7 +192,7 @@ function simulationOf(
   const hasDelays = goroutines !== undefined || random.below(threadDelaysOneIn) === 0;
   return {
     ...sim,
-    ...(!clients && { clients: { ...sim.clients, retryPauseMs } }),
+    ...(clients?.retryPauseMs === undefined && { clients: { ...sim.clients, retryPauseMs } }),
     ...(sim.goroutines && !hasDelays && { goroutines: { ...sim.goroutines, stalls: 0 } }),
   };
 }

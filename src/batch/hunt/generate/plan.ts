@@ -9,10 +9,12 @@ import { adapterOf, programSimulatorOf } from '../../../systems/index.ts';
 import { ownAdapter, type Setting } from '../situations/needs.ts';
 import { type Group, type SituationName, situations } from '../situations/table.ts';
 import type { HuntSubject } from '../subject.ts';
+import { loopTestCost } from './cost.ts';
 import { deal, upTo } from './deal.ts';
 import { clusterSizes, declaredSpace, kindsOf } from './declared.ts';
 import { type Focus, isElectionLayout } from './focus.ts';
-import { loopKinds } from './loop-faults.ts';
+import { loopKinds } from './loop/faults.ts';
+import { type LoopFocus, loopFoci } from './loop/foci.ts';
 
 type World = TestSpec['world'];
 
@@ -24,19 +26,20 @@ interface Agenda extends Setting {
   readonly round: readonly SituationName[];
   /** The same foci in the order of every later round. */
   readonly laterRound: readonly SituationName[];
-  /** It then runs the election and operation tests, and the round has only the other foci. */
+  /** If set, it runs most tests, and `round` has only the foci that it does not cover. */
   readonly loop: StepLoop | undefined;
+  /** The foci of consecutive seeds in the step loop. */
+  readonly loopRound: readonly LoopFocus[];
 }
 
 /**
- * Beside the step loop, the round gets the last seeds of each period. They come last because the
- * first must start a simulation worker, which takes seconds.
+ * Beside the step loop, the round gets the last seeds of each period, and a share of its estimated
+ * cost. They come last because the first must start a simulation worker, which takes seconds.
  */
-const shared = { period: 500, turns: 3 };
+const shared = { period: 500, turns: 2, costShare: 0.05 };
 
-/** The seed of a turn of the round, from 0, beside the step loop. */
-export const seedOfTurn = (turn: number): number =>
-  (Math.floor(turn / shared.turns) + 1) * shared.period - shared.turns + (turn % shared.turns);
+/** What each test of the round may cost beside the step loop. */
+const costBesideLoop = (shared.costShare * shared.period * loopTestCost) / shared.turns;
 
 /** Undefined for a test of the step loop. */
 function turnOfSeed(seed: number): number | undefined {
@@ -71,13 +74,34 @@ function roundOf(owed: readonly SituationName[], setting: Setting): SituationNam
 const goldenRatio = 0.618_033_988_75;
 
 /** Spreads the turns of each focus over the round, so that no range of seeds is narrow. */
-function interleaved(round: readonly SituationName[]): SituationName[] {
+function interleaved<T>(round: readonly T[]): T[] {
   return [...Map.groupBy(round, (name) => name).values()]
     .flatMap((turns, n) =>
       turns.map((name, i) => ({ name, at: (i + ((n * goldenRatio) % 1)) / turns.length })),
     )
     .sort((a, b) => a.at - b.at)
     .map(({ name }) => name);
+}
+
+function loopRoundOf(owed: readonly SituationName[], setting: Setting): LoopFocus[] {
+  const applicable = Object.values(loopFoci).filter(
+    ({ situation, needs = [] }) =>
+      (!situation || owed.includes(situation)) && needs.every((need) => need(setting) === true),
+  );
+  return interleaved(applicable.flatMap((one) => Array<LoopFocus>(one.turns ?? 1).fill(one)));
+}
+
+/** The foci of the slower simulator. Disk errors come first, because only it can inject them. */
+function roundBeside(
+  loopRound: readonly LoopFocus[],
+  owed: readonly SituationName[],
+): SituationName[] {
+  const covered = new Set(loopRound.map(({ situation }) => situation));
+  const hasErrors = (name: SituationName): number =>
+    Number(situations[name].focus?.disks === 'errors');
+  return owed
+    .filter((name) => situations[name].focus && !isElectionLayout(name) && !covered.has(name))
+    .sort((a, b) => hasErrors(b) - hasErrors(a));
 }
 
 const agendas = new WeakMap<HuntSubject, Agenda>();
@@ -96,11 +120,10 @@ export function agendaOf(subject: HuntSubject, world: World): Agenda {
     else if (unmet !== false) outOfReach.set(name, unmet);
   }
   const loop = loopFor(setting);
-  const round = loop
-    ? owed.filter((name) => situations[name].focus && !isElectionLayout(name))
-    : roundOf(owed, setting);
+  const loopRound = loop ? loopRoundOf(owed, setting) : [];
+  const round = loop ? roundBeside(loopRound, owed) : roundOf(owed, setting);
   const laterRound = space ? interleaved(round) : round;
-  const agenda = { ...setting, owed, outOfReach, round, laterRound, loop };
+  const agenda = { ...setting, owed, outOfReach, round, laterRound, loop, loopRound };
   agendas.set(subject, agenda);
   return agenda;
 }
@@ -117,18 +140,34 @@ export interface Plan {
   readonly turn: number;
   /** Set if the test runs in it. */
   readonly loop?: StepLoop | undefined;
+  /** Set for a test of the slower simulator beside the step loop. See `runCost`. */
+  readonly costMax?: number;
+  readonly loopFocus?: LoopFocus;
   /** Whether that situation joins this test. */
   has(other: SituationName): boolean;
 }
 
+function planInLoop({ loop, loopRound, owed, kinds }: Agenda, seed: number): Plan {
+  const loopFocus = loopRound[seed % loopRound.length] as LoopFocus;
+  const hasOperations =
+    loopFocus.hasOperations ?? (kinds.length === 1 && kinds[0] === 'membership');
+  const has = (other: SituationName): boolean =>
+    owed.includes(other) && loopFocus.joinedBy?.includes(other) === true;
+  return {
+    name: hasOperations ? 'operations' : 'elections',
+    focus: {},
+    turn: seed,
+    loop,
+    loopFocus,
+    has,
+  };
+}
+
 export function planOf(subject: HuntSubject, world: World, seed: number): Plan {
-  const { round, laterRound, owed, loop, kinds } = agendaOf(subject, world);
+  const agenda = agendaOf(subject, world);
+  const { round, laterRound, owed, loop } = agenda;
   const turn = loop ? turnOfSeed(seed) : (seed || round.length) - 1;
-  if (turn === undefined) {
-    const changesMembers = kinds.includes('membership') && (kinds.length === 1 || seed % 2 === 0);
-    const name = changesMembers ? 'operations' : 'elections';
-    return { name, focus: {}, turn: seed, loop, has: () => false };
-  }
+  if (turn === undefined) return planInLoop(agenda, seed);
   const order = turn < round.length ? round : laterRound;
   const name = order[turn % round.length] as SituationName;
   const has = (other: SituationName): boolean => {
@@ -140,5 +179,11 @@ export function planOf(subject: HuntSubject, world: World, seed: number): Plan {
     if (other === 'failover' && before < oneIn) return before === 0;
     return deal(upTo(oneIn), before, other) === 0;
   };
-  return { name, focus: situations[name].focus ?? {}, turn, has };
+  return {
+    name,
+    focus: situations[name].focus ?? {},
+    turn,
+    has,
+    ...(loop && { costMax: costBesideLoop }),
+  };
 }

@@ -11,11 +11,12 @@ import { lineClasses } from '../../../sim/options.ts';
 import { adapterOf, programSimulatorOf, systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes } from './build.ts';
+import { withinCost } from './cost.ts';
 import { withAffordableClients } from './costly-clients.ts';
 import { declaredSpace, kindsOf, toleratedKinds } from './declared.ts';
 import { withElections } from './election-test.ts';
 import { withFinalChecks } from './final-checks.ts';
-import { loopTest } from './loop-test.ts';
+import { loopTest } from './loop/test.ts';
 import { agendaOf, planOf } from './plan.ts';
 import { shuffledKinds, withScheduleStyle } from './schedule.ts';
 import { withShutdowns } from './shutdowns.ts';
@@ -171,8 +172,10 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
 const generateWhole = withFinalChecks(withShutdowns(withAffordableClients(generate)));
 
 function generateAny(subject: HuntSubject, seed: number): TestSpec {
-  const [{ loop }, { space }] = [planOf(subject, 'sim', seed), agendaOf(subject, 'sim')];
-  return loop && space ? loopTest(subject, space, loop, seed) : generateWhole(subject, seed);
+  const [{ loop, costMax }, { space }] = [planOf(subject, 'sim', seed), agendaOf(subject, 'sim')];
+  if (loop && space) return loopTest(subject, space, loop, seed);
+  const test = generateWhole(subject, seed);
+  return costMax === undefined || subject.rate !== undefined ? test : withinCost(test, costMax);
 }
 
 export const programStrategy: SimulatedStrategy = {

@@ -6,6 +6,7 @@
 import { pick } from '#packages/core/random/random';
 import { affordableRate, scaleOf, unservedSeconds } from './cost.ts';
 import type { Focus } from './focus.ts';
+import { planOf } from './plan.ts';
 import { type Profile, spreadOver } from './profile.ts';
 import { endOf } from './sequence.ts';
 import { consecutive } from './swarm-schedule.ts';
@@ -38,7 +39,8 @@ export const simulatedProfile: Profile = {
     clients: spreadOver(nodes, pick(random, paceOf(focus).clients)),
   }),
   plan({ seed, nodes }, subject, space, focus, random) {
-    const [scale, pace] = [scaleOf(seed), paceOf(focus)];
+    const scale = planOf(subject, 'sim', seed).costMax === undefined ? scaleOf(seed) : 1;
+    const pace = paceOf(focus);
     // Slower sequences let a node fall further behind, and let periodic tasks run.
     const stretch = subject.time === undefined && random.below(2) === 0 ? Math.sqrt(scale) : 1;
     const t = Math.ceil(space.t * stretch * pace.timeScale);

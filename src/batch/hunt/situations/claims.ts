@@ -9,9 +9,10 @@ import { missed } from '#packages/core/observation';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
 import { agendaOf } from '../generate/plan.ts';
+import { showsElections } from '../protocol-depth.ts';
 import type { Run } from '../runner.ts';
 import type { HuntSubject } from '../subject.ts';
-import { writesIn } from './evidence.ts';
+import { requestsIn } from './requests.ts';
 import { situations } from './table.ts';
 
 export function owedClaims(subject: HuntSubject, world: TestSpec['world']): Claim[] {
@@ -31,13 +32,29 @@ const once = { kind: 'observed', counts: { tests: 1 } } as const;
 
 /** `faults`: those that took effect. */
 export function shownClaims(
-  { spec, outcome: { history } }: Run,
+  { spec, outcome: { history, electedNs = [], snapshots = [] } }: Run,
   subject: HuntSubject,
   faults: readonly FaultWindow[],
 ): Claim[] {
-  const { owed } = agendaOf(subject, spec.world);
-  const evidence = { spec, history, faults, writes: writesIn(spec, history) };
+  const { owed, kinds } = agendaOf(subject, spec.world);
+  const showsLeaders = showsElections(spec);
+  const evidence = {
+    spec,
+    history,
+    faults,
+    kinds,
+    showsLeaders,
+    electedNs,
+    snapshots,
+    ...requestsIn(spec, history),
+  };
   return owed
     .filter((name) => situations[name].sign?.(evidence))
     .map((name) => ({ kind: 'scenario', name, observation: once, tests: 1 }));
 }
+
+/** A run claims every installed snapshot itself. If it records where and when, the sign decides. */
+export const isSupersededBySign = (
+  { kind, name }: Claim,
+  { snapshots = [] }: Run['outcome'],
+): boolean => kind === 'scenario' && name === 'snapshot' && snapshots.length > 0;

@@ -4,49 +4,28 @@ import { isCompleted } from '#nemesis/world/shutdown';
 import { fieldOf } from '#packages/core/fields';
 import type { History, Operation } from '#packages/core/history/operation';
 import { type FaultWindow, struckBy } from '#packages/core/metrics/faults';
-import { isReadOnly } from '#packages/core/metrics/read-only';
-import { shippedWorkloads } from '#workloads/index';
-import { workloadOf } from '../../../run/folder/recorded.ts';
+import type { ProgramFields } from '../../../run/execute/simulated-run.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { electionTimeoutOf } from '../generate/space.ts';
+import type { Requests, Write } from './requests.ts';
 
-/** An acknowledged update. */
-interface Write {
-  readonly op: Operation;
-  readonly endNs: number;
-  /** Of its longest padded value. */
-  readonly bytes: number;
-}
-
-export interface Evidence {
+export interface Evidence extends Requests {
   readonly spec: TestSpec;
   readonly history: History;
   /** Those that took effect. */
   readonly faults: readonly FaultWindow[];
-  readonly writes: readonly Write[];
+  /** The kinds of fault that the hunt may inject. */
+  readonly kinds: readonly string[];
+  /** Whether faults record the leader, whenever there is one. */
+  readonly showsLeaders: boolean;
+  /** When nodes became leaders. Empty on real clusters. */
+  readonly electedNs: readonly number[];
+  /** Empty on real clusters too. */
+  readonly snapshots: ProgramFields['snapshots'];
 }
 
 export type Sign = (evidence: Evidence) => boolean;
-type Matcher = (fault: FaultWindow, evidence: Evidence) => boolean;
-
-function longestText(value: unknown): number {
-  if (typeof value === 'string') return value.length;
-  return Math.max(0, ...Object.values(Object(value)).map(longestText));
-}
-
-export function writesIn(spec: TestSpec, history: History): Write[] {
-  const isPadded = 'valueSize' in spec.workloadOptions && shippedWorkloads.has(spec.workload);
-  const padding = isPadded ? workloadOf({ spec }) : undefined;
-  const invoked = new Map<unknown, Operation>();
-  const writes: Write[] = [];
-  for (const one of history) {
-    if (one.type === 'invoke') invoked.set(one.process, one);
-    const op = one.type === 'ok' ? invoked.get(one.process) : undefined;
-    if (op === undefined || isReadOnly(op)) continue;
-    writes.push({ op, endNs: one.time, bytes: padding ? longestText(padding.call(op)) : 0 });
-  }
-  return writes;
-}
+export type Matcher = (fault: FaultWindow, evidence: Evidence) => boolean;
 
 const writesDuring = ({ startNs, endNs }: FaultWindow, { writes }: Evidence): Write[] =>
   writes.filter((one) => one.op.time >= startNs && one.endNs <= endNs);
@@ -74,9 +53,9 @@ export const outage: Matcher = (fault, evidence) =>
 /** A disk fault that no call met has tested nothing. */
 export const hitCalls: Matcher = ({ observation }) => observation?.kind === 'observed';
 
-/** If no leader is known, any node stands for it. */
-export const onLeader: Matcher = (fault) =>
-  fault.leader === undefined || struckBy(fault).includes(fault.leader);
+/** In a system that shows no leaders, any node stands for one. */
+export const onLeader: Matcher = (fault, { showsLeaders }) =>
+  fault.leader === undefined ? !showsLeaders : struckBy(fault).includes(fault.leader);
 
 export const onAll: Matcher = (fault, { spec }) => struckBy(fault).length >= spec.nodes;
 
@@ -96,11 +75,6 @@ export const afterWrite =
   (isWanted: Wanted = () => true): Matcher =>
   ({ startNs }, { writes }) =>
     writes.some(({ op, endNs }) => endNs < startNs && isWanted(op));
-
-export const duringWrite =
-  (isWanted: Wanted = () => true): Matcher =>
-  (fault, evidence) =>
-    writesDuring(fault, evidence).some(({ op }) => isWanted(op));
 
 export const duringBytes =
   (least: number): Matcher =>
@@ -122,27 +96,30 @@ export const restarted =
     some(crash, (later) => later.startNs > fault.startNs && sharesNode(fault, later))(evidence) ===
     isExpected;
 
-export const againWithoutWrites: Matcher = (fault, evidence) =>
-  some(
-    crash,
-    ({ startNs }) =>
-      startNs > fault.endNs && writesDuring({ ...fault, endNs: startNs }, evidence).length === 0,
-    onAll,
-  )(evidence);
+/** A later crash of all nodes, with no write since this one, satisfies `second`. */
+export const againWithoutWrites =
+  (second: Matcher): Matcher =>
+  (fault, evidence) =>
+    some(
+      crash,
+      ({ startNs }) =>
+        startNs > fault.endNs && writesDuring({ ...fault, endNs: startNs }, evidence).length === 0,
+      onAll,
+      second,
+    )(evidence);
 
 export const toreWrite: Matcher = (fault, evidence) =>
   of('power-loss', { unsynced: 'torn' })(fault, evidence) &&
   Number(fieldOf(fieldOf(fault.observation, 'counts'), 'bytes at risk')) > 0;
 
-export const againAfterWrites: Matcher = (fault, evidence) =>
-  some(
-    crash,
-    onAll,
-    ({ startNs }) =>
-      writesDuring({ ...fault, startNs: fault.endNs, endNs: startNs }, evidence).length > 0,
-  )(evidence);
-
-export const valueOver =
-  (least: number): Sign =>
-  ({ writes }) =>
-    writes.some(({ bytes }) => bytes > least);
+/** A later crash of all nodes, with a write since this one, satisfies `second`. */
+export const againAfterWrites =
+  (second: Matcher): Matcher =>
+  (fault, evidence) =>
+    some(
+      crash,
+      onAll,
+      ({ startNs }) =>
+        writesDuring({ ...fault, startNs: fault.endNs, endNs: startNs }, evidence).length > 0,
+      second,
+    )(evidence);

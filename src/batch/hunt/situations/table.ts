@@ -10,6 +10,7 @@ import type { Remedies } from '../../../system-kind/system.ts';
 import type { Focus } from '../generate/focus.ts';
 import * as is from './evidence.ts';
 import * as need from './needs.ts';
+import * as shows from './revealing.ts';
 
 export interface Situation {
   readonly needs?: readonly need.Need[];
@@ -24,6 +25,9 @@ export interface Situation {
   readonly joins?: readonly [oneIn: number, Group];
   /** For the summary. Without it, the counts of fault sequences or final checks report it. */
   readonly title?: string;
+  /** With a title: the bug in `bench/catalogue` that the situation exposes. */
+  readonly bug?: string;
+  /** Whether a run had the situation, and also the request that would have revealed that bug. */
   readonly sign?: is.Sign;
   /** What else may help, if more tests do not. */
   readonly remedy?: string;
@@ -51,11 +55,12 @@ const scripted = (script: Focus['script'] & string, more?: Focus): Focus => ({
 const oneKey = { workloadOptions: { activeKeys: 1, operationsPerKey: 150, readShare: 0.5 } };
 
 /** Applying it twice changes the result, unlike a write or a compare-and-set. */
-const replayed = (operation: string, name: string): Situation => ({
+const replayed = (operation: string, name: string, bug: string): Situation => ({
   title: `\`${operation}\` before a restart`,
+  bug,
   needs: [need.swarm, need.crash, need.operation(operation), need.workload(name)],
   focus: scripted('double-restart', { workloadName: name, limits: 'default' }),
-  sign: (run) => run.spec.workload === name && is.some(is.crash, is.afterWrite())(run),
+  sign: (run) => run.spec.workload === name && is.some(is.crash, shows.earlierWrite())(run),
 });
 
 const smallerValues = 'declare `maxValueSize` if the server refuses large values';
@@ -68,14 +73,16 @@ const table = {
   // The more entries a node applies, the likelier a crash falls between two of its writes.
   recovery: {
     title: 'a crash after writes',
+    bug: 'loses-last-write',
     needs: [need.crash],
     focus: { ...ofReplicas, isBrief: true, sequences: ['crashes', 'crash-loop'], pace: 'closed' },
     turns: { own: 2, shipped: 4 },
-    sign: is.some(is.crash, is.afterWrite()),
+    sign: is.some(is.crash, shows.earlierWrite()),
   },
   // Replication hides a node's missing sync, and so do tiny batches, which are synced at once.
   durability: {
     title: 'a crash on a slow disk',
+    bug: 'ack-before-sync',
     needs: [need.crash, need.fault('disk')],
     focus: {
       ...ofReplicas,
@@ -86,7 +93,11 @@ const table = {
       disks: 'faulty',
     },
     turns: { own: 2, shipped: 5 },
-    sign: is.some(is.of('disk', { mode: 'slow' }), is.hitCalls, is.overlapping(is.crash)),
+    sign: is.some(
+      is.of('disk', { mode: 'slow' }),
+      is.hitCalls,
+      is.overlapping(is.crash, shows.earlierWrite()),
+    ),
   },
   races: {
     focus: {
@@ -102,7 +113,8 @@ const table = {
   },
   // `election-test.ts` chooses the load and the sequences of these two.
   elections: {
-    title: 'writes while a leader is isolated',
+    title: "a read at an isolated leader after its successor's write",
+    bug: 'deposed-reads',
     needs: [need.isolation],
     focus: {
       size: 'any-replicated',
@@ -111,7 +123,7 @@ const table = {
       finalChecks: { replication: 1, survivors: 2 },
     },
     turns: { own: 18, shipped: 3, real: 3 },
-    sign: is.some(is.of('partition'), is.onLeader, is.duringWrite()),
+    sign: is.some(shows.staleRead()),
   },
   operations: {
     needs: [need.isolation, need.fault('transfer', 'membership')],
@@ -126,6 +138,7 @@ const table = {
   // A comparison of the replicas shows an entry that was skipped or applied twice.
   maintenance: {
     title: 'a crash during maintenance',
+    bug: 'store-deletes-log-first',
     needs: [need.crash, need.fault('maintenance')],
     focus: {
       isBrief: true,
@@ -135,7 +148,7 @@ const table = {
       workload: 'sensitive',
     },
     turns: { own: 2, shipped: 5 },
-    sign: is.some(is.of('maintenance'), is.overlapping(is.crash)),
+    sign: is.some(is.of('maintenance'), is.overlapping(is.crash, shows.earlierWrite())),
   },
   'installed-state': {
     needs: [need.simulation, need.isolation],
@@ -149,10 +162,11 @@ const table = {
   },
   'disk-errors': {
     title: "a failed call on the leader's disk",
+    bug: 'replica-read-only-leader',
     needs: [need.fault('disk')],
     focus: { sequences: [], pace: 'steady', disks: 'errors' },
     turns: { shipped: 2 },
-    sign: is.some(is.of('disk', { mode: 'error' }), is.hitCalls, is.onLeader),
+    sign: is.some(is.of('disk', { mode: 'error' }), is.hitCalls, is.onLeader, shows.laterRequest),
   },
   'far-behind': {
     needs: [({ world }) => world === 'real', need.isolation],
@@ -189,10 +203,11 @@ const table = {
   // A compaction would replace the torn file.
   'torn-writes': {
     title: 'writes between a torn write and the next restart',
+    bug: 'replica-keeps-tail',
     needs: [need.simulation, need.swarm, need.ownIo, need.fault('power-loss')],
     focus: scripted('torn-writes', { limits: 'default' }),
     turns: { own: 2 },
-    sign: is.some(is.toreWrite, is.againAfterWrites),
+    sign: is.some(is.toreWrite, is.againAfterWrites(shows.earlierWrite())),
   },
   // On ext4, the next sync of any file hides a missing sync of a directory. The writes must suffice
   // for a snapshot or a new segment.
@@ -206,20 +221,24 @@ const table = {
   },
   shutdown: {
     title: 'a completed shutdown',
+    bug: 'store-bad-close',
     needs: [need.swarm, need.ownIo, need.fault('kill')],
     focus: scripted('shutdown'),
-    sign: is.some(is.completedShutdown, is.afterWrite()),
+    sign: is.some(is.completedShutdown, shows.earlierWrite()),
     remedy: 'make the server exit within 30 s of SIGTERM',
   },
   'even-cluster': {
     title: 'an even cluster split in half',
+    bug: 'half-is-quorum',
     needs: [need.swarm, need.isolation, need.evenCluster],
     focus: scripted('even-split', { size: 'even', ...oneKey }),
     sign: (run) =>
-      run.spec.nodes % 2 === 0 && is.some(is.of('partition', { shape: 'halves' }))(run),
+      run.spec.nodes % 2 === 0 &&
+      is.some(is.of('partition', { shape: 'halves' }), shows.writesOnBothSides)(run),
   },
   deletes: {
     title: '`delete` before or during an outage',
+    bug: 'install-keeps-deleted',
     needs: [need.swarm, need.crash, need.workload('register'), need.operation('delete')],
     focus: scripted('missed-writes', {
       workloadName: 'register',
@@ -229,16 +248,20 @@ const table = {
       finalChecks: { failover: 1 },
     }),
     sign: (run) => {
-      const when = run.spec.nodes > 2 ? is.duringWrite : is.afterWrite;
+      const when = run.spec.nodes > 2 ? shows.missedWrite : shows.earlierWrite;
       return is.some(
         is.outage,
-        when(({ f }) => f === 'delete'),
+        when(
+          ({ op, replaced }, { startNs }) =>
+            op.f === 'delete' && (replaced?.presentSinceNs ?? Infinity) < startNs,
+        ),
       )(run);
     },
   },
   // A snapshot would repair a replica that has dropped one.
   'empty-values': {
     title: 'an empty value before a restart',
+    bug: 'empty-value-lost',
     needs: [need.ownAdapter, need.crash, need.workload('register'), need.strings(0, 'register')],
     focus: scripted('restart-and-failover', {
       workloadName: 'register',
@@ -246,44 +269,64 @@ const table = {
       operations: 160,
       limits: 'default',
     }),
-    sign: is.some(is.crash, is.afterWrite(writesEmptyValue)),
+    sign: is.some(
+      is.crash,
+      shows.earlierWrite(({ op }) => writesEmptyValue(op)),
+    ),
     remedy: "write with `body: '{value}'`, or ignore this if the server refuses empty values",
     ownRemedy: 'emptyValues',
   },
-  increments: replayed('add', 'counter'),
-  appends: replayed('append', 'set-full'),
+  increments: replayed('add', 'counter', 'increment-reapplied'),
+  appends: replayed('append', 'set-full', 'append-reapplied'),
   'double-restart': {
     title: 'two restarts without a write between them',
+    bug: 'lost-at-second-restart',
     needs: [need.swarm, need.crash],
     focus: scripted('double-restart', { limits: 'lowest' }),
-    sign: is.some(is.crash, is.onAll, is.afterWrite(), is.againWithoutWrites),
+    sign: is.some(is.crash, is.onAll, is.afterWrite(), is.againWithoutWrites(shows.earlierWrite())),
   },
   'clock-back': {
     title: "a leader's clock set back",
+    bug: 'lease-trusts-clock',
     needs: [need.swarm, need.fault('clock')],
     focus: scripted('clock-back', oneKey),
-    sign: is.some(is.jump(-1), is.onLeader, is.duringWrite()),
+    sign: is.some(is.jump(-1), is.onLeader, shows.expiredLease),
   },
   'full-disks': {
     title: 'full disks before a restart',
+    bug: 'replica-ignores-error',
     needs: [need.swarm, need.fault('disk'), need.crash],
     focus: scripted('full-disks', { limits: 'default' }),
-    sign: is.some(is.of('disk', { code: 'ENOSPC' }), is.hitCalls, is.onAll, is.restarted(true)),
+    sign: is.some(
+      is.of('disk', { code: 'ENOSPC' }),
+      is.hitCalls,
+      is.onAll,
+      is.restarted(true),
+      shows.laterRequest,
+    ),
   },
   'full-follower': {
     title: 'a full disk without a restart',
+    bug: 'replica-wedges',
     needs: [need.swarm, need.fault('disk')],
     focus: scripted('full-follower', { limits: 'default', finalChecks: { replication: 1 } }),
-    sign: is.some(is.of('disk', { code: 'ENOSPC' }), is.hitCalls, is.restarted(false)),
+    sign: is.some(
+      is.of('disk', { code: 'ENOSPC' }),
+      is.hitCalls,
+      is.restarted(false),
+      shows.laterRequest,
+    ),
   },
   'paused-leader': {
-    title: 'writes while a leader is paused',
+    title: "a read at a paused leader after its successor's write",
+    bug: 'lease-survives-pause',
     needs: [need.swarm, need.replicas, need.fault('pause')],
     focus: scripted('paused-leader', oneKey),
-    sign: is.some(is.of('pause'), is.onLeader, is.duringWrite()),
+    sign: is.some(is.of('pause'), is.onLeader, shows.readAtResumption),
   },
   locks: {
     title: 'a lock during an outage',
+    bug: 'store-forgets-locks',
     needs: [
       need.swarm,
       need.crash,
@@ -294,10 +337,12 @@ const table = {
     sign: is.some(
       is.outage,
       is.afterWrite(({ f }) => f === 'acquire'),
+      shows.laterAcquire,
     ),
   },
   backlog: {
     title: 'a backlog above 4 MiB',
+    bug: 'replica-big-batch',
     needs: [
       need.swarm,
       need.isolation,
@@ -312,12 +357,13 @@ const table = {
       limits: 'default',
       finalChecks: { replication: 1 },
     }),
-    sign: is.some(is.outage, is.duringBytes(backlogBytes)),
+    sign: is.some(is.outage, is.duringBytes(backlogBytes), shows.laterRequest),
     remedy: smallerValues,
   },
 
   'start-crash': {
     title: 'a crash in a first start',
+    bug: 'store-bad-init',
     needs: [need.simulation, need.swarm, need.ownAdapter, need.ownIo, need.fault('kill')],
     joins: [4, 'swarm'],
     sign: ({ history }) => remarksIn(history).some(({ f }) => f === startCrashRemark),
@@ -325,23 +371,26 @@ const table = {
   },
   'large-values': {
     title: 'padded values',
+    bug: 'long-value-cut',
     needs: [need.strings(31)],
     joins: [2, 'swarm'],
-    sign: is.valueOver(31),
+    sign: shows.valueOver(31),
     remedy: smallerValues,
   },
   'huge-values': {
     title: 'values over 1 MB',
+    bug: 'store-drops-huge',
     needs: [need.ownIo, need.strings(1e6)],
     joins: [16, 'swarm'],
-    sign: is.valueOver(1e6),
+    sign: shows.valueOver(1e6),
     remedy: smallerValues,
   },
   bursts: {
     title: 'bursts of requests',
+    bug: 'burst-overflows',
     needs: [need.freeRate],
     joins: [5, 'swarm'],
-    sign: ({ spec, writes }) => spec.bursts !== undefined && writes.length > 1,
+    sign: shows.writeOfBurst,
   },
   magnitudes: { joins: [2, 'swarm'] },
   'many-clients': { joins: [8, 'swarm'] },
@@ -363,23 +412,27 @@ const table = {
   // The tests above reach these, with the help of the adapter.
   'clock-ahead': {
     title: 'clocks set ahead',
+    bug: 'last-write-wins',
     needs: [need.swarm, need.fault('clock')],
-    sign: is.some(is.jump(1), is.duringWrite()),
+    sign: is.some(is.jump(1), shows.overwriteElsewhere),
   },
   membership: {
     title: 'a membership change',
+    bug: 'fixed-quorum',
     needs: [need.leader, need.declared('membership')],
-    sign: is.some(is.of('membership')),
+    sign: is.some(is.of('membership'), shows.laterWrite),
   },
   transfer: {
     title: 'a leadership transfer',
+    bug: 'lease-survives-transfer',
     needs: [need.leader, need.declared('transfer')],
-    sign: is.some(is.of('transfer')),
+    sign: is.some(is.of('transfer'), shows.readAtFormerLeader),
   },
-  // Every run that has one claims it itself.
   snapshot: {
     title: 'an installed snapshot',
+    bug: 'install-skips-state',
     needs: [need.leader, need.snapshotEvent],
+    sign: shows.readFromSnapshot,
     remedy: `give \`hunt.limits\` a low snapshot threshold, or ${need.adding(need.linesToAdd.snapshot)}`,
     ownRemedy: 'snapshot',
   },

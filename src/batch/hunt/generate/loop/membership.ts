@@ -2,13 +2,13 @@
 
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { fraction, pick } from '#packages/core/random/random';
-import { upTo } from './deal.ts';
-import { type Draft, type Draw, elected, electionsIn, poisson } from './loop-draft.ts';
+import { upTo } from '../deal.ts';
+import { anchored, type Draft, type Draw, elected, electionsIn, poisson } from './draft.ts';
 
 const transferOneIn = 5;
 
 /** The changes that need no spare node. */
-const reversible = ({ returns }: Draft): string[] => [
+const reversible = ({ loop: { returns } }: Draft): string[] => [
   ...(returns.removed ? ['remove', 'restore'] : []),
   ...(returns.demoted ? ['demote', 'restore'] : []),
 ];
@@ -74,4 +74,30 @@ export const membershipChanges: Draw = (draft) => {
     // A chain of failovers has its own, just before each leader is lost.
     ...(hasLeader && !hasFailovers ? changesAtElections(draft) : []),
   ];
+};
+
+/** A removal takes about this many steps until every member has confirmed it. */
+const removalSteps = 10;
+
+/**
+ * Decommissions nodes one by one, and then restarts the others. A removed node that kept running
+ * would still vote for a member that has forgotten the removal. The restart comes last, because the
+ * next leader would repair that member.
+ */
+export const scaleDown: Draw = (draft) => {
+  const { random, nodes, loop, steps, stepMs, t, hasLeader } = draft;
+  const most = nodes.length - loop.minVoters;
+  const count = random.below(loop.minVoters > 1 ? 4 : 2) === 0 ? most : Math.min(1, most);
+  const fault = { kind: 'membership', change: 'remove', decommission: true };
+  const removals = upTo(count).map((later) => ({
+    for: stepMs,
+    fault: { ...fault, minMembers: loop.minVoters },
+    target: 'one',
+    // A leader that removes itself may never announce that the change is committed.
+    ...(hasLeader && { withLeader: later === 0 && random.below(4) > 0 }),
+    steps: -removalSteps * (later + 1),
+  }));
+  // A power loss could discard a change that a node has reported, but not yet synced.
+  const restart = { for: t, fault: { kind: 'kill' }, target: 'all' };
+  return anchored(draft, { at: stepMs * (steps - 1) }, [...removals, restart]);
 };

@@ -4,11 +4,15 @@
  */
 
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
-import { fraction, independentStream, pick, type Random } from '#packages/core/random/random';
-import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
-import type { TestSpec } from '../../../run/spec/spec.ts';
-import { inTimeOrder } from './compose.ts';
+import { fraction, pick, type Random } from '#packages/core/random/random';
+import { isLeaderless, nodesOf } from '../../../../run/spec/build-spec.ts';
+import type { TestSpec } from '../../../../run/spec/spec.ts';
+import { eventNamesOf } from '../../../../run/triggers/observable.ts';
+import { inTimeOrder } from '../compose.ts';
+import { crashKinds, holding, isolate } from '../sequence.ts';
+import { bareQuorum } from './bare-quorum.ts';
 import {
+  anchored,
   type Draft,
   type Draw,
   electionsIn,
@@ -16,10 +20,12 @@ import {
   poisson,
   type Theme,
   timesOf,
-} from './loop-draft.ts';
-import { failovers } from './loop-failovers.ts';
-import { membershipChanges } from './loop-membership.ts';
-import { crashKinds, holding, isolate } from './sequence.ts';
+  transfer,
+} from './draft.ts';
+import { failovers, failureOfAnyNode } from './failovers.ts';
+import { fastClocks } from './failures.ts';
+import { membershipChanges, scaleDown } from './membership.ts';
+import { faultsAtRareSteps } from './rare-steps.ts';
 
 function cutsOf({ random, nodes }: Draft): string[][] {
   const sides = nodes.map(() => random.below(2));
@@ -106,16 +112,14 @@ const prematureTimeouts: Draw = (draft) =>
     withLeader: false,
   }));
 
-const transfer = { kind: 'transfer', overlap: true, once: true };
-
 /**
  * Even with a pre-vote, the target of a transfer raises its term. If its requests are lost, it ends
  * ahead of a leader that nothing else deposes. It comes late, since any election would repair that.
  */
-const lostSuccessor: Draw = ({ random, theme, kinds, steps, stepMs, hasLeader, nodes }) => {
+const lostSuccessor: Draw = ({ random, kinds, steps, stepMs, hasLeader, nodes }) => {
   const isPossible =
     hasLeader && nodes.length > 2 && ['transfer', 'partition'].every((one) => kinds.includes(one));
-  if (!isPossible || theme === 'failovers' || random.below(3) > 0) return [];
+  if (!isPossible) return [];
   const at = Math.round(stepMs * (steps - pick(random, [4, 8])));
   return [
     { at, for: stepMs, fault: transfer, target: 'one', withLeader: false },
@@ -137,11 +141,23 @@ const transfers: Draw = (draft) => {
 
 const rare = [0.02, ...Array<number>(11).fill(0)];
 
+/** For the kinds that a hunt has only if its user asks for them. */
+const requested = [0, 0, 0.03];
+
 const clocksSetBack = poisson(rare, [1], ({ t }) => ({
   kind: 'clock',
   mode: 'jump',
   offsetMs: -3 * t,
 }));
+
+const resets = poisson([0, 0, 0.03], [1, 10], () => ({ kind: 'reset' }));
+
+/** Disk errors need the write-ahead log of the other simulator. */
+const slowDisk = ({ random, stepMs }: Draft): FaultSpec => ({
+  kind: 'disk',
+  mode: 'slow',
+  fsyncMs: Math.min(60_000, Math.ceil(stepMs * pick(random, [1, 3, 10]))),
+});
 
 const draws: Readonly<Record<string, Draw>> = {
   partition: partitions,
@@ -153,10 +169,26 @@ const draws: Readonly<Record<string, Draw>> = {
   'slow-link': poisson(rare, [10, 40], ({ t }) => ({ kind: 'slow-link', latencyMs: t / 2 })),
   loss: poisson(rare, [10, 40], () => ({ kind: 'loss' })),
   flapping: poisson(rare, [40], () => ({ kind: 'flapping' })),
+  reset: (draft) => (draft.hasConnections ? resets(draft) : []),
+  bandwidth: poisson(requested, [10, 40], () => ({ kind: 'bandwidth', bytesPerSecond: 2000 })),
+  'slow-cpu': poisson(requested, [10, 40], () => ({ kind: 'slow-cpu' }), ['leader', 'one']),
+  disk: poisson(requested, [10, 40], slowDisk, ['leader', 'one', 'all']),
 };
 
 /** The kinds that these tests can have. */
 export const loopKinds: readonly string[] = [...Object.keys(draws), 'kill', 'power-loss'];
+
+const randomFaults: Draw = (draft) => [
+  ...draft.kinds.flatMap((kind) => draws[kind]?.(draft) ?? []),
+  ...crashes(draft),
+  ...(draft.theme !== 'failovers' && draft.random.below(3) === 0 ? lostSuccessor(draft) : []),
+];
+
+const ofTheme: Partial<Record<Theme, Draw>> = {
+  'bare-quorum': bareQuorum,
+  'lost-successor': lostSuccessor,
+  'scale-down': scaleDown,
+};
 
 export function loopFaults(spec: TestSpec, space: LoopSpace, random: Random): ScheduleEntry[] {
   const steps = (1000 * spec.time) / space.stepMs;
@@ -170,11 +202,30 @@ export function loopFaults(spec: TestSpec, space: LoopSpace, random: Random): Sc
         ? [0.3, 0.6, 1]
         : [0.6, 1, 1.5];
   const intensity = space.kinds.length > 1 ? pick(random, intensities) : 1;
-  const draft = { ...space, random, steps, nodes, hasLeader, hasFailovers, intensity };
-  return inTimeOrder([
-    ...(hasFailovers ? failovers(draft) : []),
-    ...space.kinds.flatMap((kind) => draws[kind]?.(draft) ?? []),
-    ...crashes(draft),
-    ...lostSuccessor({ ...draft, random: independentStream(spec.seed, 'lost-successor') }),
-  ]);
+  const draft: Draft = {
+    ...space,
+    random,
+    steps,
+    nodes,
+    events: eventNamesOf(spec),
+    hasLeader,
+    hasConnections: spec.sim?.network.transport !== 'datagram',
+    hasFailovers,
+    intensity,
+  };
+  const main = hasFailovers ? failovers(draft) : (ofTheme[space.theme] ?? failureOfAnyNode)(draft);
+  // Faults at random times would spoil the situation at which a focus aims.
+  const isAimed =
+    (space.focus.failure ?? ofTheme[space.theme]) !== undefined &&
+    main.some(({ fault }) => fault.kind !== 'clock');
+  // After a split vote, much of the test would pass before the first leader.
+  const firstElection =
+    hasLeader && main.length > 0 ? [{ ...fastClocks(draft), target: 'all' }] : [];
+  const planned = [
+    ...anchored(draft, { at: 0 }, firstElection),
+    ...main,
+    ...(isAimed ? [] : randomFaults(draft)),
+  ];
+  const kinds = new Set(planned.map(({ fault }) => fault.kind));
+  return inTimeOrder([...planned, ...faultsAtRareSteps(draft, kinds)]);
 }

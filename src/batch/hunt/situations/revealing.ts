@@ -1,0 +1,192 @@
+/**
+ * The requests that reveal the bug of a situation. A fault alone tests nothing: a deposed leader
+ * serves a stale read only if it gets a read of a key that its successor has written.
+ */
+
+import { type FaultWindow, struckBy } from '#packages/core/metrics/faults';
+import { isReadOnly } from '#packages/core/metrics/read-only';
+import { electionTimeoutOf } from '../generate/space.ts';
+import { crash, type Evidence, type Matcher, of, onLeader, type Sign, some } from './evidence.ts';
+import type { Read, Write } from './requests.ts';
+
+type Wanted = (write: Write, fault: FaultWindow) => boolean;
+
+const timeoutNs = ({ spec }: Evidence): number => electionTimeoutOf(spec) * 1e6;
+
+/** Whether the read would have shown the loss of its write. */
+const readsBack = ({ isOk, mayBeReplaced }: Read): boolean => isOk && !mayBeReplaced;
+
+/** Such reads that a node of the fault served after it. */
+function readsAfter(fault: FaultWindow, { reads }: Evidence): Read[] {
+  const nodes = struckBy(fault);
+  return reads.filter(
+    (read) => readsBack(read) && read.endNs > fault.endNs && nodes.includes(read.node),
+  );
+}
+
+/** A node of the fault later served a read that had to return a write from before it. */
+export const earlierWrite =
+  (isWanted: Wanted = () => true): Matcher =>
+  (fault, evidence) =>
+    readsAfter(fault, evidence).some(({ latest }) => {
+      const write = latest.oldest ?? latest;
+      return write.endNs < fault.startNs && isWanted(write, fault);
+    });
+
+/** A node of the fault later served a read that had to return a write which it had missed. */
+export const missedWrite =
+  (isWanted: Wanted): Matcher =>
+  (fault, evidence) =>
+    readsAfter(fault, evidence).some(
+      ({ latest }) =>
+        latest.op.time >= fault.startNs && latest.endNs <= fault.endNs && isWanted(latest, fault),
+    );
+
+/** A write that began after the fault was acknowledged and read back. */
+export const laterWrite: Matcher = ({ startNs }, { reads }) =>
+  reads.some(({ isOk, latest }) => isOk && latest.op.time >= startNs);
+
+/** A node of the fault got a request after it, which shows whether it is stuck. */
+export const laterRequest: Matcher = (fault, { history }) => {
+  const nodes = struckBy(fault);
+  return history.some(
+    ({ type, time, node = '' }) => type === 'invoke' && time >= fault.endNs && nodes.includes(node),
+  );
+};
+
+export const laterAcquire: Matcher = ({ endNs }, { writes }) =>
+  writes.some(({ op }) => op.f === 'acquire' && op.time >= endNs);
+
+/** The reads that were sent to the fault's leader after another node had acknowledged a write. */
+function readsAtOldLeader(fault: FaultWindow, { reads }: Evidence): Read[] {
+  const old = fault.leader === undefined ? struckBy(fault) : [fault.leader];
+  return reads.filter(
+    ({ op, node, latest }) =>
+      (old.includes(node) || old.includes(op.node ?? '')) &&
+      !old.includes(latest.node) &&
+      latest.op.time >= fault.startNs,
+  );
+}
+
+/** Most leaders serve no read before they have committed an entry of their own. */
+function hadServed({ startNs }: FaultWindow, { electedNs, writes }: Evidence): boolean {
+  const sinceNs = electedNs.findLast((ns) => ns <= startNs) ?? -Infinity;
+  return writes.some(({ endNs }) => endNs > sinceNs && endNs <= startNs);
+}
+
+/** When the node next crashed, and so lost its memory. */
+const crashedNs = (node: string, startNs: number, evidence: Evidence): number =>
+  evidence.faults
+    .filter((one) => crash(one, evidence) && one.endNs >= startNs && struckBy(one).includes(node))
+    .reduce((first, one) => Math.min(first, one.startNs), Infinity);
+
+/** The fault isolated a leader, which then got a read that it could only have served stale. */
+export const staleRead =
+  (isWanted: (read: Read) => boolean = () => true): Matcher =>
+  (fault, evidence) => {
+    if (![of('partition'), onLeader, hadServed].every((holds) => holds(fault, evidence)))
+      return false;
+    // A stepped node handles a request in its next step.
+    const stepNs = (evidence.spec.sim?.stepMs ?? 0) * 1e6;
+    const untilNs =
+      Math.min(fault.endNs, crashedNs(fault.leader ?? '', fault.startNs, evidence)) - stepNs;
+    return readsAtOldLeader(fault, evidence).some(
+      (read) => read.op.time < untilNs && isWanted(read),
+    );
+  };
+
+/** The same leader was isolated at about the time of this fault, while it still had a lease. */
+const isolatedWith =
+  (fault: FaultWindow): Matcher =>
+  ({ leader, startNs }, evidence) =>
+    leader === fault.leader && Math.abs(startNs - fault.startNs) < timeoutNs(evidence) / 2;
+
+const canIsolate = ({ kinds, spec }: Evidence): boolean =>
+  kinds.includes('partition') && spec.nodes > 2;
+
+/** After a clock was set back. Where no leader can be isolated, only timestamps can go wrong. */
+export const expiredLease: Matcher = (fault, evidence) =>
+  canIsolate(evidence)
+    ? some(isolatedWith(fault), staleRead())(evidence)
+    : laterWrite(fault, evidence);
+
+/**
+ * A paused leader had such a read when it resumed, if possible before it heard of its successor.
+ */
+export const readAtResumption: Matcher = (fault, evidence) => {
+  const isAtResumption = ({ op, endNs }: Read): boolean =>
+    endNs > fault.endNs && op.time < fault.endNs + timeoutNs(evidence) / 4;
+  if (!canIsolate(evidence)) return readsAtOldLeader(fault, evidence).some(isAtResumption);
+  const outlastsPause: Matcher = ({ endNs }) => endNs > fault.endNs;
+  return some(isolatedWith(fault), outlastsPause, staleRead(isAtResumption))(evidence);
+};
+
+/** After a transfer, the old leader got a read of its successor's write within a lease's time. */
+export const readAtFormerLeader: Matcher = (fault, evidence) =>
+  readsAtOldLeader({ ...fault, startNs: fault.begunNs ?? fault.startNs }, evidence).some(
+    ({ op }) => op.time < fault.startNs + timeoutNs(evidence),
+  );
+
+/** A node whose clock was ahead wrote a key, another node replaced the value, and it was read. */
+export const overwriteElsewhere: Matcher = (fault, evidence) => {
+  if (evidence.spec.nodes === 1) return laterWrite(fault, evidence);
+  const ahead = struckBy(fault);
+  const first = evidence.writes.find(
+    ({ op, node }) => op.time >= fault.startNs && ahead.includes(node),
+  );
+  return evidence.reads.some(
+    ({ isOk, latest }) =>
+      isOk &&
+      first &&
+      latest.op.key === first.op.key &&
+      latest.op.time > first.endNs &&
+      !ahead.includes(latest.node),
+  );
+};
+
+/** The split left time for an election, and more than half of the nodes were sent writes in it. */
+export const writesOnBothSides: Matcher = ({ startNs, endNs }, evidence) => {
+  const sent = evidence.history.filter(
+    (op) =>
+      op.type === 'invoke' &&
+      op.process !== 'nemesis' &&
+      op.time >= startNs &&
+      op.time < endNs &&
+      !isReadOnly(op),
+  );
+  const nodes = new Set(sent.map(({ node }) => node));
+  return endNs - startNs >= 2 * timeoutNs(evidence) && 2 * nodes.size > evidence.spec.nodes;
+};
+
+/**
+ * A node that had installed a snapshot served an earlier write, before a restart could repair it.
+ */
+export const readFromSnapshot: Sign = (evidence) =>
+  evidence.snapshots.some(({ node, timeNs }) => {
+    const untilNs = crashedNs(node, timeNs, evidence);
+    const isAfter = ({ endNs, latest }: Read): boolean =>
+      endNs > timeNs && endNs < untilNs && (latest.oldest ?? latest).endNs < timeNs;
+    return evidence.reads.some((read) => read.node === node && readsBack(read) && isAfter(read));
+  });
+
+/** A value of more than this many bytes was read back. */
+export const valueOver =
+  (least: number): Sign =>
+  ({ reads }) =>
+    reads.some((read) => readsBack(read) && read.latest.bytes > least);
+
+/** This many requests within a tenth of an election timeout are a burst. */
+const burstSize = 4;
+
+/** A write at the end of a burst was read back. */
+export const writeOfBurst: Sign = (evidence) => {
+  if (evidence.spec.bursts === undefined) return false;
+  const sent = evidence.history.filter(
+    ({ type, process }) => type === 'invoke' && process !== 'nemesis',
+  );
+  const windowNs = timeoutNs(evidence) / 10;
+  const crowded = new Set(
+    sent.filter(({ time }, i) => time - (sent[i + 1 - burstSize]?.time ?? -Infinity) < windowNs),
+  );
+  return evidence.reads.some((read) => readsBack(read) && crowded.has(read.latest.op));
+};

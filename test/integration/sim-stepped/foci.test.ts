@@ -1,0 +1,73 @@
+/** The tests of a focus find their bug of the catalogue, and pass with its twin. */
+
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { loopFoci } from '#src/batch/hunt/generate/loop/foci';
+import { planOf } from '#src/batch/hunt/generate/plan';
+import { runSimulated } from '#src/batch/hunt/run-simulated';
+import { drawTest } from '#src/batch/hunt/strategies';
+import { loadSystemFile } from '#src/run/spec/system-files';
+import { writeProject } from '../../../bench/catalogue/all.ts';
+import { useProjects } from './support.ts';
+
+describe('a focus of the step loop', () => {
+  const project = useProjects();
+
+  async function subjectOf(bug, variant) {
+    const { adapter } = writeProject(bug, project().cwd, variant);
+    writeFileSync(
+      adapter,
+      readFileSync(adapter, 'utf8').replace(/^name: .*/m, `name: ${bug}-${variant}`),
+    );
+    return { system: await loadSystemFile(adapter) };
+  }
+
+  const verdictOf = async (subject, seed) =>
+    (await runSimulated(drawTest(subject, seed))).verdict.kind;
+
+  for (const [focus, bug] of [
+    ['deposed-leader', 'deposed-reads'],
+    ['second-vote', 'vote-not-stored'],
+    ['truncation', 'stale-written'],
+    ['unsynced-send', 'ack-before-sync'],
+    ['scale-down', 'forgets-config'],
+  ]) {
+    it(`${focus} finds ${bug}`, async () => {
+      const [faulty, twin] = [await subjectOf(bug, 'bug'), await subjectOf(bug, 'twin')];
+      for (let seed = 1; seed < 1200; seed += 1) {
+        if (planOf(faulty, 'sim', seed).loopFocus !== loopFoci[focus]) continue;
+        if ((await verdictOf(faulty, seed)) === 'failed')
+          return assert.match(await verdictOf(twin, seed), /passed|idle/);
+      }
+      assert.fail('no test found it');
+    });
+  }
+});
+
+describe('a decommissioned node', () => {
+  const project = useProjects();
+
+  for (const sim of ['{"stepLoop":{}}', '{}']) {
+    it(`no longer votes for a node that has forgotten its removal, with ${sim}`, async () => {
+      for (const [variant, decommission, exitCode] of [
+        ['bug', false, 0],
+        ['bug', true, 3],
+        ['twin', true, 0],
+      ] as const) {
+        const { cwd, dissent, schedule } = project();
+        const { adapter } = writeProject('forgets-config', cwd, variant);
+        schedule(
+          {
+            at: 500,
+            for: 100,
+            fault: { kind: 'membership', change: 'remove', decommission },
+            target: 'leader',
+          },
+          { at: 1100, for: 100, fault: 'kill', target: 'all' },
+        );
+        const flags = '--nodes 2 --time 5 --rate 5 --seed 1 --recovery-timeout 8 --schedule s.json';
+        await dissent(`test ${adapter} ${flags} --sim-options ${sim}`, exitCode);
+      }
+    });
+  }
+});
