@@ -88,6 +88,20 @@ const fallbackLines = ({ fallbacks = {} }: HuntSummary): string[] =>
     return `${head}, which took ${(ms / plainMs).toFixed(1)} times as long, because ${why}; ${remedy}`;
   });
 
+function slowerTestLines({ fallbacks = {}, runs }: HuntSummary): string[] {
+  const [outside = 0, longer = 0] = [fallbacks.outsideLoop?.tests, fallbacks.lengthened?.tests];
+  const why =
+    outside === runs
+      ? ': the loop has no regions, closed loops, or custom workloads and faults'
+      : '';
+  return [
+    outside > 0 &&
+      `${plural(outside, 'test')} ran outside the step loop, in the slower simulator${why}`,
+    longer > 0 &&
+      `${plural(longer, 'test')} had to be lengthened, because most short ones are idle; check \`electionTimeoutMs\``,
+  ].filter((line) => line !== false);
+}
+
 const hasKnown = ({ signatures = [] }: Pick<HuntSummary, 'signatures'>): boolean =>
   signatures.some(({ known }) => known !== undefined);
 
@@ -99,6 +113,7 @@ function caveats(result: HuntSummary, seedsMax: number): string[] {
   return [
     ...(result.valid === 'unknown' ? missingEvidence(result).map(plain) : []),
     ...fallbackLines(result),
+    ...slowerTestLines(result),
     ...(result.harnessFailure === undefined
       ? []
       : [`the hunt stopped early because the harness failed: ${plain(result.harnessFailure)}`]),

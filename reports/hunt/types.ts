@@ -80,7 +80,12 @@ export interface HuntSummary {
   /** Of the step loop. `ms` and `plainMs`: a sample of the tests, with the fallback and without. */
   readonly fallbacks?:
     | Readonly<
-        Partial<Record<'isolated' | 'shim', Readonly<Record<'tests' | 'ms' | 'plainMs', number>>>>
+        Partial<
+          Record<
+            'isolated' | 'shim' | 'outsideLoop' | 'lengthened',
+            Readonly<Record<'tests' | 'ms' | 'plainMs', number>>
+          >
+        >
       >
     | undefined;
   readonly source?: SourceCoverage | undefined;

@@ -109,7 +109,12 @@ export type OperationCounts = z.infer<typeof operationsSchema>;
 const fallbackSchema = z.strictObject({ tests: z.int(), ms: z.number(), plainMs: z.number() });
 export type Fallback = z.infer<typeof fallbackSchema>;
 
-const fallbacksSchema = z.partialRecord(z.enum(['isolated', 'shim']), fallbackSchema);
+export const untimedFallback: Fallback = { tests: 1, ms: 0, plainMs: 0 };
+
+const fallbacksSchema = z.partialRecord(
+  z.enum(['isolated', 'shim', 'outsideLoop', 'lengthened']),
+  fallbackSchema,
+);
 export type Fallbacks = z.infer<typeof fallbacksSchema>;
 
 const lineNumbers = z.array(z.int()).readonly();

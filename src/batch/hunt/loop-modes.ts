@@ -49,7 +49,7 @@ const hasCrash = ({ outcome }: LoopRun): boolean => outcome.ends.length > 0;
 type RunTest = (spec: TestSpec) => Promise<SimulatedOutcome>;
 
 class LoopModes {
-  #fallback: keyof Fallbacks | undefined;
+  #fallback: keyof Mode | undefined;
   #tests = 0;
   #dueAt = 1;
   readonly #compared = new Set<string>();

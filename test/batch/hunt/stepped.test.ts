@@ -3,7 +3,9 @@ import { enterCommandScope } from '#packages/core/command-scope';
 import { SeedFailure } from '#packages/core/errors';
 import { huntNotes } from '#reports/hunt/console';
 import { sumOfCoverage } from '#src/batch/formats/hunt-coverage';
-import { agendaOf, seedOfTurn } from '#src/batch/hunt/generate/plan';
+import { loopTestCost, runCost } from '#src/batch/hunt/generate/cost';
+import { loopFoci } from '#src/batch/hunt/generate/loop/foci';
+import { runUntilActive } from '#src/batch/hunt/idle-tests';
 import { runInLoop } from '#src/batch/hunt/loop-modes';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { addStepped } from '#src/systems/index';
@@ -18,26 +20,75 @@ function testsOf(stepped, subject = {}, { seedsOf = () => upTo(40), ...adapter }
   return seedsOf(hunted).map((seed) => drawTest(hunted, seed));
 }
 
-const ofRound = { seedsOf: (hunted) => upTo(agendaOf(hunted, 'sim').round.length).map(seedOfTurn) };
+const ofRound = { seedsOf: () => upTo(100) };
+const outsideLoop = { seedsOf: () => upTo(20).flatMap((i) => [500 * i + 498, 500 * i + 499]) };
 const inLoop = ({ sim }) => sim.stepLoop !== undefined;
 const faultsOf = (tests) => tests.flatMap(({ schedule }) => schedule.map(({ fault }) => fault));
 
 describe('the tests of stepped nodes', () => {
-  it('run in the step loop, except for a fixed share that has every other situation', () => {
-    const tests = testsOf({}, {}, { seedsOf: () => upTo(500) });
-    assert.deepEqual(
-      tests.filter((one) => !inLoop(one)).map(({ seed }) => seed),
-      [497, 498, 499],
-    );
-    const others = testsOf({}, {}, ofRound);
+  it('run in the step loop, except for a bounded share of the estimated cost', () => {
+    assert.ok(testsOf({}, {}, ofRound).every(inLoop));
+    const others = testsOf({}, {}, outsideLoop);
     assert.ok(!others.some(inLoop));
-    assert.equal(new Set(others.map(({ focus }) => focus)).size, others.length);
-    assert.ok(others.some(({ focus }) => focus === 'double-restart'));
+    const cost = others.reduce((sum, one) => sum + runCost(one), 0);
+    assert.ok(cost <= 0.05 * 20 * 500 * loopTestCost, `${cost}`);
   });
 
-  it('leave the loop for faults that it lacks, and have only the named ones in it', () => {
-    assert.ok(!testsOf({}, { nemesis: ['disk', 'kill'] }).some(inLoop));
-    for (const kind of ['kill', 'pause', 'clock', 'loss']) {
+  it('have every focus within 100 seeds', () => {
+    assert.ok(Object.values(loopFoci).reduce((sum, { turns = 1 }) => sum + turns, 0) <= 100);
+  });
+
+  it('have absences from a step to several timeouts, and few or many requests', () => {
+    const tests = testsOf({}, {}, ofRound);
+    const absences = tests.flatMap(({ schedule }) =>
+      schedule.flatMap(({ until }) => until?.delay ?? []),
+    );
+    assert.ok(Math.min(...absences) === 0 && Math.max(...absences) >= 2000);
+    const requests = tests.map(({ rate, time }) => rate * time);
+    assert.ok(Math.max(...requests) > 6 * Math.min(...requests));
+  });
+
+  it('aim faults at each rare step', () => {
+    const operations = ['read', 'write', 'transfer', 'membership'];
+    const tests = testsOf(
+      { operations },
+      {},
+      { seedsOf: () => upTo(400), events: { messages: 'etcd' } },
+    );
+    const events = new Set(tests.flatMap(({ schedule }) => schedule.map(({ on }) => on?.event)));
+    for (const event of [
+      'conflictTruncated',
+      'snapshotInstalled',
+      'votersChanged',
+      'transferAbandoned',
+      'sentUnsynced',
+    ])
+      assert.ok(events.has(event), event);
+  });
+
+  it('scale down to one voter only if the adapter allows it', () => {
+    const fewest = (...more) => {
+      const faults = faultsOf(
+        testsOf({ operations: ['read', 'write', 'membership', ...more] }, {}, ofRound),
+      );
+      return Math.min(...faults.filter((one) => one.decommission).map((one) => one.minMembers));
+    };
+    assert.deepEqual([fewest(), fewest('single-voter')], [2, 1]);
+  });
+
+  it('leave the loop only for disk errors, and have only the named faults in it', () => {
+    const [first] = testsOf({}, { nemesis: ['disk', 'kill'] }, { seedsOf: () => [498] });
+    assert.ok(faultsOf([first]).some(({ mode }) => mode === 'error'));
+    for (const kind of [
+      'kill',
+      'pause',
+      'clock',
+      'loss',
+      'slow-cpu',
+      'reset',
+      'bandwidth',
+      'disk',
+    ]) {
       const tests = testsOf({}, { nemesis: [kind] });
       assert.ok(tests.every(inLoop));
       assert.deepEqual([...new Set(faultsOf(tests).map((fault) => fault.kind))], [kind]);
@@ -94,7 +145,13 @@ describe('the tests of stepped nodes', () => {
   it('neither wait for a leader nor aim at one if the nodes are leaderless', () => {
     const entries = testsOf({}, {}, { leaderless: true }).flatMap(({ schedule }) => schedule);
     assert.ok(entries.length > 20);
-    assert.ok(entries.every(({ on, until, target }) => !on && !until && target !== 'leader'));
+    assert.doesNotMatch(JSON.stringify(entries), /leader|candidate/i);
+  });
+
+  it('split an even cluster also if the nodes are leaderless', () => {
+    const tests = testsOf({}, {}, { ...ofRound, leaderless: true });
+    const even = tests.filter(({ nodes }) => nodes === 4);
+    assert.ok(faultsOf(even).some(({ shape }) => shape === 'halves'));
   });
 
   it('have small values, unless the user asks for large ones', () => {
@@ -103,6 +160,43 @@ describe('the tests of stepped nodes', () => {
     assert.ok(drawn > 0 && drawn <= 4096, `${drawn}`);
     const fixed = { workloads: ['register'], workloadOptions: { valueSize: 9000 } };
     assert.equal(largest(testsOf({}, fixed)), 9000);
+  });
+});
+
+describe('an idle test of a stepped node', () => {
+  /** `isIdle` gets the seed, and how many times as long as usual its test is. */
+  async function lastRun(isIdle, { probes = [], ...fixed } = {}) {
+    using _ = enterCommandScope();
+    addStepped({ name: 'steps', stepped: { command: 'x' } }, 'x.yaml', 'x.yaml');
+    const subject = { system: 'steps', ...fixed };
+    const factorOf = ({ time, seed }) => Math.round(time / drawTest(subject, seed).time);
+    const { spec, fallbacks } = await runUntilActive(
+      subject,
+      drawTest(subject, 77),
+      async (spec) => {
+        const kind = isIdle(spec.seed, factorOf(spec)) ? 'idle' : 'passed';
+        return { spec, outcome: { verdict: { kind }, probes } };
+      },
+    );
+    const notes = huntNotes({ fallbacks, failures: [], undecided: 0, idle: 0 }).join();
+    return { factor: factorOf(spec), stepMs: spec.sim.stepMs, notes };
+  }
+
+  it('is lengthened as far as needed if most tests are idle', async () => {
+    for (const needed of [3, 9]) {
+      const { factor, notes } = await lastRun((_, factor) => factor < needed);
+      assert.equal(factor, needed);
+      assert.match(notes, /1 test had to be lengthened/);
+    }
+  });
+
+  it('stays if few tests are idle, or the user has fixed the time', async () => {
+    assert.equal((await lastRun((seed) => seed === 77 || seed === 2)).factor, 1);
+    assert.equal((await lastRun(() => true, { time: 2 })).factor, 1);
+  });
+
+  it('gets short steps if only those ended its stall', async () => {
+    assert.equal((await lastRun(() => true, { probes: [{ kind: 'short-steps' }] })).stepMs, 1);
   });
 });
 
