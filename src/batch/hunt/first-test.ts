@@ -1,8 +1,10 @@
 /** Chooses the test with which a hunt of a simulated program begins, and checks its determinism. */
 
+import { mostTargets } from '#nemesis/schedule/targets';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { fixedCost, runCost } from './generate/cost.ts';
 import { isElectionLayout } from './generate/focus.ts';
+import { crashKinds } from './generate/sequence.ts';
 
 /** As many as the first job of any hunt may have. */
 const candidates = 4;
@@ -10,9 +12,17 @@ const candidates = 4;
 /** A small saving is no reason to run the seeds out of order. */
 const tolerance = 1.5;
 
-/** A final check takes about as long as starting the cluster and its final phase. */
+/** The step loop repeats its first test with a new process for every start of a node. */
+const restartsOf = ({ sim, schedule, nodes }: TestSpec): number =>
+  schedule
+    .filter(({ fault }) => sim?.stepLoop && crashKinds.some(({ kind }) => kind === fault.kind))
+    .reduce((sum, { target }) => sum + mostTargets(target, nodes), 0);
+
+/**
+ * A final check or such a process takes about as long as starting the cluster and its final phase.
+ */
 const costOf = (test: TestSpec): number =>
-  runCost(test) + fixedCost * (test.finalChecks?.length ?? 0);
+  runCost(test) + fixedCost * ((test.finalChecks?.length ?? 0) + restartsOf(test));
 
 /** The check must reach replication and recovery. An election test may need a measurement first. */
 const preferences: readonly ((test: TestSpec) => boolean)[] = [

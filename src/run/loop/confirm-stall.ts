@@ -6,6 +6,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { perCommand } from '#packages/core/command-scope';
 import { Undecided } from '#packages/core/errors';
 import { noLeaderText, shortStepMs } from '../../system-kind/step-loop.ts';
 import { systems } from '../../systems/index.ts';
@@ -51,12 +52,20 @@ const withExcuse = (run: ProgramRun, fromNs: number): ProgramRun => ({
     run.probes.length === 0 ? [] : run.probes.toSpliced(1, 0, { kind: 'short-steps', fromNs }),
 });
 
+/** The last execution whose stall persisted. A hunt repeats each new failure several times. */
+const persisted = perCommand(() => ({ execution: '' }));
+
+/** The same for every mode of the loop, as long as the mode does not change the run. */
+const executionOf = ({ spec }: ProgramJob, { traceHash }: ProgramRun): string =>
+  JSON.stringify({ ...spec, sim: { ...spec.sim, stepLoop: undefined }, traceHash });
+
 async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promise<ProgramRun> {
   const { spec, files } = job;
   const timeoutMs = systems.get(spec.system)?.electionTimeoutMs(spec.systemOptions) ?? 0;
   const waitMs = stalledTimeouts * timeoutMs;
   // Most tests are too short for any limit to expire, which spares them the rules.
   if (first.endNs < Math.min(spec.recoveryTimeoutMs, waitMs) * 1e6) return first;
+  if (persisted().execution === executionOf(job, first)) return first;
   const stalls = stallsIn(job, first);
   const [stall] = stalls;
   if (stall === undefined || stalls.some(isStorm) || (await isUnsafe(job, first))) return first;
@@ -69,7 +78,10 @@ async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promi
   });
   const persists = (one: Finding): boolean =>
     isStorm(one) || startOf(one) <= Math.max(fromNs, startOf(stall));
-  if (stallsIn(job, second).some(persists)) return first;
+  if (stallsIn(job, second).some(persists)) {
+    persisted().execution = executionOf(job, first);
+    return first;
+  }
   if (second.ended === 'aborted' && !(await isUnsafe(job, second))) return first;
   if (files) rmSync(join(files.folder, runFiles.threads), { force: true });
   return withExcuse(files ? await run(short) : second, fromNs);
