@@ -59,10 +59,12 @@ describe('reports: view state in the URL', () => {
     await page.locator('.chart').first().focus();
     await page.keyboard.press('+');
     const url = await waitForFragment(page, 'time=');
-    const [range, told] = [await page.locator('.range').first().innerText(), await opened()];
+    // The interval bars of the table have the same class.
+    const zoomLabel = page.locator('.range:not(svg, svg *)').first();
+    const [range, told] = [await zoomLabel.innerText(), await opened()];
     await reopened(page, url);
     assert.deepEqual(await opened(), told);
-    assert.equal(await page.locator('.range').first().innerText(), range);
+    assert.equal(await zoomLabel.innerText(), range);
     await page.locator('details.round .chart').first().waitFor();
     await reopened(page, closed);
     assert.deepEqual(await opened(), []);
