@@ -1,5 +1,6 @@
 /** What one hunt of a bug or a twin has shown. */
 
+import { activeTestsNeeded } from '#reports/hunt/coverage';
 import type { HuntResult } from '#src/batch/formats/hunt-result';
 
 /**
@@ -37,6 +38,8 @@ export function outcomeOf({ result = {}, hasRepro, isSpent }: Ending): Outcome {
   if (harnessErrors || harnessFailure !== undefined) return 'error';
   if (runs === undefined) return isSpent ? 'inconclusive' : 'error';
   // An interrupted hunt is never valid, so its counts decide.
-  const hasPassed = isSpent ? undecided === 0 && runs > idle : valid === true;
+  const hasPassed = isSpent
+    ? undecided === 0 && runs - idle >= activeTestsNeeded(runs)
+    : valid === true;
   return hasPassed ? 'passed' : 'inconclusive';
 }

@@ -42,6 +42,12 @@ describe('the catalogue of bugs', () => {
       );
   });
 
+  it('does not pass a twin whose tests were nearly all idle', () => {
+    const outcome = (idle) =>
+      outcomeOf({ result: { runs: 50, idle }, hasRepro: false, isSpent: true });
+    assert.deepEqual([outcome(10), outcome(49)], ['passed', 'inconclusive']);
+  });
+
   it('has edits that apply, parse, and make each bug differ from its twin', () => {
     const edited = [smallRaftBugs, situationBugs, chunkedRaftBugs, paxosBugs, storeBugs].flat();
     const sources = edited.flatMap(({ name }) => {

@@ -36,8 +36,10 @@ describe('a focus of the step loop', () => {
       const [faulty, twin] = [await subjectOf(bug, 'bug'), await subjectOf(bug, 'twin')];
       for (let seed = 1; seed < 1200; seed += 1) {
         if (planOf(faulty, 'sim', seed).loopFocus !== loopFoci[focus]) continue;
-        if ((await verdictOf(faulty, seed)) === 'failed')
-          return assert.match(await verdictOf(twin, seed), /passed|idle/);
+        if ((await verdictOf(faulty, seed)) !== 'failed') continue;
+        // An idle twin is no control.
+        const control = await verdictOf(twin, seed);
+        if (control !== 'idle') return assert.equal(control, 'passed');
       }
       assert.fail('no test found it');
     });
