@@ -13,6 +13,7 @@ import { crashKinds, holding, isolate } from '../sequence.ts';
 import { bareQuorum } from './bare-quorum.ts';
 import {
   anchored,
+  crashOf,
   type Draft,
   type Draw,
   electionsIn,
@@ -89,15 +90,13 @@ const followerCrashRates: Partial<Record<Theme, readonly number[]>> = {
 
 /** Both kinds share their rate. */
 const crashes: Draw = (draft) => {
-  const faults = crashKinds.filter(({ kind }) => draft.kinds.includes(kind));
-  if (faults.length === 0) return [];
+  if (!crashKinds.some(({ kind }) => draft.kinds.includes(kind))) return [];
   const targets = ['one', 'one', 'one', 'one', 'majority', 'all'];
-  const crash = (): FaultSpec => pick(draft.random, faults);
   const downtimes = [0.5, 1, 1, 5];
   const rates = followerCrashRates[draft.theme];
-  const ofFollowers = rates ? poisson(rates, downtimes, crash)({ ...draft, intensity: 1 }) : [];
+  const ofFollowers = rates ? poisson(rates, downtimes, crashOf)({ ...draft, intensity: 1 }) : [];
   return [
-    ...poisson([0, 0.01, 0.05], downtimes, crash, targets)(draft),
+    ...poisson([0, 0.01, 0.05], downtimes, crashOf, targets)(draft),
     ...ofFollowers.map((entry) => ({ ...entry, ...(draft.hasLeader && { withLeader: false }) })),
   ];
 };
