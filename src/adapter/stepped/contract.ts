@@ -30,7 +30,7 @@ export type Input = { readonly node: string; readonly now: number } & (
       readonly options: object;
       readonly seed: number;
     }
-  | { readonly type: 'tick' | 'synced' }
+  | { readonly type: 'tick' | 'wake' | 'synced' }
   | { readonly type: 'message'; readonly from: string; readonly body: unknown }
   | { readonly type: 'request'; readonly body: Request }
 );
@@ -51,6 +51,7 @@ export type Effect = { readonly node: string } & (
   | { readonly type: 'apply'; readonly index: number; readonly value: string }
   | { readonly type: 'snapshot'; readonly index: number }
   | { readonly type: 'members'; readonly members: readonly string[] }
+  | { readonly type: 'timer'; readonly at: number }
   | { readonly type: 'stacks'; readonly stacks: StackCounts }
   | { readonly type: 'log'; readonly text: string }
   | { readonly type: 'panic'; readonly text: string }
@@ -86,6 +87,7 @@ const fieldsByType = new Map(
         (value, nodes) => Array.isArray(value) && value.every((one) => nodes.includes(one)),
       ],
     },
+    timer: { at: ['a time in milliseconds, like `now`', Number.isFinite] },
     stacks: {
       stacks: [
         'an object of counts',
@@ -167,6 +169,7 @@ export function inputText(input: Input): string {
     }
     case 'synced':
     case 'tick':
+    case 'wake':
       return `${head}}`;
   }
 }

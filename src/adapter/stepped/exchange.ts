@@ -58,7 +58,7 @@ export class Exchange {
   }
 
   get hasOnlyTicks(): boolean {
-    return this.#queued.every(({ type }) => type === 'tick');
+    return this.#queued.every(({ type }) => type === 'tick' || type === 'wake');
   }
 
   /** Drops the inputs of the node's previous incarnation. */

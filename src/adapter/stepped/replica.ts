@@ -43,7 +43,7 @@ type Setup = Pick<ReplicaSetup, 'options' | 'durable' | 'random' | 'nowMs'> & {
   readonly config: Pick<ReplicaSetup['config'], 'self' | 'members' | 'timing'>;
 };
 
-type Output = Exclude<Effect, { type: 'write' | 'log' | 'panic' | 'stacks' }>;
+type Output = Exclude<Effect, { type: 'write' | 'log' | 'panic' | 'stacks' | 'timer' }>;
 
 /** A node gets the ticks that it missed in a pause or a clock jump, for this many timeouts. */
 const missedTimeoutsMax = 2;
@@ -61,6 +61,8 @@ export class SteppedReplica implements Replica, Receiver {
   readonly #tickMs: number;
   readonly #ticksMax: number;
   #nextTickMs: number;
+  /** When the node wants a `wake` input, on its clock. */
+  #timerMs = Infinity;
   #now: number;
   #status: Status;
   /** By `id`: each request with the driver's number for it. */
@@ -114,7 +116,7 @@ export class SteppedReplica implements Replica, Receiver {
   }
 
   quietUntilMs(): number {
-    return this.#received.length > 0 ? -Infinity : this.#nextTickMs;
+    return this.#received.length > 0 ? -Infinity : Math.min(this.#nextTickMs, this.#timerMs);
   }
 
   step(input: ReplicaInput): readonly ReplicaEffect[] {
@@ -149,6 +151,9 @@ export class SteppedReplica implements Replica, Receiver {
     this.#nextTickMs += due * this.#tickMs;
     for (let left = Math.min(due, this.#ticksMax); left > 0; left -= 1)
       this.#parts.exchange.submit({ type: 'tick', node: this.#node, now: this.#now });
+    if (nowMs < this.#timerMs) return;
+    this.#timerMs = Infinity;
+    this.#parts.exchange.submit({ type: 'wake', node: this.#node, now: this.#now });
   }
 
   #onDurable(sequence: number, effects: ReplicaEffect[]): void {
@@ -173,6 +178,7 @@ export class SteppedReplica implements Replica, Receiver {
       for (const line of effect.text.trimEnd().split(/\r?\n/)) this.#parts.log(line);
       if (effect.type === 'panic') throw new Panic(effect.text);
     } else if (effect.type === 'stacks') this.#parts.onStacks?.(effect.stacks);
+    else if (effect.type === 'timer') this.#timerMs = Math.ceil(effect.at);
     else if (this.#lastBlockingWrite <= this.#durable) this.#release(effect, effects);
     else this.#held.push({ after: this.#lastBlockingWrite, output: effect });
   }

@@ -18,6 +18,7 @@ export const unsupportedUses = {
     'used a thread that the glue cannot control',
     "start all of the node's work from the glue's callbacks, or test it as a Maelstrom node (docs/maelstrom.md)",
   ],
+  call: ['made a call that the glue does not support', `avoid that call in tests, ${asServer}`],
 } as const;
 
 export interface UnsupportedEffect {
