@@ -1,0 +1,352 @@
+// The glue between Dissent and a stepped node, for version 1 of docs/stepped-nodes.md.
+// It needs no edits.
+package main
+
+import (
+	"bufio"
+	"bytes"
+	cryptorand "crypto/rand"
+	"encoding/base64"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"runtime/debug"
+	"strconv"
+	"strings"
+	"sync"
+)
+
+// Node is one incarnation of a node. With WriteAsync, it also needs a method Synced().
+// An optional Flush() is called after each batch of its inputs.
+type Node interface {
+	Tick()
+	Receive(from string, body json.RawMessage)
+	Request(request Request)
+}
+
+// Start has the initial members, or none for a node that joins, and what the node has written.
+type Start struct {
+	Nodes   []string
+	Records []json.RawMessage
+	Options map[string]any
+	Seed    int64
+}
+
+type Request struct {
+	ID     uint64  `json:"id"`
+	Client int     `json:"client"`
+	F      string  `json:"f"`
+	Key    string  `json:"key,omitempty"`
+	Value  string  `json:"value,omitempty"`
+	From   *string `json:"from,omitempty"`
+	Node   string  `json:"node,omitempty"`
+}
+
+// IO is a node's network, disk and clock. Bodies and records are anything that JSON can encode.
+type IO struct {
+	Name    string
+	Now     int64      // In milliseconds.
+	Rand    *rand.Rand // Follows the seed, as crypto/rand does here. The functions of math/rand do not.
+	source  *rand.ChaCha8
+	node    Node
+	role    string
+	term    uint64
+	pending map[uint64]bool
+}
+
+func (io *IO) Send(to string, body any) { io.emit("send", "to", to, "body", body) }
+
+// Write appends a record. Whatever the node does afterwards waits until that is durable.
+func (io *IO) Write(record any) { io.emit("write", "record", record) }
+
+// Replace is a Write that also deletes all earlier records, atomically.
+func (io *IO) Replace(record any) { io.emit("write", "record", record, "replace", true) }
+
+// WriteAsync delays nothing. Synced is called once for each such record, in order.
+func (io *IO) WriteAsync(record any) { io.emit("write", "record", record, "async", true) }
+
+// Respond does nothing unless this node has received the request.
+func (io *IO) Respond(id uint64, value any) { io.finish(id, "respond", "value", value) }
+
+// Refuse promises that the request will never take effect. The leader may be "".
+func (io *IO) Refuse(id uint64, leader string) { io.finish(id, "refuse", "leader", leader) }
+
+// Role reports "leader", "candidate" or "follower", whether or not that has changed.
+func (io *IO) Role(role string, term uint64) {
+	if role != io.role || term != io.term {
+		io.role, io.term = role, term
+		io.emit("role", "role", role, "term", term)
+	}
+}
+
+// Applied reports a log entry. All nodes must report the same value for an index.
+func (io *IO) Applied(index uint64, value string) { io.emit("apply", "index", index, "value", value) }
+func (io *IO) InstalledSnapshot(index uint64)     { io.emit("snapshot", "index", index) }
+func (io *IO) Members(names []string)             { io.emit("members", "members", append([]string{}, names...)) }
+func (io *IO) Logf(format string, args ...any)    { io.emit("log", "text", fmt.Sprintf(format, args...)) }
+
+// Store is a state machine for all key-value requests. As JSON, it is its own snapshot.
+type Store struct {
+	Values map[string]string
+	LastID map[int]uint64 // By client.
+}
+
+// Apply executes a request and responds to it. Reads may also be applied outside the log.
+func (s *Store) Apply(io *IO, r Request) {
+	if s.Values == nil {
+		s.Values, s.LastID = map[string]string{}, map[int]uint64{}
+	}
+	if r.F != "read" {
+		if r.ID <= s.LastID[r.Client] {
+			return // The network may duplicate a forwarded request.
+		}
+		s.LastID[r.Client] = r.ID
+	}
+	io.Respond(r.ID, s.execute(r))
+}
+
+func (s *Store) execute(r Request) any {
+	old, exists := s.Values[r.Key]
+	switch r.F {
+	case "read":
+		if exists {
+			return old
+		}
+	case "write":
+		s.Values[r.Key] = r.Value
+	case "delete":
+		delete(s.Values, r.Key)
+	case "cas":
+		matches := exists == (r.From != nil) && (!exists || old == *r.From)
+		if matches {
+			s.Values[r.Key] = r.Value
+		}
+		return matches
+	case "add":
+		sum, _ := strconv.ParseInt(old, 10, 64)
+		s.Values[r.Key] = strconv.FormatInt(sum+Must(strconv.ParseInt(r.Value, 10, 64)), 10)
+		return s.Values[r.Key]
+	case "append":
+		if len(old) <= len("[]") {
+			s.Values[r.Key] = "[" + r.Value + "]"
+		} else {
+			s.Values[r.Key] = strings.TrimSuffix(old, "]") + "," + r.Value + "]"
+		}
+		return s.Values[r.Key]
+	}
+	return nil
+}
+
+// Name and Number convert between 1 and "n1".
+func Name(number uint64) string { return "n" + strconv.FormatUint(number, 10) }
+func Number(name string) uint64 { return Must(strconv.ParseUint(name[1:], 10, 64)) }
+
+func Encode(value any) []byte { return Must(json.Marshal(value)) }
+
+func Decode[T any](data []byte) (value T) {
+	if target, ok := any(&value).(*[]byte); ok && isPlainString(data) {
+		*target = Must(base64.StdEncoding.AppendDecode([]byte{}, data[1:len(data)-1]))
+		return value
+	}
+	Check(json.Unmarshal(data, &value))
+	return value
+}
+
+func Must[T any](value T, err error) T {
+	Check(err)
+	return value
+}
+
+func Check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+type steppedInput struct {
+	*Start
+	Type, Node, From string
+	Now, Version     int64
+	Body             json.RawMessage
+}
+
+var steppedEffects []byte
+var steppedLock sync.Mutex // For the goroutines of async nodes.
+
+// Serve runs all nodes. It calls start for each of them, and again after every crash.
+func Serve(start func(*IO, Start) Node) {
+	lines, output := bufio.NewReaderSize(os.Stdin, 1<<16), os.Stdout
+	os.Stdout = os.Stderr
+	// A test is short, and collections would take much of it.
+	debug.SetGCPercent(400)
+	nodes := map[string]*IO{}
+	for {
+		line, err := lines.ReadBytes('\n')
+		if err != nil {
+			return
+		}
+		steppedEffects = append(steppedEffects[:0], '[')
+		inputs := parseInputs(line)
+		last := map[string]int{}
+		for i, input := range inputs {
+			last[input.Node] = i
+		}
+		for i, input := range inputs {
+			if input.Type == "start" {
+				nodes[input.Node] = newIO(input.Node, input.Seed)
+			}
+			nodes[input.Node].step(input, start, i == last[input.Node])
+		}
+		Must(output.Write(append(steppedEffects, "]\n"...)))
+	}
+}
+
+func newIO(name string, seed int64) *IO {
+	var key [32]byte
+	binary.LittleEndian.PutUint64(key[:], uint64(seed))
+	source := rand.NewChaCha8(key)
+	return &IO{Name: name, Rand: rand.New(source), source: source, pending: map[uint64]bool{}}
+}
+
+func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool) {
+	defer func() {
+		if reason := recover(); reason != nil {
+			// Without the frames of this handler.
+			header, stack, _ := strings.Cut(string(debug.Stack()), "\n")
+			stack = stack[strings.Index(stack, "\npanic(")+1:]
+			io.emit("panic", "text", fmt.Sprintf("panic: %v\n\n%s\n%s", reason, header, stack))
+			io.node = nil
+		}
+	}()
+	io.Now, cryptorand.Reader = input.Now, io.source
+	switch {
+	case input.Type == "start" && input.Version != 1:
+		panic("this glue is for version 1 of the contract")
+	case input.Type == "start":
+		io.node = start(io, *input.Start)
+	case io.node == nil:
+	case input.Type == "tick":
+		io.node.Tick()
+	case input.Type == "message":
+		io.node.Receive(input.From, input.Body)
+	case input.Type == "request":
+		request := Decode[Request](input.Body)
+		io.pending[request.ID] = true
+		io.node.Request(request)
+	case input.Type == "synced":
+		io.node.(interface{ Synced() }).Synced()
+	}
+	if node, ok := io.node.(interface{ Flush() }); ok && isLast {
+		node.Flush()
+	}
+}
+
+func (io *IO) finish(id uint64, kind, field string, value any) {
+	steppedLock.Lock()
+	isPending := io.pending[id]
+	delete(io.pending, id)
+	steppedLock.Unlock()
+	if isPending {
+		io.emit(kind, "id", id, field, value)
+	}
+}
+
+// emit takes the names and values of the effect's fields in turn.
+func (io *IO) emit(kind string, fields ...any) {
+	steppedLock.Lock()
+	defer steppedLock.Unlock()
+	line := steppedEffects
+	if len(line) > 1 {
+		line = append(line, ',')
+	}
+	line = appendJSON(append(appendJSON(append(line, `{"type":`...), kind), `,"node":`...), io.Name)
+	for i := 0; i < len(fields); i += 2 {
+		line = appendJSON(append(appendJSON(append(line, ','), fields[i]), ':'), fields[i+1])
+	}
+	steppedEffects = append(line, '}')
+}
+
+// encodedJSON is emitted without the validation that a json.RawMessage gets.
+type encodedJSON []byte
+
+// appendJSON spares the most frequent values the cost of reflection.
+func appendJSON(line []byte, value any) []byte {
+	switch value := value.(type) {
+	case string:
+		if !strings.ContainsFunc(value, func(c rune) bool { return c < ' ' || c > '~' || c == '"' || c == '\\' }) {
+			return append(append(append(line, '"'), value...), '"')
+		}
+	case encodedJSON:
+		return append(line, value...)
+	case uint64:
+		return strconv.AppendUint(line, value, 10)
+	case []byte:
+		if value != nil {
+			return append(base64.StdEncoding.AppendEncode(append(line, '"'), value), '"')
+		}
+	}
+	return append(line, Encode(value)...)
+}
+
+func isPlainString(data []byte) bool {
+	return len(data) > 1 && data[0] == '"' && data[len(data)-1] == '"' && bytes.IndexByte(data, '\\') < 0
+}
+
+// parseInputs spares ticks and messages the cost of reflection.
+func parseInputs(line []byte) (inputs []steppedInput) {
+	for at := 1; line[at] == '{'; {
+		end := endOfValue(line, at)
+		inputs = append(inputs, parseInput(line[at:end]))
+		at = end + 1
+	}
+	return inputs
+}
+
+func parseInput(object []byte) (input steppedInput) {
+	for at := 1; at < len(object); {
+		colon := endOfValue(object, at)
+		end := endOfValue(object, colon+1)
+		switch value := object[colon+1 : end]; string(object[at:colon]) {
+		case `"type"`:
+			input.Type = string(value[1 : len(value)-1])
+		case `"node"`:
+			input.Node = string(value[1 : len(value)-1])
+		case `"from"`:
+			input.From = string(value[1 : len(value)-1])
+		case `"now"`:
+			input.Now = Must(strconv.ParseInt(string(value), 10, 64))
+		case `"body"`:
+			input.Body = value
+		default:
+			return Decode[steppedInput](object)
+		}
+		at = end + 1
+	}
+	return input
+}
+
+// endOfValue returns the position of the comma, colon or bracket after the value at this one.
+func endOfValue(text []byte, at int) int {
+	for depth := 0; ; at++ {
+		switch text[at] {
+		case '"':
+			for at++; text[at] != '"'; at++ {
+				if text[at] == '\\' {
+					at++
+				}
+			}
+		case '[', '{':
+			depth++
+		case ']', '}':
+			if depth--; depth < 0 {
+				return at
+			}
+		case ',', ':':
+			if depth == 0 {
+				return at
+			}
+		}
+	}
+}

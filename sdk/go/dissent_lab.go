@@ -1,0 +1,239 @@
+// Runs the Raft lab of MIT 6.824 or 6.5840 as an async node; see docs/async-go.md. It needs no edits.
+// In the build, Dissent adds a hook to the course's ClientEnd and Persister, and changes no file.
+package main
+
+import (
+	"bytes"
+	"encoding/gob"
+	"encoding/json"
+	"fmt"
+	"log"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+type labRaft interface {
+	Start(command any) (index, term int, isLeader bool)
+	GetState() (term int, isLeader bool)
+}
+
+type labPersister interface {
+	ReadRaftState() []byte
+	ReadSnapshot() []byte
+}
+
+type labNode struct {
+	*Async
+	raft          labRaft
+	methods       map[string]reflect.Value
+	state         labState
+	snapshotEvery int
+	isCandidate   bool // GetState does not tell, so it is inferred from the RPCs.
+}
+
+// labState is the state machine, and as JSON its snapshot.
+type labState struct {
+	Store
+	Index int
+}
+
+// ServeLab takes the function Make of your Raft.
+func ServeLab[End, Persister, Message any, Raft labRaft](makeRaft func([]*End, int, *Persister, chan Message) Raft) {
+	persisterHook, endHook := labHook[Persister](), labHook[End]()
+	// Gob numbers types in the order of their first use, which must not depend on earlier tests.
+	Check(gob.NewEncoder(&bytes.Buffer{}).Encode([]any{}))
+	ServeAsync(func(a *Async, s Start) AsyncNode {
+		every, isGiven := s.Options["snapshotEvery"].(float64)
+		if !isGiven {
+			every = []float64{3, 10, 100}[a.Rand.IntN(3)]
+		}
+		n := &labNode{Async: a, snapshotEvery: int(every), methods: map[string]reflect.Value{}}
+		peers, disk, applied := make([]*End, len(s.Nodes)), new(Persister), make(chan Message)
+		for i, name := range s.Nodes {
+			peers[i] = new(End)
+			endHook(peers[i], func(method string, args, reply any) bool { return n.call(name, method, args, reply) })
+		}
+		persisterHook(disk, n.recover(any(disk).(labPersister), s.Records))
+		n.raft = makeRaft(peers, slices.Index(s.Nodes, a.Name), disk, applied)
+		receiver := reflect.ValueOf(n.raft)
+		for i := range receiver.NumMethod() {
+			n.methods[receiver.Elem().Type().Name()+"."+receiver.Type().Method(i).Name] = receiver.Method(i)
+		}
+		go func() {
+			for message := range applied {
+				n.apply(reflect.ValueOf(message))
+			}
+		}()
+		return n
+	})
+}
+
+func labHook[T any]() func(target *T, hook any) {
+	field, ok := reflect.TypeFor[T]().FieldByName("Dissent")
+	if !ok {
+		log.Fatal("error: only the `build` of dissent.yaml can build this program, so omit --skip-build")
+	}
+	return func(target *T, hook any) {
+		reflect.ValueOf(target).Elem().FieldByIndex(field.Index).Set(reflect.ValueOf(hook))
+	}
+}
+
+// recover fills the persister, and returns what to do after each save.
+func (n *labNode) recover(disk labPersister, records []json.RawMessage) func() {
+	var saved [2][]byte
+	for _, record := range records {
+		saved = Decode[[2][]byte](record)
+		if newer, ok := disk.(interface{ Save(_, _ []byte) }); ok {
+			newer.Save(saved[0], saved[1])
+		} else {
+			disk.(interface{ SaveStateAndSnapshot(_, _ []byte) }).SaveStateAndSnapshot(saved[0], saved[1])
+		}
+	}
+	if len(saved[1]) > 0 {
+		n.restore(saved[1])
+	}
+	return func() {
+		now := [2][]byte{disk.ReadRaftState(), disk.ReadSnapshot()}
+		if !slices.EqualFunc(now[:], saved[:], bytes.Equal) {
+			saved = now
+			// A save takes no time in the lab, so the node's later effects wait instead of its caller.
+			n.IO.Replace(now)
+		}
+	}
+}
+
+func (n *labNode) call(to, method string, args, reply any) bool {
+	n.isCandidate = n.isCandidate || strings.HasSuffix(method, ".RequestVote")
+	return n.Call(to, method, encodeLab(args), &labReply{reply}) == nil
+}
+
+type labReply struct{ target any }
+
+func (r *labReply) UnmarshalJSON(text []byte) error {
+	decodeLab(text, r.target)
+	return nil
+}
+
+func (n *labNode) Handle(from, name string, body json.RawMessage) any {
+	method, ok := n.methods[name]
+	if !ok {
+		panic("unknown RPC method " + name)
+	}
+	n.isCandidate = false
+	args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
+	decodeLab(body, args.Interface())
+	method.Call([]reflect.Value{args.Elem(), reply})
+	return encodeLab(reply.Interface())
+}
+
+func (n *labNode) Request(r Request) {
+	if _, _, isLeader := n.raft.Start(string(Encode(r))); !isLeader {
+		n.Refuse(r.ID, "")
+	}
+}
+
+func (n *labNode) Report() {
+	if term, isLeader := n.raft.GetState(); isLeader {
+		n.isCandidate = false
+		n.Role("leader", uint64(term))
+	} else if n.isCandidate {
+		n.Role("candidate", uint64(term))
+	} else {
+		n.Role("follower", uint64(max(0, term)))
+	}
+}
+
+// apply demands of an ApplyMsg what the course's tester does. Its fields differ between years.
+func (n *labNode) apply(message reflect.Value) {
+	field := message.FieldByName
+	older, isConditional := n.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool })
+	if valid := field("SnapshotValid"); valid.IsValid() && valid.Bool() {
+		data := field("Snapshot").Bytes()
+		if !isConditional || older.CondInstallSnapshot(int(field("SnapshotTerm").Int()), int(field("SnapshotIndex").Int()), data) {
+			n.restore(data)
+		}
+		return
+	}
+	index := int(field("CommandIndex").Int())
+	if !field("CommandValid").Bool() || isConditional && index <= n.state.Index {
+		return
+	}
+	if index != n.state.Index+1 {
+		panic(fmt.Sprintf("Raft sent index %d on applyCh after index %d", index, n.state.Index))
+	}
+	n.state.Index = index
+	command, _ := field("Command").Interface().(string)
+	n.Applied(uint64(index), command)
+	// Anything else is a no-op of the solution.
+	if r := (Request{}); json.Unmarshal([]byte(command), &r) == nil && r.F != "" {
+		n.state.Apply(n.IO, r)
+	}
+	if raft, ok := n.raft.(interface{ Snapshot(int, []byte) }); ok && n.snapshotEvery > 0 && index%n.snapshotEvery == 0 {
+		raft.Snapshot(index, Encode(n.state))
+	}
+}
+
+func (n *labNode) restore(snapshot []byte) {
+	n.state = labState{}
+	if json.Unmarshal(snapshot, &n.state) != nil {
+		panic("Raft delivered or saved a snapshot that is not the one it was given")
+	}
+	n.InstalledSnapshot(uint64(n.state.Index))
+}
+
+const labGobField = `,"_gob":`
+
+// encodeLab uses JSON, which is several times faster than the lab's gob, and which the rules read.
+// That loses the type of a command other than a string, so such commands are added as gob.
+func encodeLab(message any) encodedJSON {
+	text, commands, isExact := Encode(message), []any{}, true
+	walkLab(reflect.ValueOf(message), func(v reflect.Value) {
+		if v.Kind() == reflect.Interface {
+			_, isString := v.Interface().(string)
+			commands, isExact = append(commands, v.Interface()), isExact && (isString || v.IsNil())
+		}
+	})
+	if isExact || text[0] != '{' {
+		return text
+	}
+	var data bytes.Buffer
+	Check(gob.NewEncoder(&data).Encode(commands))
+	return append(appendJSON(append(text[:len(text)-1], labGobField...), data.Bytes()), '}')
+}
+
+func decodeLab(text []byte, target any) {
+	Check(json.Unmarshal(text, target))
+	var commands []any
+	if _, data, ok := bytes.Cut(text, []byte(labGobField)); ok {
+		Check(gob.NewDecoder(bytes.NewReader(Decode[[]byte](data[:len(data)-1]))).Decode(&commands))
+	}
+	walkLab(reflect.ValueOf(target), func(v reflect.Value) {
+		if v.Kind() == reflect.Slice && v.Len() == 0 {
+			v.SetZero() // As gob does. Solutions recognize a heartbeat by it.
+		} else if v.Kind() == reflect.Interface && len(commands) > 0 {
+			v.Set(reflect.ValueOf(&commands[0]).Elem())
+			commands = commands[1:]
+		}
+	})
+}
+
+// walkLab visits a value and its exported parts.
+func walkLab(v reflect.Value, visit func(reflect.Value)) {
+	if !v.IsValid() || !v.CanInterface() {
+		return
+	}
+	visit(v)
+	switch v.Kind() {
+	case reflect.Pointer:
+		walkLab(v.Elem(), visit)
+	case reflect.Struct:
+		for i := range v.NumField() {
+			walkLab(v.Field(i), visit)
+		}
+	case reflect.Slice:
+		for i := 0; i < v.Len() && v.Type().Elem().Kind() != reflect.Uint8; i++ {
+			walkLab(v.Index(i), visit)
+		}
+	}
+}

@@ -1,0 +1,278 @@
+//! The glue between Dissent and a stepped node, for version 1 of docs/stepped-nodes.md.
+//! It needs no edits. It uses `serde_json`, and `serde` with the feature `derive`.
+//! Stdout is only for effects: print with `eprintln!` or `Io::log`.
+#![allow(dead_code)]
+
+use serde::{de::DeserializeOwned, Deserialize, Serialize};
+pub use serde_json::Value;
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::io::{stdin, stdout, Write};
+use std::panic::{catch_unwind, set_hook, AssertUnwindSafe};
+
+/// One incarnation of a node.
+pub trait Node {
+    fn tick(&mut self, io: &mut Io);
+    fn receive(&mut self, io: &mut Io, from: &str, body: Value);
+    fn request(&mut self, io: &mut Io, request: Request);
+    /// Called once for each `write_async`, in order.
+    fn synced(&mut self, _io: &mut Io) {}
+    /// Called after each batch of the node's inputs.
+    fn flush(&mut self, _io: &mut Io) {}
+}
+
+pub struct Start {
+    /// The initial members, or none for a node that joins.
+    pub nodes: Vec<String>,
+    /// What the node has written.
+    pub records: Vec<Value>,
+    pub options: Value,
+    pub seed: u64,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Request {
+    pub id: u64,
+    pub client: u64,
+    pub f: String,
+    pub key: String,
+    pub value: String,
+    pub from: Option<String>,
+    pub node: String,
+}
+
+/// A node's network, disk and clock. Bodies and records are anything that JSON can encode.
+#[derive(Default)]
+pub struct Io {
+    pub name: String,
+    /// In milliseconds.
+    pub now: i64,
+    pub(crate) seed: u64,
+    role: (String, u64),
+    pub(crate) pending: BTreeSet<u64>,
+    pub(crate) effects: Vec<String>,
+}
+
+impl Io {
+    /// Follows the seed. With other random numbers, or the order of a `HashMap`, hunts are slower.
+    pub fn random(&mut self) -> u64 {
+        self.seed = self.seed.wrapping_add(1);
+        BuildHasherDefault::<DefaultHasher>::default().hash_one(self.seed)
+    }
+
+    pub fn send(&mut self, to: &str, body: impl Serialize) {
+        self.emit("send", &[("to", encode(to)), ("body", encode(body))]);
+    }
+
+    /// Appends a record. Whatever the node does afterwards waits until that is durable.
+    pub fn write(&mut self, record: impl Serialize) {
+        self.emit("write", &[("record", encode(record))]);
+    }
+
+    /// A `write` that also deletes all earlier records, atomically.
+    pub fn replace(&mut self, record: impl Serialize) {
+        self.emit("write", &[("record", encode(record)), ("replace", encode(true))]);
+    }
+
+    /// A `write` that delays nothing. See `Node::synced`.
+    pub fn write_async(&mut self, record: impl Serialize) {
+        self.emit("write", &[("record", encode(record)), ("async", encode(true))]);
+    }
+
+    /// Does nothing unless this node has received the request.
+    pub fn respond(&mut self, id: u64, value: impl Serialize) {
+        if self.pending.remove(&id) {
+            self.emit("respond", &[("id", encode(id)), ("value", encode(value))]);
+        }
+    }
+
+    /// Promises that the request will never take effect.
+    pub fn refuse(&mut self, id: u64, leader: Option<String>) {
+        if self.pending.remove(&id) {
+            self.emit("refuse", &[("id", encode(id)), ("leader", encode(leader))]);
+        }
+    }
+
+    /// Reports "leader", "candidate" or "follower", whether or not that has changed.
+    pub fn role(&mut self, role: &str, term: u64) {
+        if role != self.role.0 || term != self.role.1 {
+            self.role = (role.into(), term);
+            self.emit("role", &[("role", encode(role)), ("term", encode(term))]);
+        }
+    }
+
+    /// Reports a log entry. All nodes must report the same value for an index.
+    pub fn applied(&mut self, index: u64, value: impl ToString) {
+        self.emit("apply", &[("index", encode(index)), ("value", encode(value.to_string()))]);
+    }
+
+    pub fn installed_snapshot(&mut self, index: u64) {
+        self.emit("snapshot", &[("index", encode(index))]);
+    }
+
+    pub fn members(&mut self, names: impl IntoIterator<Item = String>) {
+        self.emit("members", &[("members", encode(Vec::from_iter(names)))]);
+    }
+
+    pub fn log(&mut self, text: impl ToString) {
+        self.emit("log", &[("text", encode(text.to_string()))]);
+    }
+
+    pub(crate) fn emit(&mut self, kind: &str, fields: &[(&str, String)]) {
+        let mut effect = format!(r#"{{"type":"{kind}","node":"{}""#, self.name);
+        for (field, json) in fields {
+            effect.extend([",\"", field, "\":", json]);
+        }
+        self.effects.push(effect + "}");
+    }
+}
+
+/// A state machine for all key-value requests. As JSON, it is its own snapshot.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Store {
+    values: BTreeMap<String, String>,
+    /// By client.
+    last_ids: BTreeMap<u64, u64>,
+}
+
+impl Store {
+    /// Executes a request and responds to it. Reads may also be applied outside the log.
+    pub fn apply(&mut self, io: &mut Io, request: Request) {
+        if request.f != "read" {
+            let last_id = self.last_ids.entry(request.client).or_default();
+            if request.id <= *last_id {
+                return; // The network may duplicate a forwarded request.
+            }
+            *last_id = request.id;
+        }
+        io.respond(request.id, self.execute(request));
+    }
+
+    fn execute(&mut self, Request { f, key, value, from, .. }: Request) -> Value {
+        let old = self.values.get(&key).map(String::as_str);
+        let integer = |text: &str| text.parse::<i64>().unwrap_or(0);
+        let returned = |new: String| (new.clone(), Value::from(new));
+        let (new, response) = match f.as_str() {
+            "read" => return old.into(),
+            "delete" => return self.values.remove(&key).is_some().into(),
+            "write" => (value, Value::Null),
+            "cas" if old == from.as_deref() => (value, true.into()),
+            "cas" => return false.into(),
+            "add" => returned((old.map_or(0, integer) + integer(&value)).to_string()),
+            "append" => returned(match old.and_then(|list| list.strip_suffix(']')) {
+                None | Some("[") => format!("[{value}]"),
+                Some(items) => format!("{items},{value}]"),
+            }),
+            _ => return Value::Null,
+        };
+        self.values.insert(key, new);
+        response
+    }
+}
+
+/// Converts 1 to "n1".
+pub fn name(number: u64) -> String {
+    format!("n{number}")
+}
+
+/// Converts "n1" to 1.
+#[track_caller]
+pub fn number(name: impl AsRef<str>) -> u64 {
+    name.as_ref().trim_start_matches('n').parse().expect("not the name of a node")
+}
+
+#[track_caller]
+pub fn encode(value: impl Serialize) -> String {
+    serde_json::to_string(&value).expect("JSON cannot encode the value")
+}
+
+/// The inverse of `encode`.
+#[track_caller]
+pub fn parse<T: DeserializeOwned>(json: impl AsRef<[u8]>) -> T {
+    serde_json::from_slice(json.as_ref()).expect("unexpected JSON")
+}
+
+/// Gives a body, a record or an option its type.
+#[track_caller]
+pub fn decode<T: DeserializeOwned>(value: &Value) -> T {
+    T::deserialize(value).expect("unexpected JSON")
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Input {
+    r#type: String,
+    node: String,
+    now: i64,
+    from: String,
+    body: Value,
+    version: u64,
+    nodes: Vec<String>,
+    records: Vec<Value>,
+    options: Value,
+    seed: u64,
+}
+
+thread_local!(static LAST_PANIC: Cell<String> = const { Cell::new(String::new()) });
+
+/// Runs all nodes. It calls `start` for each of them, and again after every crash.
+pub fn serve<N: Node>(mut start: impl FnMut(&mut Io, Start) -> N) {
+    // Only a hook learns the place of a panic. It also prints it, in case the process aborts.
+    set_hook(Box::new(|panic| {
+        let text = format!("thread 'main' {panic}");
+        eprintln!("{text}");
+        LAST_PANIC.set(text);
+    }));
+    let mut nodes = BTreeMap::<String, (Io, Option<N>)>::new();
+    for line in stdin().lines().map_while(Result::ok) {
+        let mut effects = Vec::new();
+        let mut inputs = parse::<Vec<Input>>(line);
+        let clocks: BTreeMap<_, _> = inputs.iter().map(|input| (input.node.clone(), input.now)).collect();
+        inputs.extend(clocks.into_iter().map(|(node, now)| Input {
+            r#type: "flush".into(),
+            node,
+            now,
+            ..Input::default()
+        }));
+        for input in inputs {
+            let (io, node) = nodes.entry(input.node.clone()).or_default();
+            if catch_unwind(AssertUnwindSafe(|| step(io, node, input, &mut start))).is_err() {
+                io.emit("panic", &[("text", encode(LAST_PANIC.take()))]);
+                *node = None;
+            }
+            effects.append(&mut io.effects);
+        }
+        if stdout().write_all(format!("[{}]\n", effects.join(",")).as_bytes()).is_err() {
+            return;
+        }
+    }
+}
+
+fn step<N: Node>(io: &mut Io, node: &mut Option<N>, input: Input, start: impl FnOnce(&mut Io, Start) -> N) {
+    let Input { now, nodes, records, options, seed, .. } = input;
+    io.now = now;
+    match (input.r#type.as_str(), node) {
+        ("start", node) => {
+            *io = Io { name: input.node, now, seed: seed << 32, ..Io::default() };
+            assert!(input.version == 1, "this glue is for version 1 of the contract");
+            if let Some(crashed) = node.replace(start(io, Start { nodes, records, options, seed })) {
+                // A real crash runs no destructors, so what they print must not fail the test.
+                eprintln!("dissent: output of a crashed node");
+                drop(crashed);
+                eprintln!("dissent: output of any node");
+            }
+        }
+        ("tick", Some(node)) => node.tick(io),
+        ("message", Some(node)) => node.receive(io, &input.from, input.body),
+        ("request", Some(node)) => {
+            let request: Request = decode(&input.body);
+            io.pending.insert(request.id);
+            node.request(io, request);
+        }
+        ("synced", Some(node)) => node.synced(io),
+        ("flush", Some(node)) => node.flush(io),
+        _ => {}
+    }
+}

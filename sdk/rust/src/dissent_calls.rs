@@ -1,0 +1,93 @@
+//! The inputs and calls of an async node, on tokio or on threads. It needs no edits.
+#![allow(dead_code)]
+
+use crate::dissent::{Io, Request, Value};
+use serde::Serialize;
+use std::{collections::BTreeMap, fmt};
+
+pub enum Input {
+    /// The name of another node, and what it gave to `send`.
+    Message(String, Value),
+    /// What another node gave to `call`. Respond with `reply`.
+    Call(Caller, Value),
+    Request(Request),
+}
+
+pub struct Caller {
+    pub name: String,
+    id: u64,
+}
+
+impl Caller {
+    pub(crate) fn reply(self, io: &mut Io, response: impl Serialize) {
+        io.send(&self.name, Envelope::Response { in_reply_to: self.id, response });
+    }
+}
+
+/// The other node may have received the request once, twice or never.
+#[derive(Debug)]
+pub struct Timeout;
+
+impl fmt::Display for Timeout {
+    fn fmt(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
+        formatter.write_str("a call timed out")
+    }
+}
+
+impl std::error::Error for Timeout {}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum Envelope<T> {
+    Request { msg_id: u64, request: T },
+    Response { in_reply_to: u64, response: T },
+}
+
+/// Whether the body is the request or the response of a call.
+pub fn is_envelope(body: &Value) -> bool {
+    let has = |id, content| body[id].is_u64() && body.get(content).is_some();
+    body.as_object().is_some_and(|all| all.len() == 2) && (has("msg_id", "request") || has("in_reply_to", "response"))
+}
+
+/// The calls that wait for a response.
+#[derive(Default)]
+pub struct Calls {
+    waiting: BTreeMap<u64, Box<dyn FnOnce(Value) + Send>>,
+    last_id: u64,
+}
+
+impl Calls {
+    /// The seed keeps a response to an earlier incarnation from matching a call.
+    pub fn new(seed: u64) -> Self {
+        Calls { last_id: seed * 100_000, ..Calls::default() }
+    }
+
+    pub fn begin(
+        &mut self,
+        io: &mut Io,
+        to: &str,
+        request: impl Serialize,
+        wake: impl FnOnce(Value) + Send + 'static,
+    ) -> u64 {
+        self.last_id += 1;
+        self.waiting.insert(self.last_id, Box::new(wake));
+        io.send(to, Envelope::Request { msg_id: self.last_id, request });
+        self.last_id
+    }
+
+    pub fn end(&mut self, id: u64) {
+        self.waiting.remove(&id);
+    }
+
+    /// A response goes to its caller, and is no input.
+    pub fn receive(&mut self, from: String, mut body: Value) -> Option<Input> {
+        if !is_envelope(&body) {
+            return Some(Input::Message(from, body));
+        }
+        if let Some(id) = body["msg_id"].as_u64() {
+            return Some(Input::Call(Caller { name: from, id }, body["request"].take()));
+        }
+        self.waiting.remove(&body["in_reply_to"].as_u64()?)?(body["response"].take());
+        None
+    }
+}

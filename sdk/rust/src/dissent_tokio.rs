@@ -1,0 +1,211 @@
+//! The glue for a library on tokio: see docs/async-nodes.md. It needs no edits.
+//! Each incarnation of a node has a runtime with a paused clock, and a thread of its own, because
+//! `HashMap` and `rand` keep their seeds in the thread. Only one thread runs at a time.
+#![allow(dead_code)]
+
+use crate::dissent::{self, encode, Io, Node, Request, Start, Value};
+use crate::dissent_calls::Calls;
+pub use crate::dissent_calls::{Caller, Input, Timeout};
+use crate::dissent_libc as os;
+use serde::Serialize;
+use std::sync::{mpsc as sync_mpsc, Arc, Once};
+use std::{cell::RefCell, collections::VecDeque, future::Future, mem, panic, thread, time::Duration};
+use tokio::runtime::{Builder, RngSeed}; // It needs RUSTFLAGS="--cfg tokio_unstable".
+use tokio::sync::{mpsc, oneshot, Notify};
+use tokio::time::{self, Instant};
+
+pub type Inputs = mpsc::UnboundedReceiver<Input>;
+
+/// Timers that are later than this fire only once, as after a pause of a real process.
+const CATCH_UP: Duration = Duration::from_millis(200);
+
+#[derive(Default)]
+struct Context {
+    io: Io,
+    calls: Calls,
+    writes: VecDeque<oneshot::Sender<()>>,
+}
+
+thread_local! {
+    static CONTEXT: RefCell<Context> = RefCell::default();
+    static FIRST_PANIC: RefCell<Option<String>> = const { RefCell::new(None) };
+}
+
+/// Lends the node's `Io` to any of its tasks. `act` must not call a function of this module.
+pub fn io<T>(act: impl FnOnce(&mut Io) -> T) -> T {
+    CONTEXT.with_borrow_mut(|context| act(&mut context.io))
+}
+
+pub fn send(to: &str, body: impl Serialize) {
+    io(|io| io.send(to, body));
+}
+
+pub async fn call(to: &str, request: impl Serialize, timeout: Duration) -> Result<Value, Timeout> {
+    /// The library may also drop the future.
+    struct Waiting(u64);
+    impl Drop for Waiting {
+        fn drop(&mut self) {
+            CONTEXT.with_borrow_mut(|context| context.calls.end(self.0));
+        }
+    }
+    let (sender, response) = oneshot::channel();
+    let wake = move |value| drop(sender.send(value));
+    let _waiting = Waiting(CONTEXT.with_borrow_mut(|Context { io, calls, .. }| calls.begin(io, to, request, wake)));
+    time::timeout(timeout, response).await.ok().and_then(Result::ok).ok_or(Timeout)
+}
+
+pub fn reply(caller: Caller, response: impl Serialize) {
+    io(|io| caller.reply(io, response));
+}
+
+pub type Durable = std::pin::Pin<Box<dyn Future<Output = ()> + Send>>;
+
+/// Appends a record at once, and completes when it is durable. The node's other tasks continue.
+pub fn write(record: impl Serialize) -> Durable {
+    persist(encode(record), false)
+}
+
+/// A `write` that also deletes all earlier records, atomically.
+pub fn replace(record: impl Serialize) -> Durable {
+    persist(encode(record), true)
+}
+
+fn persist(record: String, replace: bool) -> Durable {
+    let (sender, synced) = oneshot::channel();
+    CONTEXT.with_borrow_mut(|Context { io, writes, .. }| {
+        io.emit("write", &[("record", record), ("async", encode(true)), ("replace", encode(replace))]);
+        writes.push_back(sender);
+    });
+    Box::pin(async { synced.await.unwrap_or_default() })
+}
+
+enum Event {
+    Message(String, Value),
+    Request(Request),
+    Synced,
+}
+
+fn input_of(event: Event) -> Option<Input> {
+    CONTEXT.with_borrow_mut(|context| match event {
+        Event::Message(from, body) => context.calls.receive(from, body),
+        Event::Request(request) => Some(Input::Request(request)),
+        Event::Synced => context.writes.pop_front()?.send(()).ok().and(None),
+    })
+}
+
+type Batch = (Io, Vec<Event>);
+
+/// The part that stays in the main thread. Dropping it ends the other thread: that is a crash.
+struct Incarnation {
+    events: Vec<Event>,
+    batches: sync_mpsc::Sender<Batch>,
+    results: sync_mpsc::Receiver<Io>,
+    thread: Option<thread::JoinHandle<()>>,
+}
+
+impl Drop for Incarnation {
+    fn drop(&mut self) {
+        self.batches = sync_mpsc::channel().0;
+        self.thread.take().map(thread::JoinHandle::join);
+    }
+}
+
+impl Node for Incarnation {
+    fn tick(&mut self, _: &mut Io) {}
+
+    fn receive(&mut self, _: &mut Io, from: &str, body: Value) {
+        self.events.push(Event::Message(from.into(), body));
+    }
+
+    fn request(&mut self, _: &mut Io, request: Request) {
+        self.events.push(Event::Request(request));
+    }
+
+    fn synced(&mut self, _: &mut Io) {
+        self.events.push(Event::Synced);
+    }
+
+    fn flush(&mut self, io: &mut Io) {
+        self.batches.send((mem::take(io), mem::take(&mut self.events))).expect("the node's thread has ended");
+        *io = self.results.recv().expect("the node's thread has ended");
+    }
+}
+
+/// Fires the timers that are due, each at its own time.
+async fn advance(elapsed: Duration) {
+    let target = Instant::now() + elapsed;
+    if elapsed > CATCH_UP {
+        os::set_monotonic((target - CATCH_UP).into_std());
+        time::advance(elapsed - CATCH_UP).await;
+    }
+    if !elapsed.is_zero() {
+        time::sleep_until(target).await;
+    }
+}
+
+fn run<F>(
+    main: fn(Start, Inputs) -> F,
+    start: Start,
+    batches: sync_mpsc::Receiver<Batch>,
+    results: sync_mpsc::Sender<Io>,
+) where
+    F: Future<Output = ()> + Send + 'static,
+{
+    CONTEXT.with_borrow_mut(|context| context.calls = Calls::new(start.seed));
+    let idle = Arc::new(Notify::new());
+    let parked = idle.clone();
+    let runtime = Builder::new_current_thread()
+        .enable_time()
+        .start_paused(true)
+        .rng_seed(RngSeed::from_bytes(&start.seed.to_le_bytes()))
+        .on_thread_park(move || parked.notify_waiters())
+        .on_thread_unpark(|| os::set_monotonic(Instant::now().into_std()))
+        .build()
+        .expect("cannot create a runtime");
+    let (sender, inputs) = mpsc::unbounded_channel();
+    runtime.spawn(async move { main(start, inputs).await });
+    let mut last_ms = None;
+    for (lent, events) in batches {
+        // The fault `clock` may set `now` back.
+        let elapsed = Duration::from_millis((lent.now - last_ms.replace(lent.now).unwrap_or(lent.now)).max(0) as u64);
+        os::set_time_of_day(lent.now, elapsed);
+        io(|io| *io = lent);
+        runtime.block_on(async {
+            advance(elapsed).await;
+            events.into_iter().filter_map(input_of).for_each(|input| drop(sender.send(input)));
+            idle.notified().await;
+        });
+        if let Some(text) = FIRST_PANIC.take() {
+            io(|io| io.emit("panic", &[("text", encode(text))]));
+        }
+        drop(results.send(io(mem::take)));
+    }
+}
+
+/// tokio would swallow the panic of a task.
+fn record_panics() {
+    let previous = panic::take_hook();
+    panic::set_hook(Box::new(move |info| {
+        let text = format!("thread 'main' {info}");
+        if text.contains("IO is disabled") {
+            os::refuse("socket", "tokio::net");
+        }
+        previous(info);
+        let _ = FIRST_PANIC.try_with(|first| first.borrow_mut().get_or_insert(text).len());
+    }));
+}
+
+/// Runs all nodes. It spawns `main` for each of them, and again after every crash.
+pub fn serve<F: Future<Output = ()> + Send + 'static>(main: fn(Start, Inputs) -> F) {
+    let once = Once::new();
+    dissent::serve(|io, start| {
+        once.call_once(record_panics);
+        let ((batches, received), (returned, results)) = (sync_mpsc::channel(), sync_mpsc::channel());
+        let number = dissent::number(&io.name);
+        let thread = thread::spawn(move || {
+            os::enter(number, start.seed);
+            run(main, start, received, returned);
+        });
+        Incarnation { events: Vec::new(), batches, results, thread: Some(thread) }
+    });
+}
