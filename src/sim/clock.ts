@@ -1,9 +1,15 @@
-/** A simulated node's monotonic clock. It survives the node's restarts. */
+/** A simulated node's clock. It survives the node's restarts. */
 
 import type { ClockReading } from '#nemesis/world/world';
+import { unit } from './mix.ts';
 
 /** At a lower rate, a node would practically never tick again. */
 const slowestRate = 0.01;
+
+/**
+ * A random uptime of up to a day, so that code cannot compare the monotonic clocks of two nodes.
+ */
+export const uptimeMsOf = (key: number): number => Math.floor(unit(key) * 86_400_000);
 
 export class NodeClock {
   /** The reading in ms at the true time `#sinceNs`. */
@@ -13,10 +19,6 @@ export class NodeClock {
   /** The reading at time 0, against which the offset due to faults is measured. */
   readonly #startMs: number;
 
-  /**
-   * `startMs` is the reading at time 0. It differs between nodes, so that code cannot get away with
-   * comparing their clocks.
-   */
   constructor(startMs: number) {
     this.#startMs = startMs;
     this.#baseMs = startMs;

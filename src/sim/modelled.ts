@@ -69,6 +69,7 @@ export const modelledOptions = {
     'startMs',
     'stepMs',
     'stepLoop',
+    'bootClocks',
     'network.lateDuplicates',
   ],
   // Its router has latency options of its own.

@@ -90,6 +90,17 @@ describe('a stepped node', () => {
     assert.deepEqual(ticks, [20, 0, 1]);
   });
 
+  it('is woken once, at the timer that it reported last', () => {
+    const { driver, respond, clock } = scripted();
+    respond({ type: 'timer', at: 2 }, { type: 'timer', at: 4 });
+    const inputs = [3, 4, 5].map((ms) => {
+      clock.ms = ms;
+      driver.tickIfDue();
+      return respond();
+    });
+    assert.deepEqual(inputs, [[], ['wake'], []]);
+  });
+
   it('has neither the inputs nor the effects of its previous incarnation', () => {
     const { driver, start, exchange, read, respond, done } = scripted();
     exchange.flush();

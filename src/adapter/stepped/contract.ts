@@ -29,6 +29,8 @@ export type Input = { readonly node: string; readonly now: number } & (
       readonly records: readonly unknown[];
       readonly options: object;
       readonly seed: number;
+      /** Whether the node may return `timer` effects. */
+      readonly timers?: boolean;
     }
   | { readonly type: 'tick' | 'wake' | 'synced' }
   | { readonly type: 'message'; readonly from: string; readonly body: unknown }
@@ -163,9 +165,9 @@ export function inputText(input: Input): string {
     case 'request':
       return `${head},"body":${JSON.stringify(input.body)}}`;
     case 'start': {
-      const { version, nodes, records, options, seed } = input;
+      const { version, nodes, records, options, seed, timers } = input;
       const stored = `"records":[${records.map(textOf).join()}]`;
-      return `${head},"version":${version},"nodes":${JSON.stringify(nodes)},${stored},"options":${JSON.stringify(options)},"seed":${seed}}`;
+      return `${head},"version":${version},"nodes":${JSON.stringify(nodes)},${stored},"options":${JSON.stringify(options)},"seed":${seed}${timers ? ',"timers":true' : ''}}`;
     }
     case 'synced':
     case 'tick':

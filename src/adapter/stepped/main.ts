@@ -38,6 +38,15 @@ function exit(reason: string): never {
   process.exit(1);
 }
 
+let timer: NodeJS.Timeout | undefined;
+
+/** Replaces the node's timer. Node's own may fire a millisecond early, and is then set again. */
+function setTimer(atMs: number, fire: () => void): void {
+  clearTimeout(timer);
+  const check = (): void => (performance.now() < atMs ? setTimer(atMs, fire) : fire());
+  timer = setTimeout(check, Math.min(60_000, Math.max(1, atMs - performance.now())));
+}
+
 async function startProgram(): Promise<(line: string) => void> {
   const read = (text: string): void => exchange.read(text);
   if ('module' in program) {
@@ -76,7 +85,14 @@ const exchange: Exchange = new Exchange({
 await new RunningNode({
   config: { ...node, seed: Date.now() },
   createReplica: (setup, wake) =>
-    new SteppedReplica(setup, { exchange, wake, log, onEvent: (event) => log(eventLine(event)) }),
+    new SteppedReplica(setup, {
+      exchange,
+      wake,
+      hasTimers: true,
+      wakeAfter: (ms) => setTimer(performance.now() + ms, wake),
+      log,
+      onEvent: (event) => log(eventLine(event)),
+    }),
   log,
   onFatal({ message }) {
     // A panic is in the log already.

@@ -30,6 +30,12 @@ export interface ReplicaParts {
   readonly detector?: StepDetector;
   /** Has the driver tick, unless the node is paused or down. */
   wake(): void;
+  /** Whether the node may ask for a `wake` input. */
+  readonly hasTimers: boolean;
+  /**
+   * Has `wake` called after this delay, for a driver whose own ticks are too coarse for a timer.
+   */
+  wakeAfter?(ms: number): void;
   log(line: string): void;
   onEvent(event: EventEffect): void;
   /** Before the write is durable, because a crash may keep it all the same. */
@@ -95,6 +101,7 @@ export class SteppedReplica implements Replica, Receiver {
       records: setup.durable,
       options: setup.options,
       seed: setup.random.below(2 ** 31),
+      timers: parts.hasTimers,
     });
   }
 
@@ -140,7 +147,10 @@ export class SteppedReplica implements Replica, Receiver {
     if (this.#received.length === 0) return effects;
     const received = this.#received;
     this.#received = [];
-    for (const effect of received) this.#perform(effect, effects);
+    for (const effect of received) {
+      if (effect.type === 'timer') this.#setTimer(Math.ceil(effect.at), input.nowMs);
+      else this.#perform(effect, effects);
+    }
     if (effects.some(isVisible)) this.#parts.detector?.sent(node, this.#lastWrite > this.#durable);
     return effects;
   }
@@ -156,6 +166,11 @@ export class SteppedReplica implements Replica, Receiver {
     this.#parts.exchange.submit({ type: 'wake', node: this.#node, now: this.#now });
   }
 
+  #setTimer(atMs: number, nowMs: number): void {
+    this.#timerMs = atMs;
+    this.#parts.wakeAfter?.(Math.max(0, atMs - nowMs));
+  }
+
   #onDurable(sequence: number, effects: ReplicaEffect[]): void {
     this.#durable = sequence;
     const released = this.#held.findLastIndex(({ after }) => after <= sequence) + 1;
@@ -166,7 +181,7 @@ export class SteppedReplica implements Replica, Receiver {
     }
   }
 
-  #perform(effect: Effect, effects: ReplicaEffect[]): void {
+  #perform(effect: Exclude<Effect, { type: 'timer' }>, effects: ReplicaEffect[]): void {
     if (effect.type === 'write') {
       const sequence = ++this.#lastWrite;
       if (effect.async) this.#asyncWrites.push(sequence);
@@ -178,7 +193,6 @@ export class SteppedReplica implements Replica, Receiver {
       for (const line of effect.text.trimEnd().split(/\r?\n/)) this.#parts.log(line);
       if (effect.type === 'panic') throw new Panic(effect.text);
     } else if (effect.type === 'stacks') this.#parts.onStacks?.(effect.stacks);
-    else if (effect.type === 'timer') this.#timerMs = Math.ceil(effect.at);
     else if (this.#lastBlockingWrite <= this.#durable) this.#release(effect, effects);
     else this.#held.push({ after: this.#lastBlockingWrite, output: effect });
   }

@@ -10,6 +10,7 @@ import { SimulatedEvents } from '../../system-kind/events/simulated-events.ts';
 import type { SimulatedContext, SimulatedNode } from '../../system-kind/simulated-system.ts';
 import { shortStepMs } from '../../system-kind/step-loop.ts';
 import type { Options } from '../system.ts';
+import { type ClockSetup, clockSetupOf } from './clock.ts';
 import { NodeObserver } from './observer.ts';
 import { ProgramOutput } from './output.ts';
 import { summaryOf } from './panic.ts';
@@ -32,6 +33,7 @@ export class SteppedCluster {
   readonly observer: NodeObserver;
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
   readonly #context: SimulatedContext;
+  readonly #clocks: ClockSetup;
 
   constructor(stepped: SteppedSystem, context: SimulatedContext) {
     const { simulation, nodes, spares = [], seed } = context;
@@ -39,6 +41,7 @@ export class SteppedCluster {
     const options = simulation.environment as SimOptions;
     const all = [...nodes, ...spares];
     this.#context = context;
+    this.#clocks = clockSetupOf(options);
     this.events = new SimulatedEvents(context, stepped.sources, program.timing.electionTimeoutMs);
     this.observer = new NodeObserver({
       recorder: this.events.recorder,
@@ -66,6 +69,7 @@ export class SteppedCluster {
         ...nodeParts,
         external: {
           timeline: simulation.timeline,
+          clockStartMs: this.#clocks.startMs,
           createReplica: (setup, wake) => this.#createReplica(setup, wake),
           witness: (event) => this.#onEvent(event),
         },
@@ -133,6 +137,11 @@ export class SteppedCluster {
         ...reports,
         exchange: this.program.exchange,
         wake,
+        hasTimers: this.#clocks.hasTimers,
+        wakeAfter: (ms) => {
+          const delayNs = Math.ceil((ms * 1e6) / this.cluster.node(id).clock.rate) + 1;
+          simulation.timeline.push(simulation.timeline.nowNs() + delayNs, { fire: wake });
+        },
         onSend: (to, body) => {
           simulation.work.step(account);
           simulation.network.onSend?.(id);

@@ -9,7 +9,7 @@ import { MembersInForce } from '#nemesis/world/members-in-force';
 import { type Node, type Operator, Unavailable, type World } from '#nemesis/world/world';
 import type { Connection } from '#packages/core/client/connection';
 import type { AdminRequest } from '#packages/core/kv/command';
-import { NodeClock } from '../../sim/clock.ts';
+import { NodeClock, uptimeMsOf } from '../../sim/clock.ts';
 import type { SimCounters } from '../../sim/counters.ts';
 import type { SimEvent } from '../../sim/events.ts';
 import { startWithinMs } from '../../sim/limits.ts';
@@ -371,8 +371,7 @@ export class PortableCluster {
       key,
       timeline: this.timeline,
       disk: parts.createDisk(mix(key, 1), options.disk.atlas === 'bounded'),
-      // An offset of up to a day, because hosts boot at different times.
-      clock: new NodeClock(Math.floor(unit(mix(key, 2)) * 86_400_000)),
+      clock: new NodeClock(parts.external?.clockStartMs ?? uptimeMsOf(mix(key, 2))),
       network: () => this.#network,
       onReply: (_, request, response) => portOf(this.#ports, id).reply(request, response),
       onGone: () => portOf(this.#ports, id).gone(),

@@ -15,6 +15,8 @@ export interface SimParts {
   /** For a user's algorithm, within the simulation of its program. */
   readonly external?: {
     readonly timeline: SimTimeline;
+    /** The reading of every node's clock at time 0. If undefined, each draws its own. */
+    readonly clockStartMs: number | undefined;
     readonly createReplica: CreateReplica;
     /** Receives the events of processes and disks, without the cost of those of messages. */
     readonly witness: (event: SimEvent) => void;

@@ -265,7 +265,7 @@ export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
     ...size,
     ...timeoutsOf(request),
     seed,
-    ioModel: currentIoModel,
+    ioModel: currentIoModel(system.name),
     world: request.world ?? 'real',
     ...(request.diskProfile !== undefined && { diskProfile: request.diskProfile }),
     network: networkAmong(request.alike ?? [], system),

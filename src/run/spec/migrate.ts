@@ -1,11 +1,17 @@
-/** Migrates tests from before release 0.5.0. Nothing else may read `ioModel`. */
+/** Migrates tests of earlier releases. Nothing else may read `ioModel`. */
 
 import { defaultGoroutines } from '../../sim/options.ts';
 import type { SimOptions } from '../../sim/test-options.ts';
-import { algorithmOf } from '../../systems/index.ts';
+import { algorithmOf, systems } from '../../systems/index.ts';
 import type { TestSpec } from './spec.ts';
 
-export const currentIoModel = 2;
+/**
+ * Model 3 differs from model 2 only in the clocks of stepped nodes, so only their tests have it.
+ */
+export function currentIoModel(system: string): 2 | 3 {
+  const simulator = systems.get(system)?.simulation;
+  return simulator?.models.includes('bootClocks') ? 3 : 2;
+}
 
 /** Programs had no bandwidth limits, short reads, quiet calls or work budget. */
 function programOptions(sim: SimOptions): SimOptions {
@@ -20,17 +26,23 @@ function programOptions(sim: SimOptions): SimOptions {
   };
 }
 
-/**
- * States an old test's network and disk behaviour as ordinary options, so that a fixed repro does
- * not meet new faults. A system that is not loaded counts as a program.
- */
-export function migrated(spec: TestSpec): TestSpec {
-  if (spec.ioModel === currentIoModel) return spec;
+/** A system that is not loaded counts as a program. */
+function toModel2(spec: TestSpec): TestSpec {
   const sim = algorithmOf(spec.system) ? undefined : spec.sim;
   return {
     ...spec,
-    ioModel: currentIoModel,
+    ioModel: 2,
     halfOpen: spec.halfOpen ?? false,
     ...(sim && { sim: programOptions(sim) }),
   };
+}
+
+/**
+ * States an old test's network, disk and clock behaviour as ordinary options, so that a repro takes
+ * the same execution, and a fixed one does not meet new faults.
+ */
+export function migrated(stored: TestSpec): TestSpec {
+  const spec = (stored.ioModel ?? 1) === 1 ? toModel2(stored) : stored;
+  if (spec.ioModel === 3 || currentIoModel(spec.system) === 2) return spec;
+  return { ...spec, ioModel: 3, ...(spec.sim && { sim: { ...spec.sim, bootClocks: true } }) };
 }

@@ -20,6 +20,7 @@ import type { LoopCluster, LoopContext } from '../../../system-kind/step-loop.ts
 import { keyValueAbilities } from '../../kv/invoker.ts';
 import type { Client, Options, System } from '../../system.ts';
 import type { Access } from '../client.ts';
+import { clockSetupOf } from '../clock.ts';
 import { NodeObserver } from '../observer.ts';
 import { ProgramOutput } from '../output.ts';
 import type { SteppedSystem } from '../system.ts';
@@ -42,6 +43,8 @@ import { Steps } from './steps.ts';
 const calmStep = 1 / 25;
 /** Before the first timeout, ticks alone get a round trip only this often. */
 const idleStepAtStart = 0.4;
+/** Later, a timer that is due waits at most this long for another input, whatever `tickMs` is. */
+const idleStep = 1 / 10;
 /** Another operation soon follows, and an unconfirmed one is a test too. */
 const operatorTiming = { patience: 2, pause: 1 / 10, rejoin: 1 / 2 };
 
@@ -51,7 +54,7 @@ const overdueSteps = 4;
 /** A token bucket. Correct nodes send a few messages per step, and more to catch up. */
 const messageBudget = { most: 100_000, perStep: 200 };
 
-/** The test begins with the first, so that its first election has faults too. */
+/** The workload starts at the first of these events, so that faults can hit the first election. */
 const electionEvents = [roleEvents.candidate, roleEvents.leader];
 
 /** A slower reconnection would lose the first election after most faults. */
@@ -199,7 +202,9 @@ export class StepLoopCluster implements LoopCluster {
     const isEarly = this.#context.timeline.nowNs() < this.#electionTimeoutMs * 1e6;
     if (isEarly && !this.#hasBegun)
       return Math.max(tickMs, idleStepAtStart * this.#electionTimeoutMs);
-    return tickMs / this.#nodes.reduce((fastest, { clock }) => Math.max(fastest, clock.rate), 1);
+    const { hasTimers } = clockSetupOf(this.#options);
+    const ms = hasTimers ? Math.min(tickMs, idleStep * this.#electionTimeoutMs) : tickMs;
+    return ms / this.#nodes.reduce((fastest, { clock }) => Math.max(fastest, clock.rate), 1);
   }
 
   #node(name: string): LoopNode {

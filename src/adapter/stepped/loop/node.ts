@@ -5,13 +5,14 @@ import type { Unsynced } from '#nemesis/world/world';
 import type { ClientRequest } from '#packages/core/kv/command';
 import type { PeerMessage, ReplicaInput } from '../../../builtin/consensus/replica.ts';
 import { ClientPort } from '../../../builtin/sim/clients.ts';
-import { NodeClock } from '../../../sim/clock.ts';
-import { countingRandom, mix, mixName, unit } from '../../../sim/mix.ts';
+import { NodeClock, uptimeMsOf } from '../../../sim/clock.ts';
+import { countingRandom, mix, mixName } from '../../../sim/mix.ts';
 import type { Network } from '../../../sim/network.ts';
 import type { NodeEnd, SimProcess } from '../../../sim/process.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import type { SimProgram } from '../../../system-kind/sim-program.ts';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
+import { clockSetupOf } from '../clock.ts';
 import type { EventEffect } from '../events.ts';
 import type { NodeObserver } from '../observer.ts';
 import { summaryOf } from '../panic.ts';
@@ -67,8 +68,7 @@ export class LoopNode implements SimProcess {
     this.#parts = parts;
     this.id = id;
     this.program = parts.program;
-    // An offset of up to a day, because hosts boot at different times.
-    this.clock = new NodeClock(Math.floor(unit(mix(key, 1)) * 86_400_000));
+    this.clock = new NodeClock(clockSetupOf(options).startMs ?? uptimeMsOf(mix(key, 1)));
     this.disk = new LoopDisk({
       key: mix(key, 2),
       timeline,
@@ -102,6 +102,9 @@ export class LoopNode implements SimProcess {
     const { timing, options } = this.program;
     const { records: durable } = this.disk;
     const reports = observer.started(id);
+    const { startMs, hasTimers } = clockSetupOf(this.#parts.options);
+    // Nodes that start in one step get different times, because a library may use that as its seed.
+    const headStartMs = startMs === undefined ? 0 : index;
     this.starts += 1;
     this.end = undefined;
     this.replica = new SteppedReplica(
@@ -110,7 +113,7 @@ export class LoopNode implements SimProcess {
         options,
         durable,
         random: countingRandom(mix(key, 3 + this.starts), context.timeline),
-        nowMs: this.clock.nowMs(context.timeline.nowNs()),
+        nowMs: this.clock.nowMs(context.timeline.nowNs()) - headStartMs,
       },
       {
         ...reports,
@@ -120,6 +123,7 @@ export class LoopNode implements SimProcess {
         },
         exchange: steps.attach(id),
         wake: () => undefined,
+        hasTimers,
       },
     );
     network.started(index, this.starts);

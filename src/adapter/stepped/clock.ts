@@ -1,0 +1,18 @@
+/** The clocks of simulated stepped nodes. */
+
+import type { SimOptions } from '../../sim/test-options.ts';
+
+/** A day, so that no fault sets a clock below zero. */
+const commonStartMs = 86_400_000;
+
+export interface ClockSetup {
+  /** The reading of every clock at time 0. If undefined, each node draws its own. */
+  readonly startMs: number | undefined;
+  /** Whether a node may ask for a `wake` input. */
+  readonly hasTimers: boolean;
+}
+
+export const clockSetupOf = ({ bootClocks }: SimOptions): ClockSetup =>
+  bootClocks
+    ? { startMs: undefined, hasTimers: false }
+    : { startMs: commonStartMs, hasTimers: true };
