@@ -74,7 +74,9 @@ export class NodeObserver {
   }
 
   /** Returns what the new incarnation reports to. */
-  started(node: string): Required<Omit<ReplicaParts, 'exchange' | 'wake'>> {
+  started(
+    node: string,
+  ): Required<Omit<ReplicaParts, 'exchange' | 'wake' | 'wakeAfter' | 'hasTimers'>> {
     const { recorder, printsEvents, onNodeEvent, onActivity } = this.#parts;
     this.logOf(node).startProcess();
     recorder.started(node);
