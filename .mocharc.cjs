@@ -18,6 +18,9 @@ const args = process.argv.slice(2);
 const paths = args.filter(isTestPath);
 // Names the counts of a whole run.
 if (args.length === 0) process.env.DISSENT_TEST_POOL ??= 'unit';
+const isOneFile = paths.length === 1 && /^[^*{]+\.ts$/.test(paths[0]);
+// Rebuilding the bundle after an edit costs more than one file saves with it. A salt needs it.
+if (isOneFile && !process.env.DISSENT_HUNT_SALT) process.env.DISSENT_TEST_BUNDLE ??= '';
 
 module.exports = {
   extension: ['test.ts'],
@@ -36,7 +39,7 @@ module.exports = {
   'node-option': v8Flags,
   reporter: './test/support/reporter.ts',
   // One file needs no worker.
-  parallel: !(paths.length === 1 && /^[^*{]+\.ts$/.test(paths[0])),
+  parallel: !isOneFile,
   exit: true,
   jobs: Math.min(availableParallelism() + 1, 8),
   timeout: 120_000,

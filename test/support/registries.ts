@@ -5,6 +5,8 @@
 
 export const mochaHooks = {
   async afterAll(): Promise<void> {
+    // Without workers this hook runs only before the exit, and its imports take a second.
+    if (process.env['MOCHA_WORKER_ID'] === undefined) return;
     // Imported here, because mocha's main process loads this file too.
     const { faults, removeFault } = await import('#nemesis/index');
     const { workloads, removeWorkload } = await import('#workloads/index');
