@@ -4,8 +4,8 @@
  *
  *     npm run bench -- porcupine [--rounds 9 --timeout 20000 --only warm,cold,diagnosis,synthetic,large --json]
  *
- * Ratios are speedups of porcupine-ts over Go. The files are those of DISSENT_CORPUS (default
- * ../shared/histories); missing files are skipped. Warm: medians of rounds in two processes that
+ * Ratios are speedups of porcupine-ts over Go. The files are those of DISSENT_CORPUS;
+ * missing files are skipped. Warm: medians of rounds in two processes that
  * have seen every file before. Cold: one check in a fresh process per file, excluding start-up.
  */
 

@@ -2,7 +2,6 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import {
   type CheckOptions,
   type CheckResult,
@@ -15,11 +14,7 @@ import { linearizableModel } from '#checkers/linearizable/linearizable';
 import { readHistory } from '#packages/core/history/index';
 import { pairs } from '#packages/core/history/pairs';
 
-const repository = fileURLToPath(new URL('../..', import.meta.url));
-
-/** `DISSENT_CORPUS`, default `../shared/histories` beside the repository. */
-export const corpus =
-  process.env['DISSENT_CORPUS'] ?? join(repository, '..', 'shared', 'histories');
+export const corpus = process.env['DISSENT_CORPUS'] ?? '';
 
 export interface File {
   readonly name: string;

@@ -1,5 +1,13 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -14,7 +22,7 @@ import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 
 describe('a comparison', () => {
-  const store = mkdtempSync(join(tmpdir(), 'dissent-compare-'));
+  const store = realpathSync(mkdtempSync(join(tmpdir(), 'dissent-compare-')));
   after(() => rmSync(store, { recursive: true }));
 
   it('keeps the rounds completed before a harness failure, and can be reanalyzed', async () => {

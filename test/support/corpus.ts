@@ -2,14 +2,10 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Context } from 'mocha';
 import { skip } from '#test/support/skip';
 
-const repository = fileURLToPath(new URL('../..', import.meta.url));
-
-/** `DISSENT_CORPUS`, default `../shared/histories` beside the repository. */
-const folder = process.env['DISSENT_CORPUS'] ?? join(repository, '..', 'shared', 'histories');
+const folder = process.env['DISSENT_CORPUS'] ?? '';
 
 /**
  * Returns the corpus folder. If it is missing, skips the test, or the suite when called from
@@ -17,7 +13,7 @@ const folder = process.env['DISSENT_CORPUS'] ?? join(repository, '..', 'shared',
  */
 export function corpusFolder(context: Context): string {
   if (existsSync(folder)) return folder;
-  return skip(context, `no histories in ${folder}; set DISSENT_CORPUS to the folder that has them`);
+  return skip(context, 'DISSENT_CORPUS names no folder of recorded histories');
 }
 
 /** The files with an extension anywhere below a folder, sorted. */
