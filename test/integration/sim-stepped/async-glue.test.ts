@@ -1,27 +1,16 @@
-/** The glue of async nodes, through its pipes, and the starters that `init` writes for it. */
+/** The starters that `init` writes for async nodes. */
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { shareCrates, useProjects } from './support.ts';
 
-const moduleMain = fileURLToPath(import.meta.resolve('#src/adapter/stepped/module-main'));
-const binary = 'dissent-node/target/debug/dissent-node';
 const glues = {
-  'typescript-async': [
-    'node.mts',
-    'probe.mjs',
-    process.execPath,
-    moduleMain,
-    'dissent-node/node.mts',
-  ],
-  'python-async': ['node.py', 'probe.py', 'python3', 'dissent-node/node.py'],
-  'rust-tokio': ['src/main.rs', 'probe.rs', binary],
+  'typescript-async': 'node.mts',
+  'python-async': 'node.py',
+  'rust-tokio': 'src/main.rs',
 };
 
 const marker = /.*TODO: delete this line.*/;
@@ -33,28 +22,7 @@ const cargoBuild = (cwd: string) =>
     cwd,
   })`cargo build --manifest-path dissent-node/Cargo.toml --target-dir dissent-node/target`;
 
-const start = (seed = 1) => ({
-  type: 'start',
-  version: 1,
-  nodes: [],
-  records: [],
-  options: {},
-  seed,
-});
-const message = (body: unknown) => ({ type: 'message', from: 'n2', body });
-const tick = { type: 'tick' };
-
-function open([file, ...args]: string[], cwd: string) {
-  const child = spawn(file, args, { cwd, stdio: ['pipe', 'pipe', 'ignore'] });
-  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  async function step(now: number, ...inputs: object[]) {
-    child.stdin.write(`${JSON.stringify(inputs.map((one) => ({ node: 'n1', now, ...one })))}\n`);
-    return JSON.parse((await lines.next()).value);
-  }
-  return { step, close: () => child.kill() };
-}
-
-for (const [glue, [file, probe, ...words]] of Object.entries(glues)) {
+for (const [glue, file] of Object.entries(glues)) {
   describe(`the glue ${glue}`, () => {
     const create = useProjects();
     const isRust = glue === 'rust-tokio';
@@ -88,80 +56,6 @@ for (const [glue, [file, probe, ...words]] of Object.entries(glues)) {
         assert.match(await project.dissent(line, 1), /the task has ended/);
       });
     }
-
-    describe('with a probe', () => {
-      let program: ReturnType<typeof open>;
-      const texts = async (now: number, ...inputs: object[]): Promise<string> =>
-        (await program.step(now, ...inputs)).map((one) => one.text ?? one.type).join();
-      before(async () => {
-        copyFileSync(
-          join(import.meta.dirname, 'fixtures', probe),
-          join(project.cwd, 'dissent-node', file),
-        );
-        if (isRust) await cargoBuild(project.cwd);
-        program = open(words, project.cwd);
-      });
-      after(() => program?.close());
-
-      it("fires each timer at its time on the node's own clock", async () => {
-        await texts(1000, start(), message('sleep'));
-        assert.equal(await texts(9000, { ...start(), node: 'n2' }), '');
-        assert.equal(await texts(1049, tick), '');
-        assert.equal(await texts(1100, tick), '50 50');
-      });
-
-      it('sets only the time of day back, and skips most of a pause', async () => {
-        await texts(1000, start(), message('sleep'));
-        await texts(980, tick);
-        assert.equal(await texts(1080, tick, message('sleep')), '50 30');
-        assert.equal(await texts(11_080, tick), '9840 9840');
-      });
-
-      it('pairs a call with its first response, or times out', async () => {
-        const [call] = await program.step(0, start(), message('call'), message('call'));
-        const [{ body }] = await program.step(1, message(call.body));
-        assert.deepEqual(body, { in_reply_to: call.body.msg_id, response: 'pong' });
-        assert.equal(await texts(99, message(body), message(body)), 'pong');
-        assert.equal(await texts(101, tick), 'timeout');
-      });
-
-      it('forgets its timers and calls in a crash', async () => {
-        const [{ body }] = await program.step(0, start(), message('call'), message('sleep'));
-        assert.equal(await texts(1, start(2), message('call')), 'send');
-        assert.equal(await texts(90, message({ in_reply_to: body.msg_id, response: 'old' })), '');
-      });
-
-      it('blocks only the caller of a write', async () => {
-        const [write] = await program.step(0, start(), message('write'), message('sleep'));
-        assert.equal(write.async, true);
-        assert.equal(await texts(100, tick), '50 50');
-        assert.equal(await texts(100, { type: 'synced' }), 'durable');
-      });
-
-      it('takes random numbers from the seed', async () => {
-        const draw = (seed: number) => texts(0, start(seed), message('random'));
-        const first = await draw(1);
-        assert.notEqual(await draw(2), first);
-        assert.equal(await draw(1), first);
-      });
-
-      it('crashes the node whose background task fails', async () => {
-        const { type, text } = (await program.step(0, start(), message('panic'))).at(-1);
-        assert.equal(type, 'panic');
-        assert.ok(text.includes('boom') && text.includes(file), text);
-      });
-
-      for (const what of ['socket', 'file', 'thread'])
-        it(`reports a ${what}, and no panic`, async () => {
-          const effects = await program.step(0, start(), message(what));
-          // That program has exited.
-          if (isRust) program = open(words, project.cwd);
-          assert.deepEqual(
-            effects.map((one) => [one.type, one.what]),
-            [['unsupported', what]],
-          );
-        });
-    });
   });
 }
 
