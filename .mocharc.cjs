@@ -32,6 +32,7 @@ module.exports = {
     './test/support/seed.ts',
     './test/support/salt.ts',
     './test/support/bundle/setup.ts',
+    './test/support/example-glue.ts',
     './test/support/registries.ts',
     './test/support/worker-title.ts',
     './test/support/costs/ledger.ts',

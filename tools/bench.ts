@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { writeExampleGlue } from './example-glue.ts';
 
 const folder = join(import.meta.dirname, '..', 'bench');
 
@@ -17,6 +18,7 @@ const [name, ...args] = process.argv.slice(2);
 if (name === undefined || name === '--help') {
   console.log(usage);
 } else if (names.includes(name)) {
+  writeExampleGlue();
   const file = join(folder, `${name}.ts`);
   process.exitCode = spawnSync(process.execPath, [file, ...args], { stdio: 'inherit' }).status ?? 1;
 } else {

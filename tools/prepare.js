@@ -8,4 +8,7 @@ import { execSync } from 'node:child_process';
 const { npm_package_resolved: resolved = 'null' } = process.env;
 if (resolved !== 'null') {
   execSync('npm run prepack', { stdio: 'inherit' });
+} else if (process.features.typescript) {
+  const { writeExampleGlue } = await import('./example-glue.ts');
+  writeExampleGlue();
 }

@@ -36,6 +36,7 @@ import {
   write,
   writeViewers,
 } from '../contents.ts';
+import { writeExampleGlue } from '../example-glue.ts';
 import { published } from '../manifest.ts';
 import { buildSite } from '../site/main.ts';
 import { dependenciesFor, folderOf, nodePackages } from './packages.ts';
@@ -76,6 +77,7 @@ function shippedFiles(): readonly string[] {
 /** Writes the part that all platforms share. With `bin/dissent.js`, any Node 24 can run it. */
 export async function writePackage(folder: string): Promise<void> {
   for (const file of shippedFiles()) cpSync(join(root, file), join(folder, file));
+  writeExampleGlue(folder);
   write(join(folder, 'package.json'), `${JSON.stringify(published({ ...manifest }), null, 2)}\n`);
   await writeCode(join(folder, 'dist'));
 }
@@ -111,7 +113,7 @@ function assemble(top: string, platform: string, scratch: string): void {
   }
   cpSync(join(node, 'LICENSE'), join(top, 'runtime/LICENSE'));
   write(join(top, 'THIRD-PARTY.txt'), noticesOf(top, paths));
-  for (const name of ['README.md', 'CHANGELOG.md', 'LICENSE', 'docs', 'examples']) {
+  for (const name of ['README.md', 'CHANGELOG.md', 'LICENSE', 'docs', 'examples', 'sdk']) {
     symlinkSync(`node_modules/dissent/${name}`, join(top, name));
   }
 }

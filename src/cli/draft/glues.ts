@@ -1,7 +1,7 @@
 /** The glue that `init` can write for a library, and the evidence that selects each. */
 
-import { readFileSync } from 'node:fs';
 import { parse } from 'smol-toml';
+import { copyOf, packageText, withNeeded } from '../../adapter/sdk/files.ts';
 import { nodeFolder as folder } from '../../adapter/stepped/starter.ts';
 import { labMain } from './mit-lab.ts';
 import { has, type Tree, tableAt, tableIn } from './toolchain.ts';
@@ -38,20 +38,16 @@ export interface Glue {
   draft(tree: Tree): Draft;
 }
 
-const example = (path: string): string =>
-  readFileSync(
-    new URL(`examples/libraries/${path}`, import.meta.resolve('dissent/package.json')),
-    'utf8',
-  );
+const example = (path: string): string => packageText(`examples/libraries/${path}`);
 
-const goDraft = (files: Draft['files']): Draft => ({
+const copies = (glue: string, prefix = ''): Draft['files'] =>
+  Object.fromEntries(withNeeded(glue).map((name) => [prefix + name, copyOf(name)]));
+
+const goDraft = (glue: string, main: string): Draft => ({
   build: `go build -o ${folder}/node ${folder}/*.go`,
   program: `command: ${folder}/node`,
-  files: { 'dissent.go': example('go/dissent.go'), ...files },
+  files: { ...copies(glue), 'main.go': main },
 });
-
-const asyncGoDraft = (files: Draft['files']): Draft =>
-  goDraft({ 'dissent_async.go': example('hashicorp/dissent_async.go'), ...files });
 
 function cargoManifest(tree: Tree, dependencies: readonly string[] = []): string {
   const { name } = tableAt(tableIn(tree, 'Cargo.toml', parse), 'package');
@@ -69,10 +65,8 @@ function cargoManifest(tree: Tree, dependencies: readonly string[] = []): string
 const cargoBuild = `cargo build --manifest-path ${folder}/Cargo.toml --target-dir ${folder}/target`;
 const cargoBinary = `${folder}/target/debug/${folder}`;
 
-const rustSources = (starter: string, ...modules: readonly string[]): Draft['files'] => ({
-  ...Object.fromEntries(
-    ['dissent', ...modules].map((name) => [`src/${name}.rs`, example(`rust/src/${name}.rs`)]),
-  ),
+const rustSources = (starter: string, glue: string): Draft['files'] => ({
+  ...copies(glue, 'src/'),
   'src/main.rs': example(`starters/${starter}/main.rs`),
 });
 
@@ -97,11 +91,7 @@ export const glues: readonly Glue[] = [
     page: 'async-go.md',
     evidence: /\[\]\*labrpc\.ClientEnd/,
     electionTimeoutMs: 300,
-    draft: (tree) =>
-      asyncGoDraft({
-        'dissent_lab.go': example('mit-lab/dissent_lab.go'),
-        'main.go': labMain(tree),
-      }),
+    draft: (tree) => goDraft('dissent_lab.go', labMain(tree)),
   },
   {
     name: 'go-async',
@@ -109,13 +99,13 @@ export const glues: readonly Glue[] = [
     purpose: 'goroutines and timers',
     page: 'async-go.md',
     evidence: /^\s*go [\w.]+(?=\()|\btime\.(?:After|AfterFunc|NewTicker|NewTimer|Sleep|Tick)\b/,
-    draft: () => asyncGoDraft({ 'main.go': example('starters/go-async/main.go') }),
+    draft: () => goDraft('dissent_async.go', example('starters/go-async/main.go')),
   },
   {
     ...stepped,
     name: 'go-sync',
     language: 'go',
-    draft: () => goDraft({ 'main.go': example('starters/go/main.go') }),
+    draft: () => goDraft('dissent.go', example('starters/go/main.go')),
   },
   {
     name: 'python-async',
@@ -126,8 +116,7 @@ export const glues: readonly Glue[] = [
     draft: (tree) => ({
       program: pythonProgram(tree),
       files: {
-        'dissent.py': example('python/dissent.py'),
-        'dissent_async.py': example('python/dissent_async.py'),
+        ...copies('dissent_async.py'),
         'node.py': example('starters/python-async/node.py'),
       },
     }),
@@ -139,7 +128,7 @@ export const glues: readonly Glue[] = [
     draft: (tree) => ({
       program: pythonProgram(tree),
       files: {
-        'dissent.py': example('python/dissent.py'),
+        ...copies('dissent.py'),
         'node.py': example('starters/python/node.py'),
       },
     }),
@@ -158,7 +147,7 @@ export const glues: readonly Glue[] = [
           'libc = "0.2"',
           'tokio = { version = "1", features = ["rt", "sync", "test-util", "time"] }',
         ]),
-        ...rustSources('rust-tokio', 'dissent_calls', 'dissent_libc', 'dissent_tokio'),
+        ...rustSources('rust-tokio', 'dissent_tokio.rs'),
       },
     }),
   },
@@ -174,7 +163,7 @@ export const glues: readonly Glue[] = [
       files: {
         'Cargo.toml': cargoManifest(tree, ['crc32fast = "1"', 'libc = "0.2"']),
         'events.yaml': example('starters/rust-threads/events.yaml'),
-        ...rustSources('rust-threads', 'dissent_calls', 'dissent_threads'),
+        ...rustSources('rust-threads', 'dissent_threads.rs'),
       },
     }),
   },
@@ -185,7 +174,7 @@ export const glues: readonly Glue[] = [
     draft: (tree) => ({
       build: cargoBuild,
       program: `command: ${cargoBinary}`,
-      files: { 'Cargo.toml': cargoManifest(tree), ...rustSources('rust') },
+      files: { 'Cargo.toml': cargoManifest(tree), ...rustSources('rust', 'dissent.rs') },
     }),
   },
   {

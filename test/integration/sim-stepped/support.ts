@@ -15,8 +15,7 @@ export function useProjects() {
   return (example?: string) => {
     const cwd = mkdtempSync(join(tmpdir(), 'dissent-stepped-'));
     folders.push(cwd);
-    if (example)
-      cpSync(`examples/libraries/${example}`, cwd, { recursive: true, dereference: true });
+    if (example) cpSync(`examples/libraries/${example}`, cwd, { recursive: true });
     function edit(file, old, replacement) {
       const text = readFileSync(join(cwd, file), 'utf8');
       assert.notEqual(text.replace(old, replacement), text);

@@ -1,1 +1,0 @@
-../../../sdk/go/dissent_lab.go

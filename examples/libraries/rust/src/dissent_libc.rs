@@ -1,1 +1,0 @@
-../../../../sdk/rust/src/dissent_libc.rs
