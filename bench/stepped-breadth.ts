@@ -34,7 +34,7 @@ using folder = mkdtempDisposableSync(join(tmpdir(), 'dissent-bench-'));
 
 function sideOf(name: string, checkout: string): Record<'name' | 'checkout' | 'cwd', string> {
   const cwd = join(folder.path, name);
-  cpSync(join(checkout, 'examples/libraries/go'), cwd, { recursive: true });
+  cpSync(join(checkout, 'examples/libraries/go'), cwd, { recursive: true, dereference: true });
   execFileSync('go', ['build', '-o', 'etcd-raft'], { cwd });
   return { name, checkout, cwd };
 }

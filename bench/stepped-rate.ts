@@ -55,7 +55,7 @@ using out = mkdtempDisposableSync(join(tmpdir(), 'dissent-bench-'));
 /** Builds a copy of the checkout's example, and returns the arguments of its hunt. */
 function huntOf(checkout: string, name: string, edit = (source: string) => source): string[] {
   const cwd = join(out.path, name);
-  cpSync(join(checkout, 'examples/libraries/go'), cwd, { recursive: true });
+  cpSync(join(checkout, 'examples/libraries/go'), cwd, { recursive: true, dereference: true });
   writeFileSync(join(cwd, 'main.go'), edit(readFileSync(join(cwd, 'main.go'), 'utf8')));
   execFileSync('go', ['build', '-o', 'etcd-raft'], { cwd });
   return huntArguments(checkout, [join(cwd, 'dissent.yaml')], cwd);

@@ -1,5 +1,5 @@
 name: etcd-raft
-build: cp ../go/dissent.go . && go build -o etcd-raft .
+build: go build -o etcd-raft .
 stepped:
   command: ./etcd-raft
   operations: [read, write, cas, delete, add, append, transfer, membership, learners, rejoin]

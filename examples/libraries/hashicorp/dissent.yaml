@@ -1,6 +1,6 @@
 # Hunts fail, because this release has bugs: see docs/findings.md.
 name: hashicorp-raft
-build: cp ../go/dissent.go . && go build -o hashicorp-raft .
+build: go build -o hashicorp-raft .
 stepped:
   command: ./hashicorp-raft
   operations: [read, write, cas, delete, add, append, transfer, membership, learners, rejoin]
