@@ -122,7 +122,10 @@ const hasNoTime = ({ time, index }: Operation): boolean => time === index;
 
 /**
  * Formats the time of an operation, or its position if the history has no times. `other`
- * disambiguates a first operation at time 0.
+ * disambiguates a first operation at time 0. Nothing is rounded, since a nanosecond can decide the
+ * order.
  */
 export const when = (op: Operation, other: Operation = op): string =>
-  hasNoTime(op) && hasNoTime(other) ? `step ${op.index}` : `${(op.time / 1e6).toFixed(3)} ms`;
+  hasNoTime(op) && hasNoTime(other)
+    ? `step ${op.index}`
+    : `${(op.time / 1e6).toFixed(op.time % 1000 === 0 ? 3 : 6)} ms`;

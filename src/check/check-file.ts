@@ -33,7 +33,8 @@ import { checkWarnings } from './warnings.ts';
 
 /** The file, how to read it, and the model with its options. */
 export interface CheckFileOptions extends ModelOptions {
-  readonly file: string;
+  /** Several files, such as one for each client, are merged by their times. */
+  readonly file: string | readonly string[];
   /** A name of `checkModels`. */
   readonly model: string;
   /** A name of `formats`. Default: detected from the content and the extension. */
@@ -62,7 +63,7 @@ export interface CheckFileOptions extends ModelOptions {
 /** What `check --json` prints. */
 export interface CheckFileResult extends CheckResult {
   readonly model: string;
-  /** The file that was checked, if a folder was given. */
+  /** The file that was checked, if a folder was given; or the names of merged files. */
   readonly historyFile?: string;
   readonly format: HistoryFormat;
   /** Invocations of clients in the file. */
@@ -123,6 +124,7 @@ export async function checkFile(options: CheckFileOptions): Promise<CheckFileRes
   // Bad options are refused before a long file is read.
   checkerFor({ ...given, model });
   const read = await readValid(file, format, { model, map, independent });
+  const name = typeof file === 'string' ? file : read.file;
   const { options: modelOptions, warnings } =
     read.lacksRealTime === true ? sessionOptions(read, given) : { options: given, warnings: [] };
   const settings = { ...modelOptions, model };
@@ -143,7 +145,13 @@ export async function checkFile(options: CheckFileOptions): Promise<CheckFileRes
   const unwritten =
     visualize === undefined
       ? undefined
-      : await draw(visualize, { file, model, history, result: { valid, ...details }, evidence });
+      : await draw(visualize, {
+          file: name,
+          model,
+          history,
+          result: { valid, ...details },
+          evidence,
+        });
   const operations = invocationsIn(history);
   const late = valid === true ? lateEffects(checker, history) : undefined;
   return {
@@ -160,7 +168,7 @@ export async function checkFile(options: CheckFileOptions): Promise<CheckFileRes
     warnings: [
       ...read.warnings.map(({ message }) => message),
       ...warnings,
-      ...checkWarnings(history, explained, model).map((warning) => `${file}: ${warning}`),
+      ...checkWarnings(history, explained, model).map((warning) => `${name}: ${warning}`),
       ...(unwritten === undefined ? [] : [unwritten]),
     ],
   };
@@ -180,7 +188,7 @@ async function unlessUnrecorded(
 }
 
 async function readValid(
-  file: string,
+  file: CheckFileOptions['file'],
   format: string | undefined,
   options: { model: string; map: FieldMap | undefined; independent: boolean | undefined },
 ): Promise<ReadHistory> {
@@ -190,7 +198,7 @@ async function readValid(
   });
   if (read.history.length === 0 && read.format !== 'jepsen-log') {
     throw new BadInput(
-      `${file}: there are no operations in it. Allowed: a history with at least one. Check that it is the right file.`,
+      `${read.file}: there are no operations in it. Allowed: a history with at least one. Check that it is the right file.`,
     );
   }
   validateHistory(read.history, read);
@@ -204,7 +212,7 @@ const invocationsIn = (history: History): number =>
  * If the model refuses an operation, the error names the file and the models that would accept it.
  */
 async function checkOrRefuse(
-  { file, model }: Pick<CheckFileOptions, 'file' | 'model'>,
+  { file, model }: Readonly<Record<'file' | 'model', string>>,
   checker: Checker,
   context: CheckContext,
 ): Promise<CheckResult> {

@@ -1,6 +1,6 @@
 /** Verdicts on histories whose timestamps are too coarse, or contradict the lines. */
 
-import { inRecordedOrder, ordersDisagree } from 'porcupine-ts/history';
+import { inRecordedOrder, ordersDisagree, placeOf } from 'porcupine-ts/history';
 import type { CheckResult } from '#checkers/checker';
 import { type History, loosenings, type ReadHistory } from '#packages/core/history/index';
 
@@ -26,7 +26,7 @@ async function checkTies(
     const again = await check(looser.history);
     if (again.valid === false) return { history: looser.history, result: again };
   }
-  const reason = `the clock is too coarse: from ${file}:${coarse.line} on, several processes finish one operation and begin the next at the same time (${coarse.time} ns). The verdict depends on the order of these events. Record finer times, or number the events with an index`;
+  const reason = `the clock is too coarse: from ${placeOf(read.files ?? file, coarse.line)} on, several processes finish one operation and begin the next at the same time (${coarse.time} ns). The verdict depends on the order of these events. Record finer times, or number the events with an index`;
   return { history, result: { valid: 'unknown', reason } };
 }
 

@@ -30,11 +30,16 @@ const modelOptionsOf = (flags: Flags): ModelOptions =>
     modelOptions.map(({ name, flag }) => [name, flags[new Option(flag).attributeName()]]),
   );
 
-async function run(shell: Shell, file: string, flags: Flags): Promise<Outcome> {
+async function run(
+  shell: Shell,
+  files: readonly [string, ...string[]],
+  flags: Flags,
+): Promise<Outcome> {
+  const [file] = files;
   const result = await checkFile({
     ...modelOptionsOf(flags),
     ...pickFields(flags, passedOn),
-    file,
+    file: files.length === 1 ? file : files,
     timeLimitMs: flags.timeLimit,
   });
   for (const warning of result.warnings ?? [])
@@ -113,7 +118,10 @@ function modelsHelp(): string {
 export const checkCommand = (): Command =>
   withModelOptions(
     newCommand('check', 'dissent check history.edn --model cas-register --init 0')
-      .argument('<history>', 'a history file (plain, gzip or zstd), - for stdin, or a run folder')
+      .argument(
+        '<history...>',
+        'a history file (plain, gzip or zstd), - for stdin, or a run folder; the files of several clients are merged by time',
+      )
       .requiredOption(
         '--model <model>',
         'register, cas-register, multi-register, kv, list-append, rw-register, ...',

@@ -7,7 +7,7 @@ import { isNil } from '../unknown-values.ts';
 import { invocationCounts } from './long/functions.ts';
 import type { Operation } from './operation.ts';
 import type { ReadHistory } from './reader.ts';
-import { badOperation } from './source.ts';
+import { badOperation, otherLine } from './source.ts';
 
 const updates: ReadonlySet<string> = new Set(
   'add remove append enqueue push send decide'.split(' '),
@@ -28,7 +28,7 @@ export function refuseChosenValues(read: ReadHistory): void {
     if (invoke === undefined || op.type === 'invoke' || op.type === 'fail') continue;
     if (isNil(op.value) || typeof op.value === 'boolean') continue;
     throw badOperation(read, op, {
-      problem: `its invocation in line ${read.lines[invoke.index]} has no value`,
+      problem: `its invocation in ${otherLine(read, read.lines[invoke.index] ?? 0)} has no value`,
       allowed: 'the argument in the invocation, since an update that times out needs it too',
     });
   }

@@ -6,8 +6,8 @@ import { codeOf, mapFlag } from './field-map.ts';
 import { type Lookalike, lookalikesIn } from './lookalikes.ts';
 import { refuseIfFull } from './memory.ts';
 import type { Key, Operation, OperationType, Process } from './operation.ts';
-import { clientOf, isNatural, Processes } from './processes.ts';
-import { badLine, show } from './source.ts';
+import { clientOf, isNatural, isNemesis, Processes } from './processes.ts';
+import { badLine, type Files, nameOf, show } from './source.ts';
 import { isByProcess, Stamps } from './stamps.ts';
 import type { CoarseTick, Draft } from './ticks.ts';
 import { isTimeless, timeOf } from './times.ts';
@@ -91,7 +91,7 @@ const operationFields =
  * by process 0, and every transaction by one of its own.
  */
 export class Collector {
-  readonly #file: string;
+  readonly #file: string | Files;
   readonly #history: Draft[] = [];
   readonly #lines: number[] = [];
   readonly #processes = new Processes();
@@ -112,7 +112,10 @@ export class Collector {
   #wentBack = false;
 
   /** `isMappable`: `--map` applies. */
-  constructor(file: string, { isMappable = false }: { readonly isMappable?: boolean } = {}) {
+  constructor(
+    file: string | Files,
+    { isMappable = false }: { readonly isMappable?: boolean } = {},
+  ) {
     this.#isMappable = isMappable;
     this.#file = file;
   }
@@ -128,7 +131,7 @@ export class Collector {
 
   /** Adds the operation found on `line`. Throws BadInput for a missing or invalid field. */
   add(raw: RawOperation, line: number): void {
-    refuseIfFull(this.#file, this.size);
+    refuseIfFull(nameOf(this.#file), this.size);
     const { key, value } = raw;
     const type = typeOf(raw.type);
     if (raw.index !== undefined && raw.index !== null) this.#checkIndex(raw.index, line);
@@ -162,7 +165,7 @@ export class Collector {
     if (stamps !== undefined && !isByProcess(this.#history)) {
       for (const [i, op] of this.#history.entries()) op.recordedTime = stamps.times[i] ?? 0;
       const warning = ambiguousOrder(
-        `${this.#file}: the field ${show(stamps.name)} goes backwards`,
+        `${nameOf(this.#file)}: the field ${show(stamps.name)} goes backwards`,
       );
       return { history: this.#history, lines: this.#lines, warnings: [warning] };
     }
@@ -173,7 +176,7 @@ export class Collector {
       this.#wentBack = true;
       this.#hasFractions = this.#history.some(({ time }) => !Number.isInteger(time));
     }
-    const settled = settle(this.#file, this.#history, this.#lines, {
+    const settled = settle(nameOf(this.#file), this.#history, this.#lines, {
       isOrdered: this.#lastIndex >= 0 || !this.#timed,
       hasGaps: this.#hasGaps,
       hasTies: this.#hasTies,
@@ -314,8 +317,6 @@ export class Collector {
     for (const op of this.#history) op.time = at;
   }
 }
-
-const isNemesis = (client: string): boolean => /^:?nemesis$/i.test(client);
 
 function nameProcess(op: Draft, name: string): void {
   if (name !== String(op.process) && !isNemesis(name)) op.processName = name;

@@ -5,21 +5,30 @@ import { type Edn, EdnError, EdnMap, EdnParser, EdnTagged } from './edn-parser.t
 import { isSequence, plain, splitTuple } from './edn-values.ts';
 import { longestPart, tooLong } from './lines.ts';
 import type { FormatReader } from './reader.ts';
+import type { RecordSink } from './records.ts';
 import { badLine, show } from './source.ts';
 
 const example = '{:process 0, :type :invoke, :f :read, :value nil}';
+
+type EventSink = Pick<RecordSink, 'addRaw' | 'finish'>;
+
+function ownSink(file: string): EventSink {
+  const collector = new Collector(file);
+  return { addRaw: (raw, line) => collector.add(raw, line), finish: () => collector.finish() };
+}
 
 /**
  * Reads a vector or a list of operation maps, or the maps one after another, of which only a few
  * are held at a time.
  */
-export const ednReader = (file: string): FormatReader => reader(file, (raw) => raw);
+export const ednReader = (file: string, sink = ownSink(file)): FormatReader =>
+  reader(file, sink, (raw) => raw);
 
 const kvFunctions: ReadonlySet<unknown> = new Set(['get', 'put', 'append']);
 
 /** Reads maps with a `:key` whose `:f` is get, put or append. */
-export const porcupineKvReader = (file: string): FormatReader =>
-  reader(file, (raw, line) => {
+export const porcupineKvReader = (file: string, sink = ownSink(file)): FormatReader =>
+  reader(file, sink, (raw, line) => {
     if (kvFunctions.has(raw.f) && raw.key !== undefined) return raw;
     throw badLine(file, line, {
       problem: `f ${show(raw.f)} of key ${show(raw.key)}`,
@@ -30,12 +39,12 @@ export const porcupineKvReader = (file: string): FormatReader =>
 
 function reader(
   file: string,
+  sink: EventSink,
   check: (raw: RawOperation, line: number) => RawOperation,
 ): FormatReader {
-  const collector = new Collector(file);
   const values = new EdnValues(file, (value, line) => {
     for (const one of operationsIn(value)) {
-      collector.add(check(rawOperation(file, line, one), line), line);
+      sink.addRaw(check(rawOperation(file, line, one), line), line);
     }
   });
   return {
@@ -45,7 +54,7 @@ function reader(
     write: (chunk) => values.write(chunk),
     finish() {
       values.end();
-      return collector.finish();
+      return sink.finish();
     },
   };
 }

@@ -10,7 +10,7 @@ import { isConditional, isRead, isUpdate } from './functions.ts';
 import { combined, flagOf, isOutcomeName, type Outcome, outcomeOf } from './outcomes.ts';
 import type { Field, FieldSorter } from './record-fields.ts';
 import { endOf } from './responses.ts';
-import { badLine, show } from './source.ts';
+import { badLine, type Files, placeOf, show } from './source.ts';
 import { applies, Statuses } from './statuses.ts';
 import type { Draft } from './ticks.ts';
 import { type Fields, plainName } from './whole.ts';
@@ -45,7 +45,7 @@ interface Ambiguous {
 }
 
 export class EventOutcomes {
-  readonly #file: string;
+  readonly #file: string | Files;
   readonly #sorter: FieldSorter;
   readonly #statuses: Statuses;
   /** Functions with a completion whose success flag is true. */
@@ -54,7 +54,7 @@ export class EventOutcomes {
   readonly #unsuccessful: Ambiguous[] = [];
   readonly #warnings = new Map<string, Warning>();
 
-  constructor(file: string, sorter: FieldSorter) {
+  constructor(file: string | Files, sorter: FieldSorter) {
     this.#file = file;
     this.#sorter = sorter;
     this.#statuses = new Statuses(file, sorter.mapping, []);
@@ -125,7 +125,7 @@ export class EventOutcomes {
 
   #warn({ field: { name }, line }: Ambiguous, what: string, meaning: string): void {
     if (this.#warnings.has(name + meaning)) return;
-    const message = `${this.#file}:${line}: ${what}; --map says what the field means, as in ${mapFlag(`${name}=${meaning}`)}`;
+    const message = `${placeOf(this.#file, line)}: ${what}; --map says what the field means, as in ${mapFlag(`${name}=${meaning}`)}`;
     this.#warnings.set(name + meaning, { kind: 'interpreted', message });
   }
 

@@ -62,7 +62,7 @@ export function withKeys(read: ReadHistory): ReadHistory {
   const history = read.history.map((op): Operation => {
     if (op.process === 'nemesis' || op.key !== undefined || isNil(op.value)) return op;
     const bad = (problem: string, allowed: string) =>
-      badLine(read.file, read.lines[op.index] ?? 0, { problem, allowed });
+      badLine(read.files ?? read.file, read.lines[op.index] ?? 0, { problem, allowed });
     if (!isPair(op.value)) throw bad(`value ${show(op.value)}`, 'a tuple [key value]');
     const [key, value] = op.value;
     if (!isKey(key)) throw bad(`key ${show(key)}`, 'a string or a number');

@@ -50,7 +50,7 @@ export { detectFormat, historyFormat, parseHistory, readHistory } from './read.t
 export { formats, type HistoryFormat, type ReadHistory, type ReadOptions } from './reader.ts';
 export { type JudgePart, recordedAsFailed } from './recorded-as-failed.ts';
 export { inRecordedOrder, ordersDisagree } from './recorded-order.ts';
-export { describeOperation, processOf, type Source, show } from './source.ts';
+export { describeOperation, placeOf, processOf, type Source, show } from './source.ts';
 export { type CoarseTick, loosenings } from './ticks.ts';
 export { readToCheck } from './to-check.ts';
 export { unrecordedReads, withoutUnrecordedReads } from './unrecorded-reads.ts';

@@ -6,6 +6,7 @@
  * They are listed by client, so they are sorted by time.
  */
 
+import type { ClientFiles } from './client-files.ts';
 import type { Collected, Collector, RawOperation, Warning } from './collector.ts';
 import { EtcdRequests, isEtcdRequest } from './etcd.ts';
 import { mapFlag } from './field-map.ts';
@@ -14,7 +15,7 @@ import { refuseIfFull } from './memory.ts';
 import type { FieldSorter, Sorted } from './record-fields.ts';
 import { listUnread, type Request, requestOf } from './requests.ts';
 import { Responses } from './responses.ts';
-import { badLine, show } from './source.ts';
+import { badLine, nameOf, show } from './source.ts';
 import { isTimeless, timeOf } from './times.ts';
 import { checkUnread } from './unread-fields.ts';
 import { type Effect, type Fields, plainNames } from './whole.ts';
@@ -52,7 +53,7 @@ interface Event {
 }
 
 export class Intervals {
-  readonly #file: string;
+  readonly #file: string | ClientFiles;
   readonly #all: TimedEffect[] = [];
   readonly #etcd = new EtcdRequests();
   readonly #sorter: FieldSorter;
@@ -61,7 +62,7 @@ export class Intervals {
   #hasEnds = false;
   #numberedField: string | undefined;
 
-  constructor(file: string, sorter: FieldSorter) {
+  constructor(file: string | ClientFiles, sorter: FieldSorter) {
     this.#file = file;
     this.#sorter = sorter;
   }
@@ -78,7 +79,7 @@ export class Intervals {
     }
     const isNumbered = typeof fields.function?.value === 'number';
     if (isNumbered) this.#numberedField = fields.function?.name;
-    refuseIfFull(this.#file, this.#pending.length);
+    refuseIfFull(nameOf(this.#file), this.#pending.length);
     // Drop the fields that the span has, since every record stays in memory until the end.
     const { client: _, start: __, end: ___, ...kept } = fields;
     const request = requestOf(this.#file, kept, line, this.#sorter.mapping);
@@ -87,7 +88,7 @@ export class Intervals {
 
   #push(span: Span, effects: readonly Effect[]): void {
     for (const effect of effects) {
-      refuseIfFull(this.#file, this.#all.length);
+      refuseIfFull(nameOf(this.#file), this.#all.length);
       this.#all.push({ ...span, effect });
     }
   }
@@ -113,7 +114,8 @@ export class Intervals {
       const flag = mapFlag(`${fields.end?.name}:${String(given)}=null`);
       throw bad(problem, 'a later return, or none', `If that means "never returned", use ${flag}`);
     }
-    return { line, client, call, returned };
+    if (typeof this.#file === 'string') return { line, client, call, returned };
+    return { line, client: this.#file.operation(client, line, call, returned), call, returned };
   }
 
   /** Turns the pending records into effects. Throws BadInput where that would take a guess. */
@@ -149,7 +151,7 @@ export class Intervals {
     const sorted = this.#all.toSorted((a, b) => (a.call < b.call ? -1 : Number(a.call > b.call)));
     const first = exact(sorted[0]?.call ?? 0);
     for (const timed of sorted) {
-      refuseIfFull(this.#file, events.length);
+      refuseIfFull(nameOf(this.#file), events.length);
       const { line, effect, call, returned } = timed;
       const { f, key, argument, result, end } = effect;
       const common = { process: lanes.free(timed), f, ...(key === undefined ? {} : { key }) };
@@ -172,12 +174,12 @@ export class Intervals {
     const warnings: Warning[] = [];
     if (this.#numberedField !== undefined) {
       const flag = mapFlag(`${this.#numberedField}:0=put`, `${this.#numberedField}:1=get`);
-      const message = `${this.#file}: operations have numbers; 0 was read as get, 1 as put, 2 as append. For other meanings use, for example, ${flag}`;
+      const message = `${nameOf(this.#file)}: operations have numbers; 0 was read as get, 1 as put, 2 as append. For other meanings use, for example, ${flag}`;
       warnings.push({ kind: 'numbered', message });
     }
     const { skipped } = this.#etcd;
     if (skipped !== undefined) {
-      const message = `${this.#file}: only reads and writes of single keys were checked; ignored: ${skipped}`;
+      const message = `${nameOf(this.#file)}: only reads and writes of single keys were checked; ignored: ${skipped}`;
       warnings.push({ kind: 'left-out', message });
     }
     return warnings;

@@ -7,7 +7,7 @@ import { isTooDeep, parseJson, tooDeep } from './json-text.ts';
 import { longestPart, tooLong } from './lines.ts';
 import { refuseIfFull } from './memory.ts';
 import type { FormatReader } from './reader.ts';
-import { Records } from './records.ts';
+import { type RecordSink, Records } from './records.ts';
 import { badLine, pythonHint, show } from './source.ts';
 
 const ascii = { feed: 10, quote: 34, comma: 44, backslash: 92 } as const;
@@ -105,8 +105,11 @@ class Objects {
 }
 
 /** Reads one list of objects, or objects one after another, of which only one is held at a time. */
-export function jsonReader(file: string, mapping = new Mapping()): FormatReader {
-  const records = new Records(file, mapping);
+export function jsonReader(
+  file: string,
+  mapping = new Mapping(),
+  records: RecordSink = new Records(file, mapping),
+): FormatReader {
   const objects = new Objects(file, (text, line) => {
     if (isTooDeep(text)) throw tooDeep(file, line);
     const fields = parseJson(text);

@@ -8,7 +8,7 @@ import { isTooDeep, parseJson, tooDeep } from './json-text.ts';
 import { type Line, lineReader } from './lines.ts';
 import type { Operation } from './operation.ts';
 import type { FormatReader } from './reader.ts';
-import { type Fields, Records } from './records.ts';
+import { type Fields, type RecordSink, Records } from './records.ts';
 import { badLine, pythonHint, show } from './source.ts';
 
 const example = '{"type":"invoke","process":0,"f":"read","value":null}';
@@ -18,8 +18,11 @@ const example = '{"type":"invoke","process":0,"f":"read","value":null}';
  * break that is not JSON is what a killed writer leaves: it becomes a warning. Anywhere else, a
  * line that is not a JSON object is a BadInput.
  */
-export function jsonlReader(file: string, mapping = new Mapping()): FormatReader {
-  const records = new Records(file, mapping);
+export function jsonlReader(
+  file: string,
+  mapping = new Mapping(),
+  records: RecordSink = new Records(file, mapping),
+): FormatReader {
   const warnings: Warning[] = [];
   const visit = (line: Line): void => {
     const fields = fieldsOf(file, line);

@@ -34,3 +34,5 @@ export const isNatural = (value: unknown): value is number =>
 /** Treats "3" and 3 as the same client, since recorders mix both forms. */
 export const clientOf = (process: string | number): string | number =>
   typeof process === 'string' && /^(?:0|[1-9]\d{0,14})$/.test(process) ? Number(process) : process;
+
+export const isNemesis = (client: string): boolean => /^:?nemesis$/i.test(client);

@@ -1,6 +1,8 @@
 /** Reads a history in any format. */
 
+import { statSync } from 'node:fs';
 import { BadInput } from '../errors.ts';
+import { ClientFiles, oneClock } from './client-files.ts';
 import type { Collected } from './collector.ts';
 import { formatOf } from './detect.ts';
 import { ednReader, porcupineKvReader } from './edn.ts';
@@ -19,25 +21,39 @@ import {
   type ReadHistory,
   type ReadOptions,
 } from './reader.ts';
+import { type RecordSink, Records } from './records.ts';
 import { dbcopReader, plumeReader } from './sessions.ts';
-import { fenceAt, show } from './source.ts';
+import { fenceAt, type Source, show } from './source.ts';
 import { tableReader } from './table.ts';
 import { notText, type TextChunk, textOf } from './text.ts';
 
-const readers: Readonly<Record<HistoryFormat, (file: string, mapping: Mapping) => FormatReader>> = {
+const readers: Readonly<
+  Record<HistoryFormat, (file: string, mapping: Mapping, sink?: RecordSink) => FormatReader>
+> = {
   jsonl: jsonlReader,
-  edn: ednReader,
+  edn: (file, _, sink) => ednReader(file, sink),
   'jepsen-log': jepsenLogReader,
-  'porcupine-kv': porcupineKvReader,
+  'porcupine-kv': (file, _, sink) => porcupineKvReader(file, sink),
   json: jsonReader,
   csv: tableReader,
   dbcop: dbcopReader,
   plume: plumeReader,
 };
 
-function readerFor(format: HistoryFormat, file: string, mapping: Mapping): FormatReader {
+/** With a `sink`, the file is merged with others. */
+function readerFor(
+  format: HistoryFormat,
+  file: string,
+  mapping: Mapping,
+  sink?: RecordSink,
+): FormatReader {
+  if (sink !== undefined && ['jepsen-log', 'dbcop', 'plume'].includes(format)) {
+    throw new BadInput(
+      `${file}: the format ${format} has no times, so the files cannot be merged. Allowed: ${oneClock}.`,
+    );
+  }
   if (mapping.isEmpty || ['json', 'jsonl', 'csv'].includes(format))
-    return readers[format](file, mapping);
+    return readers[format](file, mapping, sink);
   throw new BadInput(
     `${file}: --map does not apply to the format ${format}. Allowed: json, jsonl, csv.`,
   );
@@ -73,12 +89,14 @@ function refuseFence(file: string, text: string, format: HistoryFormat): void {
 class SniffingReader {
   readonly #file: string;
   readonly #mapping: Mapping;
+  readonly #sink: RecordSink | undefined;
   #format: HistoryFormat | undefined;
   #reader: FormatReader | undefined;
   #buffered = '';
   #isDamaged = false;
 
-  constructor(file: string, { format, map }: ReadOptions) {
+  constructor(file: string, { format, map }: ReadOptions, sink?: RecordSink) {
+    this.#sink = sink;
     this.#mapping = new Mapping(map);
     this.#file = file;
     this.#format = format;
@@ -109,7 +127,7 @@ class SniffingReader {
     if (format === 'unknown' && this.#isDamaged) throw notText(this.#file, 1);
     this.#format = known(this.#file, format, this.#buffered === '');
     refuseFence(this.#file, this.#buffered, this.#format);
-    this.#reader = readerFor(this.#format, this.#file, this.#mapping);
+    this.#reader = readerFor(this.#format, this.#file, this.#mapping, this.#sink);
     this.#pass(this.#reader, this.#buffered, this.#isDamaged);
     this.#buffered = '';
     return this.#reader;
@@ -129,12 +147,19 @@ class SniffingReader {
 
 /**
  * Reads a history in any supported format, in one streaming pass: a file, a pipe, `-` for stdin, or
- * the newest run of a folder. `validateHistory` checks it as a whole.
+ * the newest run of a folder. Several files are merged by their times. `validateHistory` checks it
+ * as a whole.
  *
  * Throws BadInput when it cannot be read, when its format is not known, and for every operation
  * that makes no sense by itself.
  */
-export async function readHistory(file: string, options: ReadOptions = {}): Promise<ReadHistory> {
+export async function readHistory(
+  source: string | readonly string[],
+  options: ReadOptions = {},
+): Promise<ReadHistory> {
+  const [file, ...others] = [source].flat();
+  if (file === undefined) throw new BadInput('no history file was given');
+  if (others.length > 0) return readMerged([file, ...others], options);
   const { files, message } = historyIn(file);
   const name = files.length === 1 ? (files[0] as string) : file;
   const read = finishRead(
@@ -160,12 +185,63 @@ function longIn(files: readonly string[], options: ReadOptions) {
   return long === undefined ? undefined : { ...long, format };
 }
 
-async function readAll(name: string, files: readonly string[], options: ReadOptions) {
-  const reading = new SniffingReader(name, options);
+async function readAll(
+  name: string,
+  files: readonly string[],
+  options: ReadOptions,
+  sink?: RecordSink,
+) {
+  const reading = new SniffingReader(name, options, sink);
   for (const one of files) {
     for await (const chunk of textOf(one)) reading.write(chunk);
   }
   return reading.finish();
+}
+
+function refuseUnmergeable(names: readonly string[]): void {
+  const seen = new Set<string>();
+  for (const name of names) {
+    const found = statSync(name, { throwIfNoEntry: false, bigint: true });
+    const identity = found?.isFile() ? `${found.dev}:${found.ino}` : name;
+    if (found?.isDirectory() || seen.has(identity)) {
+      const what = seen.has(identity) ? 'is given twice' : 'is a folder';
+      throw new BadInput(`${name} ${what}. Allowed: one history, or each file of one run once.`);
+    }
+    seen.add(identity);
+  }
+}
+
+/**
+ * Interprets the records of all files together, because the meaning of one can depend on the
+ * others: an omitted flag is false only if some record has it.
+ */
+async function readMerged(names: readonly string[], options: ReadOptions): Promise<ReadHistory> {
+  refuseUnmergeable(names);
+  const files = new ClientFiles(names);
+  const records = new Records(files, new Mapping(options.map));
+  const parts = [];
+  for (const name of names) {
+    const offset = files.offsetOf(name);
+    const sink: RecordSink = {
+      add: (record, line, linesOf) =>
+        records.add(
+          record,
+          offset + line,
+          (list) => linesOf?.(list).map((one) => offset + one) ?? [],
+        ),
+      addRaw: (raw, line) => records.addRaw(raw, offset + line),
+      finish: () => ({ history: [], lines: [], warnings: [] }),
+    };
+    parts.push(await readAll(name, [name], options, sink));
+  }
+  const collected = records.finish();
+  const warnings = [
+    ...files.finish(),
+    ...parts.flatMap((part) => part.warnings),
+    ...collected.warnings.filter(({ kind }) => kind !== 'sorted-by-time'),
+  ];
+  const format = parts[0]?.format as HistoryFormat;
+  return finishRead(files.name, { ...collected, files, warnings, format }, options);
 }
 
 /** Like `readHistory`, for a string. `file` is its name in error messages. */
@@ -182,7 +258,7 @@ export function parseHistory(
 
 function finishRead(
   file: string,
-  collected: Collected & { readonly format: HistoryFormat },
+  collected: Collected & Pick<Source, 'files'> & { readonly format: HistoryFormat },
   { independent = false }: ReadOptions,
 ): ReadHistory {
   const plain = { ...collected, file };

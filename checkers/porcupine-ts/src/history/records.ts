@@ -4,6 +4,7 @@
  */
 
 import { isObject } from '../unknown-values.ts';
+import type { ClientFiles } from './client-files.ts';
 import { type Collected, Collector, type RawOperation } from './collector.ts';
 import { EventOutcomes } from './event-outcomes.ts';
 import type { Mapping } from './field-map.ts';
@@ -11,7 +12,7 @@ import { Intervals } from './intervals.ts';
 import { isPorcupineEvent, PorcupineEvents } from './porcupine-events.ts';
 import { FieldSorter } from './record-fields.ts';
 import { listUnread } from './requests.ts';
-import { badLine, show } from './source.ts';
+import { badLine, nameOf, show } from './source.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -32,15 +33,18 @@ function withLowerCaseNames(fields: Fields): Fields {
   );
 }
 
+/** Receives what a format's reader has parsed. */
+export type RecordSink = Pick<Records, 'add' | 'addRaw' | 'finish'>;
+
 export class Records {
-  readonly #file: string;
+  readonly #file: string | ClientFiles;
   readonly #events: Collector;
   readonly #sorter: FieldSorter;
   readonly #outcomes: EventOutcomes;
   #intervals: Intervals | undefined;
   #porcupine: PorcupineEvents | undefined;
 
-  constructor(file: string, mapping: Mapping) {
+  constructor(file: string | ClientFiles, mapping: Mapping) {
     this.#file = file;
     this.#events = new Collector(file, { isMappable: true });
     this.#sorter = new FieldSorter(mapping);
@@ -69,6 +73,7 @@ export class Records {
       return;
     }
     if (isPorcupineEvent(fields)) {
+      if (typeof this.#file !== 'string') throw this.#file.untimed(line);
       this.#porcupine ??= new PorcupineEvents(this.#file);
       const ended = this.#porcupine.add(fields, line);
       if (ended !== undefined) this.#addInterval(ended.record, ended.line);
@@ -97,8 +102,13 @@ export class Records {
     }
   }
 
+  /** Adds an event that has Jepsen's fields, and needs no interpretation. */
+  addRaw(raw: RawOperation, line: number): void {
+    this.#events.add(typeof this.#file === 'string' ? raw : this.#file.event(raw, line), line);
+  }
+
   #addEvent(fields: RawOperation, given: Fields, line: number): void {
-    this.#events.add(fields, line);
+    this.addRaw(fields, line);
     const op = this.#events.last;
     if (op !== undefined) this.#outcomes.apply(op, given, line);
   }
@@ -111,13 +121,13 @@ export class Records {
   finish(): Collected {
     for (const { record, line } of this.#porcupine?.finish() ?? []) this.#addInterval(record, line);
     if (this.#intervals === undefined && this.#events.size > 0) {
-      this.#sorter.mapping.refuseIntervalFields(this.#file);
+      this.#sorter.mapping.refuseIntervalFields(nameOf(this.#file));
     }
     const interpreted = this.#outcomes.finish();
     const collected = this.#intervals?.finish(this.#events) ?? this.#events.finish();
     const unseen = this.#sorter.mapping.unseen.map((name) => ({
       kind: 'interpreted' as const,
-      message: `${this.#file}: --map names the field ${show(name)}, which no record has`,
+      message: `${nameOf(this.#file)}: --map names the field ${show(name)}, which no record has`,
     }));
     return { ...collected, warnings: [...collected.warnings, ...interpreted, ...unseen] };
   }

@@ -4,7 +4,7 @@ import { literal, type Mapping, mapFlag } from './field-map.ts';
 import { isRead, mayCount, needsValue } from './functions.ts';
 import { isOutcomeName } from './outcomes.ts';
 import type { Field, Sorted } from './record-fields.ts';
-import { badLine, show } from './source.ts';
+import { badLine, type Files, show } from './source.ts';
 import { abbreviateCas, isZero } from './whole.ts';
 
 export interface Request {
@@ -22,7 +22,12 @@ export const listUnread = (unread: readonly Field[]): string =>
   unread.length === 0 ? '' : `; not understood: ${unread.map(({ name }) => show(name)).join(', ')}`;
 
 /** Throws BadInput if the function or a necessary argument is missing. */
-export function requestOf(file: string, given: Sorted, line: number, mapping: Mapping): Request {
+export function requestOf(
+  file: string | Files,
+  given: Sorted,
+  line: number,
+  mapping: Mapping,
+): Request {
   const f = functionOf(file, given, line);
   const fields = mayCount(f) ? withCounterResult(given) : given;
   const argument = isRead(f) ? null : argumentOf(f, fields, mapping);
@@ -38,7 +43,7 @@ export function requestOf(file: string, given: Sorted, line: number, mapping: Ma
   });
 }
 
-function functionOf(file: string, fields: Sorted, line: number): string {
+function functionOf(file: string | Files, fields: Sorted, line: number): string {
   const { name = '', value: given } = fields.function ?? {};
   if (typeof given === 'string' && given.trim() !== '')
     return abbreviateCas(given.trim().toLowerCase());

@@ -18,7 +18,7 @@ import {
 import { flagOf, isOutcomeName, isOutcomeWord, type Outcome } from './outcomes.ts';
 import type { Field } from './record-fields.ts';
 import { listUnread, type Request } from './requests.ts';
-import { badLine, show } from './source.ts';
+import { badLine, type Files, placeOf, show } from './source.ts';
 import { Statuses } from './statuses.ts';
 import { type Effect, isZero } from './whole.ts';
 
@@ -39,7 +39,7 @@ export function endOf(outcome: Outcome, f: string): Effect['end'] {
 }
 
 export class Responses {
-  readonly #file: string;
+  readonly #file: string | Files;
   readonly #mapping: Mapping;
   readonly #statuses: Statuses;
   /** The arguments of all updates, as codes. */
@@ -51,7 +51,7 @@ export class Responses {
   #writesObjects = false;
   #responseName: string | undefined;
 
-  constructor(file: string, mapping: Mapping, requests: readonly Request[]) {
+  constructor(file: string | Files, mapping: Mapping, requests: readonly Request[]) {
     this.#file = file;
     this.#mapping = mapping;
     this.#statuses = new Statuses(file, mapping, requests);
@@ -140,7 +140,7 @@ export class Responses {
       Array.isArray(value) ||
       fields.outcomes.some(({ meaning }) => meaning === 'outcome' || meaning === 'success');
     if (!isData) return { outcome: this.#statuses.status(request, result) };
-    const message = `${this.#file}:${request.line}: ${show(f)} has a response in ${show(result.name)}; such responses were not checked`;
+    const message = `${placeOf(this.#file, request.line)}: ${show(f)} has a response in ${show(result.name)}; such responses were not checked`;
     if (!this.#warnings.has(f)) this.#warnings.set(f, { kind: 'left-out', message });
     return {};
   }

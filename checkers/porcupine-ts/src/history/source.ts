@@ -3,6 +3,23 @@
 import { BadInput } from '../errors.ts';
 import type { Operation } from './operation.ts';
 
+/** Several files whose lines share one numbering. */
+export interface Files {
+  readonly name: string;
+  /** Such as `client-2.json:7`. */
+  placeOf(line: number): string;
+}
+
+export const nameOf = (file: string | Files): string =>
+  typeof file === 'string' ? file : file.name;
+
+export const placeOf = (file: string | Files, line: number): string =>
+  typeof file === 'string' ? `${file}:${line}` : file.placeOf(line);
+
+/** A line that a message mentions beside the one that it is about. */
+export const otherLine = ({ files }: Source, line: number): string =>
+  files?.placeOf(line) ?? `line ${line}`;
+
 /** The text that a history came from. */
 export interface Source {
   /** As the user named it. */
@@ -12,6 +29,8 @@ export interface Source {
    * parsed from text.
    */
   readonly lines?: readonly number[];
+  /** Of a merged history. It resolves the `lines`. */
+  readonly files?: Files;
 }
 
 /** Longer values are truncated in errors. */
@@ -58,10 +77,10 @@ export interface Complaint {
 /**
  * The error for one line of one file: `history.jsonl:12: <problem>. Allowed: <allowed>. <next>.`
  */
-export function badLine(file: string, line: number, complaint: Complaint): BadInput {
+export function badLine(file: string | Files, line: number, complaint: Complaint): BadInput {
   const next = complaint.next === undefined ? '' : ` ${complaint.next}.`;
   return new BadInput(
-    `${file}:${line}: ${complaint.problem}. Allowed: ${complaint.allowed}.${next}`,
+    `${placeOf(file, line)}: ${complaint.problem}. Allowed: ${complaint.allowed}.${next}`,
   );
 }
 
@@ -71,7 +90,8 @@ export function badLine(file: string, line: number, complaint: Complaint): BadIn
 export function badOperation(source: Source, op: Operation, complaint: Complaint): BadInput {
   const line = source.lines?.[op.index];
   const problem = `${describeOperation(op)}: ${complaint.problem}`;
-  if (line !== undefined) return badLine(source.file, line, { ...complaint, problem });
+  if (line !== undefined)
+    return badLine(source.files ?? source.file, line, { ...complaint, problem });
   const next = complaint.next === undefined ? '' : ` ${complaint.next}.`;
   return new BadInput(
     `${source.file}: operation ${op.index}, ${problem}. Allowed: ${complaint.allowed}.${next}`,

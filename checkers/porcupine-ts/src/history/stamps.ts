@@ -7,6 +7,9 @@ import { timeOf } from './times.ts';
 /** Matched case-insensitively. */
 const names = ['timestamp', 'ts', 'at', 'datetime', 'timestamp_ns', 'time_ns', 'time_ms'];
 
+export const stampNameIn = (raw: RawOperation): string | undefined =>
+  Object.keys(raw).find((name) => names.includes(name.toLowerCase()));
+
 export class Stamps {
   readonly #times: (number | bigint)[] = [];
   #name: string | undefined;
@@ -14,8 +17,7 @@ export class Stamps {
 
   /** Records the next operation's timestamp. */
   add(raw: RawOperation, index: number): void {
-    if (index === 0)
-      this.#name = Object.keys(raw).find((name) => names.includes(name.toLowerCase()));
+    if (index === 0) this.#name = stampNameIn(raw);
     if (this.#name === undefined) return;
     const time = timeOf(Reflect.get(raw, this.#name));
     if (time === undefined) {

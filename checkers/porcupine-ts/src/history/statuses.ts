@@ -9,7 +9,7 @@ import { isConditional, isRead, isTransaction, isUpdate } from './functions.ts';
 import { combined, flagOf, isOutcomeName, type Outcome, outcomeOf } from './outcomes.ts';
 import type { Field } from './record-fields.ts';
 import type { Request } from './requests.ts';
-import { badLine, show } from './source.ts';
+import { badLine, type Files, placeOf, show } from './source.ts';
 import type { Effect } from './whole.ts';
 
 interface Occurrence {
@@ -25,7 +25,7 @@ const codeAdvice = ({ name, value }: Field): string =>
   `${mapFlag(`${name}:${typeof value === 'object' ? '*' : codeOf(value)}=ok`)} (or fail, info, absent; * for all other codes)`;
 
 export class Statuses {
-  readonly #file: string;
+  readonly #file: string | Files;
   readonly #mapping: Mapping;
   /**
    * By function, the fields that state a success. Where a record omits one, it did not plainly
@@ -39,7 +39,7 @@ export class Statuses {
   readonly #succeeded = new Set<string>();
   #unsuccessfulRead: Occurrence | undefined;
 
-  constructor(file: string, mapping: Mapping, requests: readonly Request[]) {
+  constructor(file: string | Files, mapping: Mapping, requests: readonly Request[]) {
     this.#file = file;
     this.#mapping = mapping;
     for (const { f, fields } of requests) {
@@ -216,7 +216,7 @@ export class Statuses {
     if (this.#vagueFailure !== undefined) {
       const { field, line } = this.#vagueFailure;
       messages.push(
-        `${line}: the status ${show(field.value)} was checked as indeterminate. If such operations certainly had no effect, use ${mapFlag(`${field.name}:${codeOf(field.value)}=fail`)}`,
+        `${placeOf(this.#file, line)}: the status ${show(field.value)} was checked as indeterminate. If such operations certainly had no effect, use ${mapFlag(`${field.name}:${codeOf(field.value)}=fail`)}`,
       );
     }
     for (const [f, { field, line }] of this.#unknown) {
@@ -228,16 +228,16 @@ export class Statuses {
         this.refuse(field, line, `, and ${why}`);
       }
       messages.push(
-        `${line}: unknown status ${show(field.value)}; such operations were checked as indeterminate. Say what it means with ${codeAdvice(field)}`,
+        `${placeOf(this.#file, line)}: unknown status ${show(field.value)}; such operations were checked as indeterminate. Say what it means with ${codeAdvice(field)}`,
       );
     }
     if (this.#unsuccessfulRead !== undefined && this.#unsuccessfulRead.field.rank > 0) {
       const { field, line } = this.#unsuccessfulRead;
       messages.push(
-        `${line}: reads whose ${show(field.name)} does not state a success were not checked. If it tells whether the key exists, use ${mapFlag(`${field.name}=found`)}`,
+        `${placeOf(this.#file, line)}: reads whose ${show(field.name)} does not state a success were not checked. If it tells whether the key exists, use ${mapFlag(`${field.name}=found`)}`,
       );
     }
-    return messages.map((text) => ({ kind: 'interpreted', message: `${this.#file}:${text}` }));
+    return messages.map((text) => ({ kind: 'interpreted', message: text }));
   }
 }
 

@@ -9,7 +9,7 @@ import { isTooDeep, parseJson, tooDeep } from './json-text.ts';
 import { type Line, lineReader } from './lines.ts';
 import type { FormatReader } from './reader.ts';
 import { FieldSorter } from './record-fields.ts';
-import { Records } from './records.ts';
+import { type RecordSink, Records } from './records.ts';
 import { badLine, fenceAt, show } from './source.ts';
 
 const delimiters = [',', ';', '\t', '|'];
@@ -98,17 +98,17 @@ const maxRowLines = 10_000;
 
 class Table {
   readonly #file: string;
-  readonly #records: Records;
+  readonly #records: RecordSink;
   readonly #mapping: Mapping;
   #header: Header | undefined;
   /** The lines so far of a row with a multi-line cell. */
   #row: string[] = [];
   #isOpen = false;
 
-  constructor(file: string, mapping: Mapping) {
+  constructor(file: string, mapping: Mapping, records: RecordSink) {
     this.#mapping = mapping;
     this.#file = file;
-    this.#records = new Records(file, mapping);
+    this.#records = records;
   }
 
   line(text: string, line: number): void {
@@ -179,8 +179,12 @@ class Table {
 }
 
 /** Ignores the lines above the header. An empty cell is nil. */
-export function tableReader(file: string, mapping = new Mapping()): FormatReader {
-  const table = new Table(file, mapping);
+export function tableReader(
+  file: string,
+  mapping = new Mapping(),
+  records: RecordSink = new Records(file, mapping),
+): FormatReader {
+  const table = new Table(file, mapping, records);
   const visit = ({ text, number }: Line): void => table.line(text, number);
   return lineReader(file, visit, (lastLine) => table.finish(Math.max(1, lastLine)));
 }

@@ -38,7 +38,7 @@ function byKey(read: ReadHistory): ReadHistory {
  * ambiguous. With a `model`, it normalizes function names and register values.
  */
 export async function readToCheck(
-  file: string,
+  file: string | readonly string[],
   { model, ...options }: ReadOptions & { readonly model?: string } = {},
 ): Promise<ReadHistory> {
   // A checker of transactions keeps all of them anyway, and each pass over columns would parse them

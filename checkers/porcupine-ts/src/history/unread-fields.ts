@@ -8,7 +8,7 @@ import { codeOf, mapFlag } from './field-map.ts';
 import { isConditional, isIncrement, isRead, isTransaction, isUpdate } from './functions.ts';
 import { flagOf, isOutcomeWord, outcomeOf } from './outcomes.ts';
 import type { Request } from './requests.ts';
-import { badLine, show } from './source.ts';
+import { badLine, type Files, nameOf, show } from './source.ts';
 import { isZero, plainName } from './whole.ts';
 
 interface Use {
@@ -111,7 +111,7 @@ const maxNamed = 10;
  * updates, as codes.
  */
 export function checkUnread(
-  file: string,
+  file: string | Files,
   requests: readonly Request[],
   written: ReadonlySet<string>,
 ): Warning[] {
@@ -136,7 +136,7 @@ export function checkUnread(
     });
   }
   const names = [...byName.keys()].slice(0, maxNamed).map(show).join(', ');
-  const message = `${file}: ignored the fields ${names}${byName.size > maxNamed ? ', ...' : ''}; --map FIELD=MEANING gives one a meaning, such as key or ignore`;
+  const message = `${nameOf(file)}: ignored the fields ${names}${byName.size > maxNamed ? ', ...' : ''}; --map FIELD=MEANING gives one a meaning, such as key or ignore`;
   return [{ kind: 'left-out', message }];
 }
 

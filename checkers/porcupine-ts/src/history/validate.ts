@@ -5,7 +5,14 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { History, Operation } from './operation.ts';
-import { badOperation, type Complaint, describeOperation, type Source, show } from './source.ts';
+import {
+  badOperation,
+  type Complaint,
+  describeOperation,
+  otherLine,
+  type Source,
+  show,
+} from './source.ts';
 
 /** The state of one client process during validation. */
 interface ProcessState {
@@ -65,7 +72,7 @@ function processComplaint(
 /** `the invoke read by process 3 on line 7`. */
 function describeWithLine(op: Operation, source: Source): string {
   const line = source.lines?.[op.index];
-  return `${describeOperation(op)}, ${line === undefined ? `operation ${op.index}` : `line ${line}`}`;
+  return `${describeOperation(op)}, ${line === undefined ? `operation ${op.index}` : otherLine(source, line)}`;
 }
 
 function invocationComplaint(state: ProcessState, source: Source): Complaint | undefined {

@@ -1,0 +1,153 @@
+/** Several files that form one history. Their times order them, and each has its own processes. */
+
+import { BadInput } from '../errors.ts';
+import { type RawOperation, typeOf, type Warning } from './collector.ts';
+import { clientOf, isNemesis } from './processes.ts';
+import { badLine, type Files, show } from './source.ts';
+import { stampNameIn } from './stamps.ts';
+import { isTimeless, timeOf } from './times.ts';
+
+type Time = number | bigint;
+type Client = string | number;
+
+interface Period {
+  readonly file: string;
+  first: Time;
+  last: Time;
+}
+
+/** Each file has its own range of line numbers, so that one number locates a record. */
+const linesPerFile = 2 ** 32;
+
+/** Milliseconds since 1970 are above this, and so are all finer units. */
+const minEpochTime = 1e12;
+/** Units of time differ by a factor of at least 1000. */
+const minUnitRatio = 900;
+
+export const oneClock = 'files in which every operation has a time from one clock';
+
+export class ClientFiles implements Files {
+  readonly name: string;
+  readonly #files: readonly string[];
+  readonly #periods = new Map<string, Period>();
+  /** The first file in which each client appeared. */
+  readonly #homes = new Map<Client, string>();
+  readonly #latest = new Map<Client, Time>();
+  #sharedClient: Client | undefined;
+  #recordKind: 'events' | 'whole operations' | undefined;
+
+  constructor(files: readonly string[]) {
+    this.#files = files;
+    this.name = files.length > 3 ? `${files[0]} and ${files.length - 1} more` : files.join(', ');
+  }
+
+  /** What to add to the line numbers of this file. */
+  offsetOf(file: string): number {
+    return this.#files.indexOf(file) * linesPerFile;
+  }
+
+  placeOf(line: number): string {
+    return `${this.#fileAt(line)}:${line % linesPerFile}`;
+  }
+
+  /** The event with its time and a unique process. Throws BadInput if it cannot be ordered. */
+  event(raw: RawOperation, line: number): RawOperation {
+    const given: unknown = raw.time ?? Reflect.get(raw, stampNameIn(raw) ?? 'time');
+    const event = { ...raw, index: undefined, time: given };
+    const client = raw.process ?? this.#fileAt(line);
+    // The collector refuses malformed events.
+    if (!typeOf(raw.type) || (typeof client !== 'string' && typeof client !== 'number'))
+      return event;
+    this.#expect('events', line);
+    if (isNemesis(String(client))) return event;
+    if (isTimeless(given)) throw this.untimed(line);
+    const [process, time] = [this.#unique(client, line), timeOf(given)];
+    if (time === undefined) return event;
+    if (time < (this.#latest.get(process) ?? time)) {
+      const problem = `the time of process ${show(client)} goes backwards, so the files cannot be merged`;
+      throw badLine(this, line, { problem, allowed: `${oneClock} that never goes back` });
+    }
+    this.#latest.set(process, time);
+    this.#extendPeriod(line, time, time);
+    return { ...event, process };
+  }
+
+  /** Notes a record of a whole operation, and returns its unique client. */
+  operation(client: Client, line: number, call: Time, returned = call): Client {
+    this.#expect('whole operations', line);
+    this.#extendPeriod(line, call, returned);
+    return this.#unique(client, line);
+  }
+
+  untimed(line: number): BadInput {
+    return badLine(this, line, {
+      problem: 'an event without a time, so the files cannot be merged',
+      allowed: oneClock,
+      next: 'In JSON or CSV, name the field with --map FIELD=time. Otherwise record all clients in one file',
+    });
+  }
+
+  /** What the merge assumed. Throws BadInput if the times cannot be those of one clock. */
+  finish(): readonly Warning[] {
+    const shared = this.#sharedClient;
+    return [
+      `${this.name}: merged by time, as one run on one clock; skew between clocks can cause or hide a violation`,
+      ...this.#clockDoubts(),
+      ...this.#files
+        .filter((file) => !this.#periods.has(file))
+        .map((file) => `${file}: there is no operation of a client in it`),
+      ...(shared === undefined
+        ? []
+        : [`several files have the process ${show(shared)}; each counts as a separate client`]),
+    ].map((message) => ({ kind: 'sorted-by-time', message }));
+  }
+
+  #clockDoubts(): readonly string[] {
+    const periods = [...this.#periods.values()];
+    if (periods.length < 2) return [];
+    const early = periods.reduce((a, b) => (b.last < a.last ? b : a));
+    const late = periods.reduce((a, b) => (b.first > a.first ? b : a));
+    const refusal = (why: string): BadInput =>
+      new BadInput(`cannot merge ${this.name}: ${why}. Allowed: ${oneClock}.`);
+    if (periods.every(({ first, last }) => first === late.first && last === first))
+      throw refusal(`all their times are ${late.first}, which orders nothing`);
+    const gap = `${early.file} ends at ${early.last}, and ${late.file} begins at ${late.first}`;
+    if (late.first > Math.max(minEpochTime, minUnitRatio * Number(early.last)))
+      throw refusal(`${gap}, so their times differ in unit or origin`);
+    if (late.first > early.last) return [`the files do not all overlap: ${gap}`];
+    return late.first === 0
+      ? [
+          'every file begins at time 0; if each counts from its own start, the verdict is meaningless',
+        ]
+      : [];
+  }
+
+  #fileAt(line: number): string {
+    return this.#files[Math.floor(line / linesPerFile)] as string;
+  }
+
+  #unique(given: Client, line: number): Client {
+    const [client, file] = [clientOf(given), this.#fileAt(line)];
+    if (!this.#homes.has(client)) this.#homes.set(client, file);
+    if (this.#homes.get(client) === file) return client;
+    this.#sharedClient ??= client;
+    return `${client} (${file})`;
+  }
+
+  #extendPeriod(line: number, first: Time, last: Time): void {
+    const file = this.#fileAt(line);
+    const period = this.#periods.get(file) ?? { file, first, last };
+    if (first < period.first) period.first = first;
+    if (last > period.last) period.last = last;
+    this.#periods.set(file, period);
+  }
+
+  #expect(kind: 'events' | 'whole operations', line: number): void {
+    this.#recordKind ??= kind;
+    if (kind === this.#recordKind) return;
+    throw badLine(this, line, {
+      problem: `records of ${kind} cannot be merged with the ${this.#recordKind} before them`,
+      allowed: 'one kind of record in all files',
+    });
+  }
+}
