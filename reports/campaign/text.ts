@@ -1,6 +1,6 @@
 /** A campaign as text: what ran, what failed, and which system had less downtime. */
 
-import { entryLines } from '../hunt/entries.ts';
+import { entryLines, nearMatchLines } from '../hunt/entries.ts';
 import { thresholdNote } from '../kit/availability-text.ts';
 import {
   duration,
@@ -134,6 +134,7 @@ export function campaignNotes(data: CampaignReportData): string[] {
         (line) => `${row.known === undefined ? 'New' : 'Known'} signature: ${line}`,
       ),
     ),
+    ...nearMatchLines(data.signatures),
     ...(interrupted ? ['The campaign was interrupted, so these results are partial.'] : []),
     ...(shards.missing.length > 0 ? [missingShards(shards)] : []),
     ...(leftOut.length > 0

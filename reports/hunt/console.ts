@@ -3,7 +3,7 @@
 import { duration, grouped, plain, plural } from '../kit/text.ts';
 import { activeTestsNeeded, missingEvidence } from './coverage.ts';
 import { coverageLines, excusedLines, listed } from './coverage-lines.ts';
-import { simplestFirst } from './entries.ts';
+import { nearMatchLines, simplestFirst } from './entries.ts';
 import { failureLines } from './failure-lines.ts';
 import { sourceLines } from './source.ts';
 import type { HuntSummary } from './types.ts';
@@ -20,19 +20,20 @@ export function huntHeadline(result: HuntSummary): string {
   return `${plural(runs, 'test')} in ${duration(seconds * 1000)} (${rateText(seedsPerSecond)})${virtual}: ${verdict(result)}`;
 }
 
-/** The signatures that no listed failure has as its own. */
+/** The signatures that no listed failure has as its own, and nearly matching known failures. */
 function signatureLines({ signatures = [], failures }: HuntSummary): string[] {
   const others = signatures.filter(
     ({ signature, known }) =>
       known === undefined && failures.every((one) => one.signatures?.[0] !== signature),
   );
   const muted = signatures.filter(({ known }) => known !== undefined);
-  return Object.entries({ 'other symptoms': others, 'known failures': muted }).flatMap(
+  const lists = Object.entries({ 'other symptoms': others, 'known failures': muted }).flatMap(
     ([title, rows]) => {
       const texts = rows.map(({ signature, tests }) => `${signature} (${plural(tests, 'test')})`);
       return rows.length === 0 ? [] : `${title}: ${listed(texts)}`;
     },
   );
+  return [...lists, ...nearMatchLines(signatures)];
 }
 
 /** A hunt whose last quarter adds a smaller share of its states has levelled off. */

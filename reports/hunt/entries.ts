@@ -8,8 +8,13 @@ import type { FailureRow, SignatureRow } from './types.ts';
 export const simplestFirst = <F extends FailureRow>(failures: readonly F[]): F[] =>
   failures.toSorted((a, b) => a.faults - b.faults || a.operations - b.operations);
 
+export const logPlaceholder = '<text that only this crash logs>';
+
+export const nearMatchLines = (rows: readonly Pick<SignatureRow, 'nearMatch'>[]): string[] =>
+  rows.flatMap(({ nearMatch }) => (nearMatch === undefined ? [] : plain(nearMatch)));
+
 export function entryOf(signature: string, kinds: readonly string[] = []): string {
-  if (isAnonymousCrash(signature)) return `${signature} | log: <text that only this crash logs>`;
+  if (isAnonymousCrash(signature)) return `${signature} | log: ${logPlaceholder}`;
   return needsFaults(parseSignature(signature)) && kinds.length > 0
     ? `${signature} | fault: ${kinds.join(', ')}`
     : signature;

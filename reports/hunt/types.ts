@@ -7,6 +7,8 @@ export interface SignatureRow {
   readonly signature: string;
   /** The entry that mutes it. */
   readonly known?: string | undefined;
+  /** Names an entry of the known failures that nearly mutes it, and the difference. */
+  readonly nearMatch?: string | undefined;
   /** The smallest sets of fault kinds with which it showed. */
   readonly faultSets?: readonly (readonly string[])[] | undefined;
   readonly tests: number;

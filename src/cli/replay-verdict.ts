@@ -2,6 +2,7 @@
 
 import { exitCodes } from '#packages/core/errors';
 import { invocation } from '#packages/core/invocation';
+import { nearMatchLines } from '#reports/hunt/entries';
 import { explainedLines } from '#reports/hunt/failure-lines';
 import { suiteFiles } from '#reports/replay/render';
 import type { Results } from '#reports/run/results';
@@ -39,6 +40,7 @@ export function printFailure(shell: Shell, report: ReportData, whole: Results): 
 /** The results with the verdict that remains without the known failures. */
 export function withoutKnown(shell: Shell, results: Results, verdict: Verdict): Results {
   const failures = storedSymptoms(verdict);
+  for (const line of nearMatchLines(failures)) shell.line(line);
   const muted = failures.filter(({ known }) => known !== undefined);
   if (verdict.kind !== 'failed' || muted.length === 0) return results;
   for (const { signature, known } of muted) shell.line(`known (${known}): ${signature}`);

@@ -39,6 +39,8 @@ const signatureSchema = z.strictObject({
   signature: z.string(),
   /** The entry that mutes it: a file and line, or a published finding. */
   known: z.string().optional(),
+  /** Names an entry of the known failures that nearly mutes it, and the difference. */
+  nearMatch: z.string().optional(),
   /** The smallest sets of fault kinds with which it showed, in a test or a shrunk repro. */
   faultSets: z.array(z.array(z.string())).optional(),
   tests: z.number().int(),
@@ -224,6 +226,7 @@ export function sumOfCoverage(a: HuntCoverage, b: HuntCoverage): HuntCoverage {
     ({ signature, known }) => `${signature}\n${known}`,
     [a.signatures, b.signatures],
     (one, other) => ({
+      ...other,
       ...one,
       faultSets: smallestSets(one.faultSets, other.faultSets),
       tests: one.tests + other.tests,
@@ -251,11 +254,12 @@ export function sumOfCoverage(a: HuntCoverage, b: HuntCoverage): HuntCoverage {
 /** The counts of the signatures of one test, or without a seed those of a shrunk repro. */
 export const signaturesOf = (
   seeds: number[],
-  symptoms: readonly { readonly signature: string; readonly known?: string | undefined }[],
+  symptoms: readonly Pick<z.infer<typeof signatureSchema>, 'signature' | 'known' | 'nearMatch'>[],
   faultKinds: readonly string[],
 ): NonNullable<HuntCoverage['signatures']> =>
-  symptoms.map(({ signature, known }) => ({
+  symptoms.map(({ signature, known, nearMatch }) => ({
     signature,
+    ...(nearMatch !== undefined && { nearMatch }),
     ...(known !== undefined && { known }),
     faultSets: [[...new Set(faultKinds)].sort()],
     tests: seeds.length,

@@ -41,6 +41,8 @@ export interface Symptom {
   readonly formerSignature?: string;
   /** In a hunt: the entry of the known failures that mutes it. */
   readonly known?: string;
+  /** Names an entry of the known failures that nearly mutes it, and the difference. */
+  readonly nearMatch?: string;
 }
 
 export type Verdict =

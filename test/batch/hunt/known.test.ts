@@ -195,6 +195,48 @@ describe('known failures', () => {
     assert.throws(() => readKnown(join(folder, 'none')), /no such file/);
   });
 
+  it('are read as meant without spaces, with lists, and without the ID of an invariant', async () => {
+    for (const [yes, no] of [
+      [' | fault:power-loss', ' | fault:clock'],
+      ['|nodes : 3', '|nodes : 5'],
+      [' | nodes: 3, 5', ' | nodes: 1, 5'],
+      [' | workload: bank,register | version: 1.1, 1.2.*', ' | system: etcd, nats'],
+    ])
+      assert.deepEqual([await isMuted(stale + yes), await isMuted(stale + no)], [true, false], yes);
+    assert.ok(await mutes('invariant: state-machine-safety', 'invariant: I5 state-machine-safety'));
+    assert.ok(await mutes('crash: a | log::append', 'crash: a | log::append'));
+  });
+
+  it('get a warning if they can never match', () => {
+    const warn = mock.method(process, 'emitWarning', () => undefined);
+    using _ = { [Symbol.dispose]: () => warn.mock.restore() };
+    const wrong = [
+      ['invariant: I4 state-machine-safety', /there is I5 state-machine-safety/],
+      ['liveness: heals', /no such liveness rule/],
+      [`${stale} | fualt:kill`, /is no condition/],
+      [`${stale} | nodes: 3-5`, /no cluster size/],
+      [`${stale} | nodes: 3 | nodes: 5`, /write "nodes: 3, 5"/],
+      ['crash: SIGSEGV | log: <text that only this crash logs>', /replace </],
+    ];
+    const right = ['invariant: I5 *', 'invariant: mine', 'liveness: * | nodes: 3, 5'];
+    read([...right, ...wrong.map(([line]) => line)].join('\n'));
+    assert.equal(warn.mock.callCount(), wrong.length);
+    for (const [i, [, why]] of wrong.entries()) assert.match(warn.mock.calls[i].arguments[0], why);
+  });
+
+  it('are named by a new failure that they nearly match', async () => {
+    const near = async (entry, signature = stale) =>
+      newSymptoms(await marked(entry, signature))[0].nearMatch;
+    assert.match(
+      await near(`${stale} | fault: clock`),
+      /known.txt:1 .* "fault: clock" did not hold/,
+    );
+    assert.match(await near(stale.replace('izable', 'isable')), /it says .*linearisable/);
+    assert.match(await near('crash: gap (a.rs:7)', 'crash: gap (a.rs:112)'), /it says .*a.rs:7/);
+    assert.equal(await near(`${stale} | fault: clock | nodes: 5`), undefined);
+    assert.equal(await near('checker linearizable: lost-write'), undefined);
+  });
+
   it('match patterns as a regular expression does', () => {
     const text = (...units) => fc.string({ unit: fc.constantFrom(...units), maxLength: 5 });
     const agrees = (pattern, one) =>

@@ -4,7 +4,6 @@ import { faults } from '#nemesis/index';
 import { perCommand } from '#packages/core/command-scope';
 import { BadInput } from '#packages/core/errors';
 import { warn } from '#packages/core/invocation';
-import { isAnonymousCrash } from '#packages/core/stable-text';
 import { readUserText } from '#packages/core/user-files/text';
 import { plain, shorten } from '#reports/kit/text';
 import { besideAdapter } from '../../../run/spec/system-files.ts';
@@ -14,21 +13,24 @@ import {
   conditionNames,
   fits,
   type KnownFailure,
-  namesCause,
   versionBound,
 } from './match.ts';
 import { publishedFailures } from './published.ts';
+import { whyUnmatchable } from './unmatchable.ts';
 
 const signatureStart = /^(?:(?:crash|invariant|assertion|liveness|checker .+?): \S|checker .*\*)/;
-const condition = new RegExp(`^(${conditionNames.join('|')}): ?(.*)$`);
+const condition = new RegExp(`^(${conditionNames.join('|')}) ?: ?(.*)$`);
 
-const beforeCondition = /\s\|\s+(?=\w+:(?:\s|$))/;
+/** A misspelled name counts only with the usual spaces, because a crash message may contain "|". */
+const beforeCondition = new RegExp(
+  String.raw`\s\|\s+(?=\w+:(?:\s|$))|\|\s*(?=(?:${conditionNames.join('|')}) ?:(?!:))`,
+);
 
 const allowed =
   'allowed: a signature as a hunt prints it, such as "checker linearizable: stale-read"; ' +
   `after "|" or below it conditions (${conditionNames.join(', ')}), such as "fault: kill"; comments after "#"`;
 
-const quotedCondition = /^\w+: *(?:"[^"]*"|'[^']*')(?=\s*$|\s+#|\s+\|\s)/;
+const quotedCondition = /^\w+: *(?:"[^"]*"|'[^']*')(?=\s*$|\s+#|\s*\|)/;
 
 /** Logs number things as in `segment #0`, and cutting that off would mute more than was meant. */
 const commentIn = (text: string): RegExp =>
@@ -72,13 +74,12 @@ const partsOf = (path: string) =>
 
 const warned = perCommand(() => new Set<string>());
 
-function warnIfAnonymous(entry: KnownFailure): void {
+function warnIfUnmatchable(entry: KnownFailure): void {
   const { source, signature } = entry;
-  if (!isAnonymousCrash(signature) || namesCause(entry) || warned().has(source)) return;
+  const why = whyUnmatchable(entry);
+  if (why === undefined || warned().has(source)) return;
   warned().add(source);
-  warn(
-    `${source}: "${plain(signature)}" mutes no crash that lacks a message and a place, because any bug could cause one; add a log:, disk: or fault: condition`,
-  );
+  warn(plain(`${source}: "${signature}" ${why}`));
 }
 
 function readFile(path: string): readonly KnownFailure[] {
@@ -90,7 +91,7 @@ function readFile(path: string): readonly KnownFailure[] {
     const [, name, value = ''] = condition.exec(text) ?? [];
     if (name !== undefined) {
       const whole = value.trim().replace(/^"([^"]*)"$|^'([^']*)'$/, '$1$2');
-      for (const pattern of name === 'fault' ? whole.split(/, */) : [whole]) {
+      for (const pattern of name === 'fault' ? whole.split(/ *, */) : [whole]) {
         const problem = conditions ? problemOf(name, pattern) : 'must follow a signature';
         if (problem !== undefined) throw refusal(problem);
         conditions?.push([name as ConditionName, pattern]);
@@ -100,7 +101,7 @@ function readFile(path: string): readonly KnownFailure[] {
       entries.push({ source, signature: text, conditions });
     } else if (text !== '') throw refusal(`is neither a signature nor a condition; ${allowed}`);
   }
-  for (const entry of entries) warnIfAnonymous(entry);
+  for (const entry of entries) warnIfUnmatchable(entry);
   return entries;
 }
 

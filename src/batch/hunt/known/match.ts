@@ -1,6 +1,7 @@
 /** Marks the failures of a run that a list of known failures mutes. */
 
 import { logsInFolder } from '#checkers/log-pattern';
+import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { coarseSignature, isAnonymousCrash, withoutCaller } from '#packages/core/stable-text';
 import { eventsInHistory } from '#reports/run/history-events';
@@ -72,12 +73,21 @@ function fitsVersion(pattern: string, version: string): boolean {
 /** `version`: of the server, if the run has no folder. */
 type Run = FinishedRun & { readonly version?: string | undefined };
 
+/** A test has one system, version, workload and size, so a list of them means any of them. */
+export const alternativesOf = (pattern: string): readonly string[] => [
+  pattern,
+  ...pattern.split(/ *, */),
+];
+
+const fitsAny = (pattern: string, text: string): boolean =>
+  alternativesOf(pattern).some((one) => fits(one, text));
+
 const holds: Record<ConditionName, (run: Run, pattern: string) => boolean | Promise<boolean>> = {
-  system: ({ spec }, pattern) => fits(pattern, spec.system),
-  nodes: ({ spec }, pattern) => fits(pattern, String(spec.nodes)),
-  workload: ({ spec }, pattern) => fits(pattern, spec.workload),
+  system: ({ spec }, pattern) => fitsAny(pattern, spec.system),
+  nodes: ({ spec }, pattern) => fitsAny(pattern, String(spec.nodes)),
+  workload: ({ spec }, pattern) => fitsAny(pattern, spec.workload),
   version: ({ circumstances, version = circumstances?.version ?? '' }, pattern) =>
-    fitsVersion(pattern, version),
+    alternativesOf(pattern).some((one) => fitsVersion(one, version)),
   fault: ({ history }, pattern) =>
     faultWindowsOf(history).some(
       ({ kind, outcome }) => outcome.kind === 'installed' && fits(pattern, kind),
@@ -95,22 +105,61 @@ export const namesCause = ({ conditions }: KnownFailure): boolean =>
     ([name, pattern]) => ['log', 'disk', 'fault'].includes(name) && /[^*\s]/.test(pattern),
   );
 
-async function mutes(entry: KnownFailure, symptom: Symptom, run: Run): Promise<boolean> {
-  const { signature, formerSignature = signature } = symptom;
+/** The ways in which the entry may spell the symptom's signature. */
+function formsOf(
+  { signature, formerSignature = signature }: Symptom,
+  entry: KnownFailure,
+): string[] {
   const older = [formerSignature, withoutCaller(formerSignature), coarseSignature(formerSignature)];
-  const forms = [signature, ...older].filter((one) => namesCause(entry) || !isAnonymousCrash(one));
-  if (!forms.some((one) => fits(entry.signature, one))) return false;
-  for (const [name, pattern] of entry.conditions) {
-    if (!(await holds[name](run, pattern))) return false;
-  }
-  return true;
+  const withoutId = signature.replace(/(?<=^invariant: ).*/, withoutInvariantId);
+  return [signature, withoutId, ...older].filter(
+    (one) => namesCause(entry) || !isAnonymousCrash(one),
+  );
 }
 
-async function marked(symptom: Symptom, run: Run, known: readonly KnownFailure[]) {
-  for (const entry of known) {
-    if (await mutes(entry, symptom, run)) return { ...symptom, known: entry.source };
+const maxTypoLength = 2;
+
+/** Whether the pattern would fit but for case, numbers, punctuation, a missing end or one typo. */
+function nearlyFits(pattern: string, text: string): boolean {
+  const lettersOf = (one: string): string => one.toLowerCase().replace(/[^\p{L}*]/gu, '');
+  const [wanted, found] = [lettersOf(pattern), lettersOf(text)];
+  if (fits(`${wanted}*`, found)) return true;
+  if (Math.abs(wanted.length - found.length) > maxTypoLength) return false;
+  const typoAt = wanted.split('').findIndex((letter, i) => letter !== found[i]);
+  return found.endsWith(wanted.slice(typoAt + maxTypoLength));
+}
+
+/** What keeps the entry from muting the symptom. Undefined if they differ in more than one way. */
+async function mismatches(
+  entry: KnownFailure,
+  symptom: Symptom,
+  run: Run,
+): Promise<readonly string[] | undefined> {
+  const forms = formsOf(symptom, entry);
+  const isSame = forms.some((one) => fits(entry.signature, one));
+  if (!isSame && !forms.some((one) => nearlyFits(entry.signature, one))) return undefined;
+  const found = isSame ? [] : [`it says "${entry.signature}"`];
+  for (const [name, pattern] of entry.conditions) {
+    if (await holds[name](run, pattern)) continue;
+    if (found.length > 0) return undefined;
+    found.push(`"${name}: ${pattern}" did not hold`);
   }
-  return symptom;
+  return found;
+}
+
+async function marked(
+  symptom: Symptom,
+  run: Run,
+  known: readonly KnownFailure[],
+): Promise<Symptom> {
+  let nearMatch: string | undefined;
+  for (const entry of known) {
+    const found = await mismatches(entry, symptom, run);
+    if (found?.length === 0) return { ...symptom, known: entry.source };
+    if (found)
+      nearMatch ??= `${entry.source} nearly matches "${symptom.signature}", but ${found[0]}`;
+  }
+  return { ...symptom, ...(nearMatch && { nearMatch }) };
 }
 
 /** Each failure of the run is matched by itself, and the verdict names the first that is new. */
