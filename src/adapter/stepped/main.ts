@@ -10,6 +10,7 @@ import { eventLine } from './events.ts';
 import { Exchange } from './exchange.ts';
 import { lineHandlerOf } from './module.ts';
 import { importModule } from './module-loader.ts';
+import { Preamble } from './preamble.ts';
 import { SteppedReplica } from './replica.ts';
 import type { Program } from './system.ts';
 
@@ -63,7 +64,8 @@ async function startProgram(): Promise<(line: string) => void> {
   });
   process.on('exit', () => child.kill('SIGKILL'));
   child.stdin.on('error', () => undefined);
-  child.stdout.setEncoding('utf8').on('data', read);
+  const preamble = new Preamble((text) => log(text.trimEnd()));
+  child.stdout.setEncoding('utf8').on('data', (text: string) => read(preamble.strip(text)));
   return (line) => void child.stdin.write(line);
 }
 

@@ -92,7 +92,10 @@ export class ProgramEnd {
     const problem = `did not respond to its inputs within ${limit}`;
     if (this.#hooks.output.hasResponded) return this.exchange.crash(`the program ${problem}`);
     this.#hooks.onError(
-      new ContractError(problem, 'end each line with a newline, and flush stdout'),
+      new ContractError(
+        problem,
+        'respond with a JSON array, end each line with a newline, and flush stdout',
+      ),
     );
   }
 

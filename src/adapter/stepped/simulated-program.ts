@@ -19,6 +19,7 @@ import { ContractError } from './contract-error.ts';
 import type { Exchange } from './exchange.ts';
 import { lineHandlerOf } from './module.ts';
 import { projectOf } from './module-loader.ts';
+import { Preamble } from './preamble.ts';
 import { ProgramEnd, type ProgramHooks, type RunningProgram } from './program.ts';
 import type { SteppedSystem } from './system.ts';
 import { UnshimmedProcess } from './unshimmed.ts';
@@ -108,8 +109,12 @@ export class SimulatedProgram implements RunningProgram {
   #launch(words: readonly string[], cwd: string): (line: string) => void {
     const process = this.#process;
     const env = { ...this.#simulation.nodeEnv };
-    process.onOutput = (stream, text) =>
-      stream === 'stdout' ? this.#read(text) : this.#end.print(text);
+    const preamble = new Preamble((text) => this.#end.print(text));
+    process.onOutput = (stream, text) => {
+      if (stream !== 'stdout') return this.#end.print(text);
+      const effects = preamble.strip(text);
+      if (effects !== '') this.#read(effects);
+    };
     const problem = outside(nativeProblem);
     if (problem === undefined) return launch(process, { words, cwd, env, hasInput: true }, 0);
     this.#simulation.notice(`the program must be deterministic by itself, because ${problem}`);

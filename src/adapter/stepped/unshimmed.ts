@@ -7,7 +7,9 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import fs, { closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
 import { maxLineLength } from './contract.ts';
+import { Preamble } from './preamble.ts';
 
 interface Response {
   readonly stdout: string;
@@ -40,6 +42,10 @@ function readInto(chunks: Buffer[], fd: number): number | undefined {
 export class UnshimmedProcess {
   readonly #child: ChildProcess;
   readonly #fds: readonly [stdin: number, stdout: number, stderr: number];
+  readonly #decoder = new StringDecoder();
+  /** What the program has printed in the current exchange. */
+  readonly #printed: Buffer[] = [];
+  readonly #preamble = new Preamble((text) => this.#printed.push(Buffer.from(text)));
 
   constructor(words: readonly string[], cwd: string, env: object) {
     const { O_RDONLY, O_WRONLY, O_NONBLOCK } = constants;
@@ -62,22 +68,25 @@ export class UnshimmedProcess {
     this.#fds = pipes.map(({ ours }) => ours) as [number, number, number];
   }
 
-  /** Returns once stdout has a newline. */
+  /** Returns once a response has its newline. */
   exchange(line: string, timeoutMs = 60_000): Response {
     const [input, output, errors] = this.#fds;
-    const [stdout, stderr]: [Buffer[], Buffer[]] = [[], []];
+    const stderr = this.#printed;
+    let stdout = '';
     const startMs = performance.now();
     const result = (): Response => {
       readInto(stderr, errors);
-      return { stdout: String(Buffer.concat(stdout)), stderr: String(Buffer.concat(stderr)) };
+      return { stdout, stderr: String(Buffer.concat(stderr.splice(0))) };
     };
     let unsent = Buffer.from(line);
     for (let size = 0, printed = 0; ; ) {
       if (unsent.length > 0) unsent = unsent.subarray(attempt(() => writeSync(input, unsent)) ?? 0);
-      const count = readInto(stdout, output);
+      const count = attempt(() => readSync(output, chunk));
+      const text = count ? this.#preamble.strip(this.#decoder.write(chunk.subarray(0, count))) : '';
+      stdout += text;
       size += count ?? 0;
       if (count === 0) return { ...result(), failure: 'the program exited' };
-      if (count && (size > maxLineLength || stdout.at(-1)?.includes('\n'))) return result();
+      if (size > maxLineLength || text.includes('\n')) return result();
       const waitedMs = performance.now() - startMs;
       if (waitedMs > timeoutMs)
         return { ...result(), failure: `the program did not respond within ${timeoutMs / 1000} s` };

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { type Guardian, startGuardian } from '../../../cluster/guardian.ts';
 import { unreaped } from '../../../cluster/unreaped.ts';
 import { readBusySeconds } from '../../../sim/runtime/kernel/turns.ts';
+import { Preamble } from '../preamble.ts';
 import type { Program } from '../system.ts';
 import { StderrFile } from './stderr-file.ts';
 
@@ -71,7 +72,8 @@ export class OrdinaryProcess {
     running.add(this);
     unreaped.add(child);
     child.stdin.on('error', () => undefined);
-    child.stdout.setEncoding('utf8').on('data', (text: string) => this.#read(text));
+    const preamble = new Preamble((text) => this.#listener?.print(text));
+    child.stdout.setEncoding('utf8').on('data', (text: string) => this.#read(preamble.strip(text)));
     child.on('error', ({ message }) => this.#ended({ code: 127, reason: message }));
     // Its children would keep the pipes open.
     child.on('exit', () => this.#kill());

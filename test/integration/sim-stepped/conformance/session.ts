@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { Preamble } from '#src/adapter/stepped/preamble';
 import type { Built, Session } from './variant.ts';
 
 /** Starts a program that exchanges lines of JSON. */
@@ -38,13 +39,20 @@ export function openPipes({ command: [file, ...args], cwd, env }: Built) {
 
 export function openStepped(built: Built): Session {
   const { write, read, printed, close } = openPipes(built);
+  let early = '';
+  const preamble = new Preamble((text) => {
+    early += text;
+  });
   return {
-    printed,
+    printed: () => early + printed(),
     close,
     async step(now, ...inputs) {
       write(inputs.map(({ type, ...fields }) => ({ type, node: 'n1', now, ...fields })));
-      const line = await read();
-      if (line === undefined) assert.fail(`the probe has exited:\n${printed()}`);
+      let line = '';
+      while (line === '') {
+        const text = (await read()) ?? assert.fail(`the probe has exited:\n${printed()}`);
+        line = preamble.strip(`${text}\n`);
+      }
       assert.match(line, /^\[/);
       return JSON.parse(line).filter(({ type }) => type !== 'stacks');
     },
