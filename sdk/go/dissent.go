@@ -1,5 +1,5 @@
-// The glue between Dissent and a stepped node, for version 1 of docs/stepped-nodes.md.
-// It needs no edits.
+// The glue between Dissent and a stepped node, for version 1 of the contract.
+// It needs no edits. See docs/sdk-go.md.
 package main
 
 import (
@@ -12,10 +12,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"reflect"
+	"runtime"
 	"runtime/debug"
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 )
 
 // Node is one incarnation of a node. With WriteAsync, it also needs a method Synced().
@@ -54,6 +57,8 @@ type IO struct {
 	role    string
 	term    uint64
 	pending map[uint64]bool
+	// hasTimers is whether Dissent accepts the effect "timer".
+	hasTimers bool
 }
 
 func (io *IO) Send(to string, body any) { io.emit("send", "to", to, "body", body) }
@@ -116,6 +121,11 @@ func (s *Store) execute(r Request) any {
 		}
 	case "write":
 		s.Values[r.Key] = r.Value
+	case "decide":
+		if !exists {
+			s.Values[r.Key] = r.Value
+		}
+		return s.Values[r.Key]
 	case "delete":
 		delete(s.Values, r.Key)
 	case "cas":
@@ -143,15 +153,49 @@ func (s *Store) execute(r Request) any {
 func Name(number uint64) string { return "n" + strconv.FormatUint(number, 10) }
 func Number(name string) uint64 { return Must(strconv.ParseUint(name[1:], 10, 64)) }
 
-func Encode(value any) []byte { return Must(json.Marshal(value)) }
+// Encode returns JSON. A value that JSON cannot encode ends the test as inconclusive.
+func Encode(value any) []byte {
+	text, err := json.Marshal(value)
+	if err != nil {
+		steppedRefuse(err.Error())
+		return []byte("null")
+	}
+	return text
+}
 
+// Decode is the inverse of Encode. It also decodes bodies and records.
 func Decode[T any](data []byte) (value T) {
 	if target, ok := any(&value).(*[]byte); ok && isPlainString(data) {
 		*target = Must(base64.StdEncoding.AppendDecode([]byte{}, data[1:len(data)-1]))
 		return value
 	}
-	Check(json.Unmarshal(data, &value))
+	steppedUnmarshal(data, &value)
 	return value
+}
+
+// steppedUnmarshal refuses a field of an interface type, because JSON has lost its concrete type.
+func steppedUnmarshal(data []byte, target any) {
+	err := json.Unmarshal(data, target)
+	if mismatch, ok := err.(*json.UnmarshalTypeError); ok && mismatch.Type.Kind() == reflect.Interface {
+		steppedRefuse(err.Error())
+	}
+	Check(err)
+}
+
+// steppedRefusal names the first call in the current step that exceeded a limit of the glue.
+var steppedRefusal string
+
+// steppedRefuse records a limit instead of panicking, because the library might recover.
+func steppedRefuse(reason string) {
+	for depth := 1; steppedRefusal == ""; depth++ {
+		_, path, line, ok := runtime.Caller(depth)
+		file := path[strings.LastIndex(path, "/")+1:]
+		if !ok {
+			steppedRefusal = reason
+		} else if strings.HasSuffix(file, ".go") && !strings.HasPrefix(file, "dissent") {
+			steppedRefusal = fmt.Sprintf("%s at %s:%d", reason, file, line)
+		}
+	}
 }
 
 func Must[T any](value T, err error) T {
@@ -170,6 +214,7 @@ type steppedInput struct {
 	Type, Node, From string
 	Now, Version     int64
 	Body             json.RawMessage
+	Timers           bool
 }
 
 var steppedEffects []byte
@@ -177,17 +222,17 @@ var steppedLock sync.Mutex // For the goroutines of async nodes.
 
 // Serve runs all nodes. It calls start for each of them, and again after every crash.
 func Serve(start func(*IO, Start) Node) {
-	lines, output := bufio.NewReaderSize(os.Stdin, 1<<16), os.Stdout
-	os.Stdout = os.Stderr
+	lines, output := bufio.NewReaderSize(os.Stdin, 1<<16), steppedTakeStdout()
 	// A test is short, and collections would take much of it.
 	debug.SetGCPercent(400)
 	nodes := map[string]*IO{}
-	for {
+	// The tabs separate the first response from what the program has printed before.
+	for opening := "\t\t\t["; ; opening = "[" {
 		line, err := lines.ReadBytes('\n')
 		if err != nil {
 			return
 		}
-		steppedEffects = append(steppedEffects[:0], '[')
+		steppedEffects = append(steppedEffects[:0], opening...)
 		inputs := parseInputs(line)
 		last := map[string]int{}
 		for i, input := range inputs {
@@ -198,9 +243,24 @@ func Serve(start func(*IO, Start) Node) {
 				nodes[input.Node] = newIO(input.Node, input.Seed)
 			}
 			nodes[input.Node].step(input, start, i == last[input.Node])
+			if steppedRefusal != "" {
+				steppedEffects = steppedEffects[:len(opening)] // They may be its consequences.
+				nodes[input.Node].emit("unsupported", "what", "call", "text", steppedRefusal)
+				steppedRefusal = ""
+			}
 		}
 		Must(output.Write(append(steppedEffects, "]\n"...)))
 	}
+}
+
+// steppedTakeStdout returns the original stdout, and points descriptor 1 at stderr.
+func steppedTakeStdout() *os.File {
+	output := Must(syscall.Dup(1))
+	syscall.CloseOnExec(output)
+	// Dup returns the lowest free descriptor. Neither Dup2 nor Dup3 exists on every platform.
+	Check(syscall.Close(1))
+	Must(syscall.Dup(2))
+	return os.NewFile(uintptr(output), "effects")
 }
 
 func newIO(name string, seed int64) *IO {
@@ -225,6 +285,7 @@ func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool)
 	case input.Type == "start" && input.Version != 1:
 		panic("this glue is for version 1 of the contract")
 	case input.Type == "start":
+		io.hasTimers = input.Timers
 		io.node = start(io, *input.Start)
 	case io.node == nil:
 	case input.Type == "tick":
@@ -237,6 +298,8 @@ func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool)
 		io.node.Request(request)
 	case input.Type == "synced":
 		io.node.(interface{ Synced() }).Synced()
+	case input.Type == "wake":
+		io.node.(interface{ wake() }).wake()
 	}
 	if node, ok := io.node.(interface{ Flush() }); ok && isLast {
 		node.Flush()
@@ -258,14 +321,27 @@ func (io *IO) emit(kind string, fields ...any) {
 	steppedLock.Lock()
 	defer steppedLock.Unlock()
 	line := steppedEffects
-	if len(line) > 1 {
+	if line[len(line)-1] != '[' {
 		line = append(line, ',')
 	}
 	line = appendJSON(append(appendJSON(append(line, `{"type":`...), kind), `,"node":`...), io.Name)
 	for i := 0; i < len(fields); i += 2 {
-		line = appendJSON(append(appendJSON(append(line, ','), fields[i]), ':'), fields[i+1])
+		line = append(appendJSON(append(line, ','), fields[i]), ':')
+		start := len(line)
+		line = appendJSON(line, fields[i+1])
+		if kind == "send" || kind == "write" {
+			steppedCheckUTF8(line[start:])
+		}
 	}
 	steppedEffects = append(line, '}')
+}
+
+// steppedCheckUTF8 refuses JSON in which Marshal has replaced invalid bytes. It escapes U+FFFD only then.
+func steppedCheckUTF8(text []byte) {
+	const replaced = `\ufffd`
+	if bytes.Contains(text, []byte(replaced)) && strings.Contains(strings.ReplaceAll(string(text), `\\`, ""), replaced) {
+		steppedRefuse("json: a string that is not UTF-8 (use []byte)")
+	}
 }
 
 // encodedJSON is emitted without the validation that a json.RawMessage gets.

@@ -1,4 +1,4 @@
-// The glue for a node with goroutines, channels, mutexes and timers; see docs/async-go.md.
+// The glue for a node with goroutines, channels, mutexes and timers; see docs/sdk-go.md.
 // It needs dissent.go and no edits. Dissent finds it by its name, and then builds with its overlay.
 //
 //go:debug asynctimerchan=0
@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	ossignal "os/signal"
 	"regexp"
 	"runtime"
 	"runtime/debug"
@@ -19,6 +20,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -65,7 +67,7 @@ func (a *Async) Call(to, method string, body, response any) error {
 			return errors.New(Decode[string](m.body))
 		}
 		if response != nil {
-			Check(json.Unmarshal(m.body, response))
+			steppedUnmarshal(m.body, response)
 		}
 		return nil
 	case <-timer.C:
@@ -166,7 +168,8 @@ type asyncDriver struct {
 	clock                  int64
 	lastMs, tickMs, ticks  int64
 	hasJumped, isReporting bool
-	hasFailed              bool
+	hasFailed, hasTimer    bool
+	timerMs                int64 // The outstanding timer, if hasTimer.
 	lastLine               string
 }
 
@@ -206,6 +209,22 @@ func (d *asyncDriver) Tick() {
 	d.hasJumped = d.hasJumped || d.io.Now == d.tickMs
 	d.tickMs = d.io.Now
 	d.ticks++
+}
+
+func (d *asyncDriver) wake() { d.hasTimer = false }
+
+// reportTimer asks for a wake input at the node's next timer, unless an earlier one is outstanding.
+func (d *asyncDriver) reportTimer() {
+	group, ok := d.group.(interface{ NextTimer() (int64, bool) })
+	if !ok || !d.io.hasTimers || d.hasFailed {
+		return
+	}
+	when, exists := group.NextTimer()
+	at := d.io.Now + max(0, when-d.clock-1)/1e6 + 1
+	if exists && (!d.hasTimer || at < d.timerMs) {
+		d.hasTimer, d.timerMs = true, at
+		d.io.emit("timer", "at", at)
+	}
 }
 
 func (d *asyncDriver) Request(r Request) {
@@ -258,6 +277,11 @@ func (d *asyncDriver) Flush() {
 		inputs, d.handlers = append(inputs, d.handlers...), nil
 	}
 	d.run(startInOrder(inputs))
+	// These inputs have waited for the start. In tests without timers, they wait for the next batch.
+	if d.io.hasTimers && d.node != nil && len(d.handlers) > 0 {
+		inputs, d.handlers = d.handlers, nil
+		d.run(startInOrder(inputs))
+	}
 	if node, ok := d.node.(interface{ Report() }); ok && !d.isReporting {
 		d.isReporting = true
 		d.run(func() { node.Report(); d.isReporting = false })
@@ -270,6 +294,7 @@ func (d *asyncDriver) Flush() {
 		d.ticks = 0
 		d.io.emit("stacks", "stacks", stacks)
 	}
+	d.reportTimer()
 	nodeLog.current = nil
 }
 
@@ -297,13 +322,13 @@ func (d *asyncDriver) unsupported(what, text string) {
 	d.io.emit("unsupported", "what", what, "text", text)
 }
 
-// fail runs on a goroutine that has panicked, exited, or opened a socket or a file.
+// fail runs on a goroutine that has panicked, exited, or made an unsupported call.
 func (d *asyncDriver) fail(kind string, detail any) {
 	var callers [64]uintptr
 	runtime.Callers(3, callers[:])
 	reason, stack := fmt.Sprint(detail), stackText(callers[:])
 	switch {
-	case kind == "socket" || kind == "file":
+	case kind == "socket" || kind == "file" || kind == "call":
 		d.unsupported(kind, reason+callerOutsideGo(stack))
 		return
 	case kind == "fatal" && strings.Contains(reason, "synctest"):
@@ -320,7 +345,7 @@ func (d *asyncDriver) fail(kind string, detail any) {
 
 func callerOutsideGo(stack string) string {
 	for _, frame := range regexp.MustCompile(`(.*)\(\)\n\t.*/(.*)`).FindAllStringSubmatch(stack, -1) {
-		if !regexp.MustCompile(`^(runtime|net|os|io|sync)[./]`).MatchString(frame[1]) {
+		if !regexp.MustCompile(`^(runtime|net|os|io|sync|bufio|fmt)[./]`).MatchString(frame[1]) {
 			return fmt.Sprintf(" at %s (%s)", frame[1], frame[2])
 		}
 	}
@@ -385,6 +410,8 @@ type synctestGroup struct {
 // serveWithoutOverlay does not return. Only testing.Main gives a program the T that synctest needs.
 func serveWithoutOverlay(serve func(func(*asyncDriver) goroutineGroup)) {
 	fmt.Fprintln(os.Stderr, "This program was built without Dissent's runtime overlay; see docs/async-go.md.")
+	// The first Notify creates the runtime's channels for signals, which must be outside all bubbles.
+	ossignal.Notify(make(chan os.Signal, 1), syscall.SIGWINCH)
 	test := func(t *testing.T) {
 		serve(func(d *asyncDriver) goroutineGroup {
 			g := &synctestGroup{driver: d, steps: make(chan func()), done: make(chan bool), now: d.clock}

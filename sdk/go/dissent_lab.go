@@ -203,7 +203,7 @@ func encodeLab(message any) encodedJSON {
 }
 
 func decodeLab(text []byte, target any) {
-	Check(json.Unmarshal(text, target))
+	steppedUnmarshal(text, target)
 	var commands []any
 	if _, data, ok := bytes.Cut(text, []byte(labGobField)); ok {
 		Check(gob.NewDecoder(bytes.NewReader(Decode[[]byte](data[:len(data)-1]))).Decode(&commands))

@@ -1,15 +1,18 @@
-//! The glue between Dissent and a stepped node, for version 1 of docs/stepped-nodes.md.
-//! It needs no edits. It uses `serde_json`, and `serde` with the feature `derive`.
-//! Stdout is only for effects: print with `eprintln!` or `Io::log`.
+//! The glue between Dissent and a stepped node, for version 1 of the contract: see
+//! docs/sdk-rust.md. It needs no edits. It uses `serde_json`, and `serde` with the feature `derive`.
 #![allow(dead_code)]
 
 use serde::{de::DeserializeOwned, Deserialize, Serialize};
 pub use serde_json::Value;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::io::{stdin, stdout, Write};
+use std::os::fd::AsFd;
 use std::panic::{catch_unwind, set_hook, AssertUnwindSafe};
+use std::sync::{LazyLock, Mutex};
+use std::time::Duration;
 
 /// One incarnation of a node.
 pub trait Node {
@@ -53,6 +56,10 @@ pub struct Io {
     role: (String, u64),
     pub(crate) pending: BTreeSet<u64>,
     pub(crate) effects: Vec<String>,
+    /// Whether Dissent accepts the effect `timer`.
+    pub(crate) has_timers: bool,
+    /// The time of the outstanding `wake` input.
+    timer: Option<i64>,
 }
 
 impl Io {
@@ -73,12 +80,18 @@ impl Io {
 
     /// A `write` that also deletes all earlier records, atomically.
     pub fn replace(&mut self, record: impl Serialize) {
-        self.emit("write", &[("record", encode(record)), ("replace", encode(true))]);
+        self.emit(
+            "write",
+            &[("record", encode(record)), ("replace", encode(true))],
+        );
     }
 
     /// A `write` that delays nothing. See `Node::synced`.
     pub fn write_async(&mut self, record: impl Serialize) {
-        self.emit("write", &[("record", encode(record)), ("async", encode(true))]);
+        self.emit(
+            "write",
+            &[("record", encode(record)), ("async", encode(true))],
+        );
     }
 
     /// Does nothing unless this node has received the request.
@@ -105,7 +118,13 @@ impl Io {
 
     /// Reports a log entry. All nodes must report the same value for an index.
     pub fn applied(&mut self, index: u64, value: impl ToString) {
-        self.emit("apply", &[("index", encode(index)), ("value", encode(value.to_string()))]);
+        self.emit(
+            "apply",
+            &[
+                ("index", encode(index)),
+                ("value", encode(value.to_string())),
+            ],
+        );
     }
 
     pub fn installed_snapshot(&mut self, index: u64) {
@@ -118,6 +137,15 @@ impl Io {
 
     pub fn log(&mut self, text: impl ToString) {
         self.emit("log", &[("text", encode(text.to_string()))]);
+    }
+
+    /// Asks for a `wake` input, unless an earlier one is outstanding.
+    pub(crate) fn wake_after(&mut self, delay: Duration) {
+        let at = self.now + (delay.as_millis() as i64).max(1);
+        if self.timer.is_none_or(|outstanding| at < outstanding) {
+            self.timer = Some(at);
+            self.emit("timer", &[("at", encode(at))]);
+        }
     }
 
     pub(crate) fn emit(&mut self, kind: &str, fields: &[(&str, String)]) {
@@ -150,7 +178,16 @@ impl Store {
         io.respond(request.id, self.execute(request));
     }
 
-    fn execute(&mut self, Request { f, key, value, from, .. }: Request) -> Value {
+    fn execute(
+        &mut self,
+        Request {
+            f,
+            key,
+            value,
+            from,
+            ..
+        }: Request,
+    ) -> Value {
         let old = self.values.get(&key).map(String::as_str);
         let integer = |text: &str| text.parse::<i64>().unwrap_or(0);
         let returned = |new: String| (new.clone(), Value::from(new));
@@ -158,6 +195,7 @@ impl Store {
             "read" => return old.into(),
             "delete" => return self.values.remove(&key).is_some().into(),
             "write" => (value, Value::Null),
+            "decide" => returned(old.map_or(value, String::from)),
             "cas" if old == from.as_deref() => (value, true.into()),
             "cas" => return false.into(),
             "add" => returned((old.map_or(0, integer) + integer(&value)).to_string()),
@@ -180,12 +218,18 @@ pub fn name(number: u64) -> String {
 /// Converts "n1" to 1.
 #[track_caller]
 pub fn number(name: impl AsRef<str>) -> u64 {
-    name.as_ref().trim_start_matches('n').parse().expect("not the name of a node")
+    name.as_ref()
+        .trim_start_matches('n')
+        .parse()
+        .expect("not the name of a node")
 }
 
-#[track_caller]
+/// Returns JSON. A value that JSON cannot encode ends the test as inconclusive.
 pub fn encode(value: impl Serialize) -> String {
-    serde_json::to_string(&value).expect("JSON cannot encode the value")
+    let kind = std::any::type_name_of_val(&value);
+    serde_json::to_string(&value).unwrap_or_else(|error| {
+        unsupported("call", &format!("JSON cannot encode {kind} ({error})"))
+    })
 }
 
 /// The inverse of `encode`.
@@ -197,7 +241,113 @@ pub fn parse<T: DeserializeOwned>(json: impl AsRef<[u8]>) -> T {
 /// Gives a body, a record or an option its type.
 #[track_caller]
 pub fn decode<T: DeserializeOwned>(value: &Value) -> T {
-    T::deserialize(value).expect("unexpected JSON")
+    let result = T::deserialize(value);
+    if let Err(error) = &result {
+        // A `Value` has a float for an integer beyond 64 bits, and null for NaN and infinity.
+        let text = error.to_string();
+        if [
+            "expected u128",
+            "expected i128",
+            "null, expected f32",
+            "null, expected f64",
+        ]
+        .iter()
+        .any(|end| text.ends_with(end))
+        {
+            unsupported("call", &format!("JSON has lost a number ({text})"));
+        }
+    }
+    result.expect("unexpected JSON")
+}
+
+/// The original stdout. Its first use points descriptor 1 at stderr, so that the library may print.
+pub(crate) static OUTPUT: LazyLock<Mutex<File>> = LazyLock::new(|| {
+    unsafe extern "C" {
+        safe fn dup2(from: i32, to: i32) -> i32;
+    }
+    let output = stdout()
+        .as_fd()
+        .try_clone_to_owned()
+        .expect("cannot duplicate stdout");
+    dup2(2, 1);
+    Mutex::new(output.into())
+});
+
+/// Sends a line to Dissent, or exits if that has ended.
+pub(crate) fn print_line(line: impl std::fmt::Display) {
+    if OUTPUT
+        .lock()
+        .unwrap()
+        .write_all(format!("{line}\n").as_bytes())
+        .is_err()
+    {
+        std::process::exit(0);
+    }
+}
+
+/// The name of the stepped node that is running. It is empty in a node with threads.
+static RUNNING: Mutex<String> = Mutex::new(String::new());
+
+/// The innermost function on the stack that belongs to neither the glue nor a runtime.
+fn calling_place() -> Option<String> {
+    let trace = std::backtrace::Backtrace::force_capture().to_string();
+    let lines: Vec<_> = trace.lines().map(str::trim).collect();
+    let runtimes = ["alloc", "core", "mio", "socket2", "std", "tokio"];
+    let glue = [
+        "dissent",
+        "dissent_calls",
+        "dissent_libc",
+        "dissent_threads",
+        "dissent_tokio",
+    ];
+    lines.windows(2).find_map(|frame| {
+        let function = frame[0].split_once(": ")?.1;
+        let package = function
+            .split_once("::")?
+            .0
+            .rsplit(['<', ' ', '&'])
+            .next()?;
+        let is_glue = function
+            .split(" as ")
+            .next()?
+            .split("::")
+            .any(|part| glue.contains(&part));
+        if is_glue || runtimes.contains(&package) || package.starts_with("__") {
+            return None;
+        }
+        // Only a build with debug information has files and lines.
+        let line = frame[1]
+            .strip_prefix("at ")
+            .and_then(|path| path.rsplit('/').next());
+        let line = line.map(|line| format!(" ({line})")).unwrap_or_default();
+        Some(format!(
+            " at {}{line}",
+            function.replace("::{{closure}}", "")
+        ))
+    })
+}
+
+/// Refuses the call that is in progress, and names its place.
+pub(crate) fn unsupported(what: &str, call: &str) -> ! {
+    refuse(
+        what,
+        &format!("{call}{}", calling_place().unwrap_or_default()),
+    )
+}
+
+/// Ends the test as inconclusive. The node might never finish its step, so this responds for it.
+pub(crate) fn refuse(what: &str, text: &str) -> ! {
+    let node = RUNNING.lock().unwrap().clone();
+    let effect =
+        serde_json::json!({"type": "unsupported", "node": node, "what": what, "text": text});
+    print_line(if node.is_empty() {
+        effect
+    } else {
+        [effect].as_slice().into()
+    });
+    // An exit before Dissent has read the line would look like a crash.
+    std::thread::sleep(Duration::from_secs(60));
+    std::process::exit(2)
 }
 
 #[derive(Default, Deserialize)]
@@ -213,12 +363,14 @@ struct Input {
     records: Vec<Value>,
     options: Value,
     seed: u64,
+    timers: bool,
 }
 
 thread_local!(static LAST_PANIC: Cell<String> = const { Cell::new(String::new()) });
 
 /// Runs all nodes. It calls `start` for each of them, and again after every crash.
 pub fn serve<N: Node>(mut start: impl FnMut(&mut Io, Start) -> N) {
+    LazyLock::force(&OUTPUT);
     // Only a hook learns the place of a panic. It also prints it, in case the process aborts.
     set_hook(Box::new(|panic| {
         let text = format!("thread 'main' {panic}");
@@ -226,10 +378,15 @@ pub fn serve<N: Node>(mut start: impl FnMut(&mut Io, Start) -> N) {
         LAST_PANIC.set(text);
     }));
     let mut nodes = BTreeMap::<String, (Io, Option<N>)>::new();
+    // The tabs separate the first response from what the program has printed before.
+    let mut separator = "\t\t\t";
     for line in stdin().lines().map_while(Result::ok) {
         let mut effects = Vec::new();
         let mut inputs = parse::<Vec<Input>>(line);
-        let clocks: BTreeMap<_, _> = inputs.iter().map(|input| (input.node.clone(), input.now)).collect();
+        let clocks: BTreeMap<_, _> = inputs
+            .iter()
+            .map(|input| (input.node.clone(), input.now))
+            .collect();
         inputs.extend(clocks.into_iter().map(|(node, now)| Input {
             r#type: "flush".into(),
             node,
@@ -237,6 +394,7 @@ pub fn serve<N: Node>(mut start: impl FnMut(&mut Io, Start) -> N) {
             ..Input::default()
         }));
         for input in inputs {
+            RUNNING.lock().unwrap().clone_from(&input.node);
             let (io, node) = nodes.entry(input.node.clone()).or_default();
             if catch_unwind(AssertUnwindSafe(|| step(io, node, input, &mut start))).is_err() {
                 io.emit("panic", &[("text", encode(LAST_PANIC.take()))]);
@@ -244,20 +402,49 @@ pub fn serve<N: Node>(mut start: impl FnMut(&mut Io, Start) -> N) {
             }
             effects.append(&mut io.effects);
         }
-        if stdout().write_all(format!("[{}]\n", effects.join(",")).as_bytes()).is_err() {
-            return;
-        }
+        drop(stdout().flush());
+        print_line(format_args!("{separator}[{}]", effects.join(",")));
+        separator = "";
     }
 }
 
-fn step<N: Node>(io: &mut Io, node: &mut Option<N>, input: Input, start: impl FnOnce(&mut Io, Start) -> N) {
-    let Input { now, nodes, records, options, seed, .. } = input;
+fn step<N: Node>(
+    io: &mut Io,
+    node: &mut Option<N>,
+    input: Input,
+    start: impl FnOnce(&mut Io, Start) -> N,
+) {
+    let Input {
+        now,
+        nodes,
+        records,
+        options,
+        seed,
+        ..
+    } = input;
     io.now = now;
     match (input.r#type.as_str(), node) {
         ("start", node) => {
-            *io = Io { name: input.node, now, seed: seed << 32, ..Io::default() };
-            assert!(input.version == 1, "this glue is for version 1 of the contract");
-            if let Some(crashed) = node.replace(start(io, Start { nodes, records, options, seed })) {
+            *io = Io {
+                name: input.node,
+                now,
+                seed: seed << 32,
+                has_timers: input.timers,
+                ..Io::default()
+            };
+            assert!(
+                input.version == 1,
+                "this glue is for version 1 of the contract"
+            );
+            if let Some(crashed) = node.replace(start(
+                io,
+                Start {
+                    nodes,
+                    records,
+                    options,
+                    seed,
+                },
+            )) {
                 // A real crash runs no destructors, so what they print must not fail the test.
                 eprintln!("dissent: output of a crashed node");
                 drop(crashed);
@@ -272,6 +459,7 @@ fn step<N: Node>(io: &mut Io, node: &mut Option<N>, input: Input, start: impl Fn
             node.request(io, request);
         }
         ("synced", Some(node)) => node.synced(io),
+        ("wake", _) => io.timer = None,
         ("flush", Some(node)) => node.flush(io),
         _ => {}
     }

@@ -1,9 +1,9 @@
 //! The inputs and calls of an async node, on tokio or on threads. It needs no edits.
 #![allow(dead_code)]
 
-use crate::dissent::{Io, Request, Value};
+use crate::dissent::{unsupported, Io, Request, Value};
 use serde::Serialize;
-use std::{collections::BTreeMap, fmt};
+use std::{cell::Cell, collections::BTreeMap, fmt};
 
 pub enum Input {
     /// The name of another node, and what it gave to `send`.
@@ -20,7 +20,13 @@ pub struct Caller {
 
 impl Caller {
     pub(crate) fn reply(self, io: &mut Io, response: impl Serialize) {
-        io.send(&self.name, Envelope::Response { in_reply_to: self.id, response });
+        io.send(
+            &self.name,
+            Envelope::Response {
+                in_reply_to: self.id,
+                response,
+            },
+        );
     }
 }
 
@@ -46,7 +52,24 @@ enum Envelope<T> {
 /// Whether the body is the request or the response of a call.
 pub fn is_envelope(body: &Value) -> bool {
     let has = |id, content| body[id].is_u64() && body.get(content).is_some();
-    body.as_object().is_some_and(|all| all.len() == 2) && (has("msg_id", "request") || has("in_reply_to", "response"))
+    body.as_object().is_some_and(|all| all.len() == 2)
+        && (has("msg_id", "request") || has("in_reply_to", "response"))
+}
+
+/// Runs `act`, which locks the node's context. A nested use would panic or deadlock.
+pub fn exclusively<T>(act: impl FnOnce() -> T) -> T {
+    thread_local!(static IS_LOCKED: Cell<bool> = const { Cell::new(false) });
+    struct Unlock;
+    impl Drop for Unlock {
+        fn drop(&mut self) {
+            IS_LOCKED.set(false);
+        }
+    }
+    if IS_LOCKED.replace(true) {
+        unsupported("call", "a function of the glue within the closure of `io`");
+    }
+    let _unlock = Unlock;
+    act()
 }
 
 /// The calls that wait for a response.
@@ -59,7 +82,10 @@ pub struct Calls {
 impl Calls {
     /// The seed keeps a response to an earlier incarnation from matching a call.
     pub fn new(seed: u64) -> Self {
-        Calls { last_id: seed * 100_000, ..Calls::default() }
+        Calls {
+            last_id: seed * 100_000,
+            ..Calls::default()
+        }
     }
 
     pub fn begin(
@@ -71,7 +97,13 @@ impl Calls {
     ) -> u64 {
         self.last_id += 1;
         self.waiting.insert(self.last_id, Box::new(wake));
-        io.send(to, Envelope::Request { msg_id: self.last_id, request });
+        io.send(
+            to,
+            Envelope::Request {
+                msg_id: self.last_id,
+                request,
+            },
+        );
         self.last_id
     }
 
@@ -85,7 +117,10 @@ impl Calls {
             return Some(Input::Message(from, body));
         }
         if let Some(id) = body["msg_id"].as_u64() {
-            return Some(Input::Call(Caller { name: from, id }, body["request"].take()));
+            return Some(Input::Call(
+                Caller { name: from, id },
+                body["request"].take(),
+            ));
         }
         self.waiting.remove(&body["in_reply_to"].as_u64()?)?(body["response"].take());
         None

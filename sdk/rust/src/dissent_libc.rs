@@ -2,22 +2,35 @@
 //! Dissent, by defining symbols of the C library. Other threads get the originals. It needs no edits.
 #![allow(dead_code)]
 
-use crate::dissent::name;
+use crate::dissent::unsupported;
 use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 const EPOCH_MS: i64 = 1_700_000_000_000;
 
+/// Whether the module `symbols` exists on this platform.
+pub const HAS_SYMBOLS: bool = cfg!(all(
+    target_os = "linux",
+    target_env = "gnu",
+    target_pointer_width = "64"
+));
+
 thread_local! {
-    static NODE: Cell<Option<u64>> = const { Cell::new(None) };
+    static IN_NODE: Cell<bool> = const { Cell::new(false) };
+    /// Whether the thread runs the node's tasks, and not the glue's own code.
+    pub static IN_TASKS: Cell<bool> = const { Cell::new(false) };
+    /// If set, the thread's next timed wait calls this with its timeout, and expires at once.
+    pub static ON_WAIT: Cell<Option<fn(Duration)>> = const { Cell::new(None) };
+    /// What such a wait adds to the clocks, for a caller that checks whether its time has passed.
+    pub static SKIPPED: Cell<Duration> = const { Cell::new(Duration::ZERO) };
     static RANDOM: Cell<u64> = const { Cell::new(0) };
     static MONOTONIC: Cell<Duration> = const { Cell::new(Duration::from_secs(1 << 20)) };
     /// The time of day at which the monotonic clock was zero.
     static BOOT: Cell<Duration> = const { Cell::new(Duration::ZERO) };
 }
 
-pub fn enter(node: u64, seed: u64) {
-    NODE.set(Some(node));
+pub fn enter(seed: u64) {
+    IN_NODE.set(true);
     RANDOM.set(seed);
 }
 
@@ -25,17 +38,26 @@ pub fn set_monotonic(now: Instant) {
     MONOTONIC.set(MONOTONIC.get() + now.saturating_duration_since(Instant::now()));
 }
 
-/// It is `now_ms` once the monotonic clock has advanced by `after`.
-pub fn set_time_of_day(now_ms: i64, after: Duration) {
-    BOOT.set(Duration::from_millis((EPOCH_MS + now_ms) as u64).saturating_sub(MONOTONIC.get() + after));
+/// Makes the time of day `now_ms` plus `offset`, once the monotonic clock has advanced by `after`.
+pub fn set_time_of_day(now_ms: i64, offset: Duration, after: Duration) {
+    let time = Duration::from_millis((EPOCH_MS + now_ms) as u64) + offset;
+    BOOT.set(time.saturating_sub(MONOTONIC.get() + after));
 }
 
-/// In a node's thread, this ends the program, because the node might never become idle again.
+/// Ends the test as inconclusive, if this is the thread of a node.
 pub fn refuse(what: &str, text: &str) {
-    if let Some(node) = NODE.take() {
-        println!("{}", serde_json::json!([{"type": "unsupported", "node": name(node), "what": what, "text": text}]));
-        std::process::exit(0);
+    IN_TASKS.set(false);
+    if IN_NODE.take() {
+        unsupported(what, text);
     }
+}
+
+#[no_mangle]
+unsafe extern "C" fn socket(domain: i32, kind: i32, protocol: i32) -> i32 {
+    refuse("socket", "std::net or tokio::net");
+    let original: unsafe extern "C" fn(i32, i32, i32) -> i32 =
+        std::mem::transmute(libc::dlsym(libc::RTLD_NEXT, c"socket".as_ptr()));
+    original(domain, kind, protocol)
 }
 
 /// Here, variadic integer arguments are passed like fixed ones.
@@ -62,11 +84,20 @@ mod symbols {
     /// For `Instant` and `SystemTime`.
     #[no_mangle]
     unsafe extern "C" fn clock_gettime(id: c_int, time: *mut timespec) -> c_int {
-        if NODE.get().is_none() {
+        if !IN_NODE.get() {
             return original!(clock_gettime(id, time));
         }
-        let now = MONOTONIC.get() + if id == libc::CLOCK_REALTIME { BOOT.get() } else { Duration::ZERO };
-        *time = timespec { tv_sec: now.as_secs() as _, tv_nsec: now.subsec_nanos() as _ };
+        let now = MONOTONIC.get()
+            + SKIPPED.get()
+            + if id == libc::CLOCK_REALTIME {
+                BOOT.get()
+            } else {
+                Duration::ZERO
+            };
+        *time = timespec {
+            tv_sec: now.as_secs() as _,
+            tv_nsec: now.subsec_nanos() as _,
+        };
         0
     }
 
@@ -76,10 +107,23 @@ mod symbols {
         syscall(libc::SYS_getrandom, bytes as _, length, flags as _, 0, 0, 0) as isize
     }
 
-    /// For rand 0.8, which bypasses `getrandom`.
+    /// For rand 0.8, which bypasses `getrandom`, and for the waits of std and parking_lot.
     #[no_mangle]
-    unsafe extern "C" fn syscall(number: c_long, a: usize, b: usize, c: usize, d: usize, e: usize, f: usize) -> c_long {
-        if number != libc::SYS_getrandom || NODE.get().is_none() {
+    unsafe extern "C" fn syscall(
+        number: c_long,
+        a: usize,
+        b: usize,
+        c: usize,
+        d: usize,
+        e: usize,
+        f: usize,
+    ) -> c_long {
+        if number == libc::SYS_futex && IN_TASKS.get() {
+            if let Some(result) = futex(a, b as c_int, c as u32, (d as *const timespec).as_ref()) {
+                return result;
+            }
+        }
+        if number != libc::SYS_getrandom || !IN_NODE.get() {
             return original!(syscall(number, a, b, c, d, e, f));
         }
         for at in 0..b {
@@ -89,10 +133,94 @@ mod symbols {
         b as c_long
     }
 
+    /// The state of a thread that std has parked. Mutexes wait for another value.
+    const PARKED: u32 = u32::MAX;
+
+    /// Handles the waits of the runtime and of a task that blocks. None leaves a call to the kernel.
+    unsafe fn futex(
+        address: usize,
+        operation: c_int,
+        value: u32,
+        timeout: Option<&timespec>,
+    ) -> Option<c_long> {
+        let origin = match operation & !libc::FUTEX_PRIVATE_FLAG {
+            libc::FUTEX_WAIT => Duration::ZERO,
+            libc::FUTEX_WAIT_BITSET => MONOTONIC.get(),
+            _ => return None,
+        };
+        if value == PARKED {
+            // No other task can run now, but a thread from before `serve` may still end the wait.
+            let limit = timespec {
+                tv_sec: 1,
+                tv_nsec: 0,
+            };
+            let wait = libc::FUTEX_WAIT | libc::FUTEX_PRIVATE_FLAG;
+            let result: c_long = original!(syscall(
+                libc::SYS_futex,
+                address,
+                wait,
+                value,
+                &raw const limit
+            ));
+            if result < 0 && *libc::__errno_location() == libc::ETIMEDOUT {
+                refuse("call", "a blocking `recv`, `block_on` or `park` in a task");
+            }
+            return Some(result);
+        }
+        skip_wait(
+            Duration::new(timeout?.tv_sec as _, timeout?.tv_nsec as _).saturating_sub(origin),
+        )?;
+        *libc::__errno_location() = libc::ETIMEDOUT;
+        Some(-1)
+    }
+
+    fn skip_wait(timeout: Duration) -> Option<()> {
+        ON_WAIT.take()?(timeout);
+        SKIPPED.set(timeout);
+        Some(())
+    }
+
+    /// With its features for I/O or signals, tokio waits here. A node gets no events.
     #[no_mangle]
-    unsafe extern "C" fn socket(domain: c_int, kind: c_int, protocol: c_int) -> c_int {
-        refuse("socket", "std::net or tokio::net");
-        original!(socket(domain, kind, protocol))
+    unsafe extern "C" fn epoll_wait(
+        poll: c_int,
+        events: usize,
+        count: c_int,
+        timeout_ms: c_int,
+    ) -> c_int {
+        if !IN_TASKS.get() {
+            return original!(epoll_wait(poll, events, count, timeout_ms));
+        }
+        if timeout_ms > 0 {
+            skip_wait(Duration::from_millis(timeout_ms as u64));
+        }
+        0
+    }
+
+    #[no_mangle]
+    unsafe extern "C" fn epoll_ctl(
+        poll: c_int,
+        operation: c_int,
+        file: c_int,
+        event: usize,
+    ) -> c_int {
+        if IN_TASKS.get() {
+            refuse("call", "tokio's I/O on a socket, a pipe or a process");
+        }
+        original!(epoll_ctl(poll, operation, file, event))
+    }
+
+    /// Accepts a node's signal handler without installing it, so that signals still end the process.
+    #[no_mangle]
+    unsafe extern "C" fn sigaction(signal: c_int, action: usize, previous: usize) -> c_int {
+        // std's handler for these must be able to remove itself.
+        let is_fault = [libc::SIGSEGV, libc::SIGBUS].contains(&signal);
+        let action = if IN_TASKS.get() && !is_fault {
+            0
+        } else {
+            action
+        };
+        original!(sigaction(signal, action, previous))
     }
 
     #[no_mangle]
@@ -104,7 +232,12 @@ mod symbols {
     }
 
     #[no_mangle]
-    unsafe extern "C" fn pthread_create(thread: usize, attributes: usize, start: usize, argument: usize) -> c_int {
+    unsafe extern "C" fn pthread_create(
+        thread: usize,
+        attributes: usize,
+        start: usize,
+        argument: usize,
+    ) -> c_int {
         refuse("thread", "thread::spawn, spawn_blocking or tokio::fs");
         original!(pthread_create(thread, attributes, start, argument))
     }

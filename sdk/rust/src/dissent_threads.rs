@@ -1,10 +1,12 @@
-//! The glue for a library with threads and channels: see docs/async-nodes.md. It needs no edits.
+//! The glue for a library with threads and channels: see docs/sdk-rust.md. It needs no edits.
 //! The process is one durable Maelstrom node for the workload lin-kv. Any thread may call these
 //! functions, and whatever the library prints goes to the node's log.
 #![allow(dead_code)]
 
-use crate::dissent::{decode, encode, parse, Io, Request, Start, Value};
-use crate::dissent_calls::{is_envelope, Calls};
+use crate::dissent::{
+    decode, encode, parse, print_line, refuse, unsupported, Io, Request, Start, Value, OUTPUT,
+};
+use crate::dissent_calls::{exclusively, is_envelope, Calls};
 pub use crate::dissent_calls::{Caller, Input, Timeout};
 use serde::Serialize;
 use serde_json::json;
@@ -12,7 +14,6 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::hash::{BuildHasher, RandomState};
 use std::io::{stdin, Read, Write};
-use std::os::fd::FromRawFd;
 use std::sync::{mpsc, LazyLock, Mutex};
 use std::time::{Duration, UNIX_EPOCH};
 use std::{env, mem, panic, path::PathBuf, process, thread};
@@ -29,12 +30,17 @@ struct Context {
 
 static CONTEXT: LazyLock<Mutex<Context>> = LazyLock::new(Mutex::default);
 static DISK: Mutex<Option<Disk>> = Mutex::new(None);
-/// The original stdout.
-static OUTPUT: LazyLock<Mutex<File>> = LazyLock::new(|| unsafe {
-    let output = File::from_raw_fd(libc::dup(1));
-    libc::dup2(2, 1);
-    Mutex::new(output)
-});
+
+/// Takes stdout before `main`, which may print before it calls `serve`.
+#[used]
+#[cfg_attr(target_vendor = "apple", link_section = "__DATA,__mod_init_func")]
+#[cfg_attr(not(target_vendor = "apple"), link_section = ".init_array")]
+static BEFORE_MAIN: extern "C" fn() = {
+    extern "C" fn take_stdout() {
+        LazyLock::force(&OUTPUT);
+    }
+    take_stdout
+};
 
 /// Lends the node's `Io`. `act` must not call a function of this module.
 pub fn io<T>(act: impl FnOnce(&mut Io) -> T) -> T {
@@ -60,12 +66,24 @@ pub fn reply(caller: Caller, response: impl Serialize) {
 
 /// Appends a record, and returns when it is durable. The node's other threads continue.
 pub fn write(record: impl Serialize) {
-    or_exit(DISK.lock().unwrap().as_mut().unwrap().append(&encode(record)));
+    or_exit(
+        DISK.lock()
+            .unwrap()
+            .as_mut()
+            .unwrap()
+            .append(&encode(record)),
+    );
 }
 
 /// A `write` that also deletes all earlier records, atomically.
 pub fn replace(record: impl Serialize) {
-    or_exit(DISK.lock().unwrap().as_mut().unwrap().replace(&encode(record)));
+    or_exit(
+        DISK.lock()
+            .unwrap()
+            .as_mut()
+            .unwrap()
+            .replace(&encode(record)),
+    );
 }
 
 /// After a failed fsync, nothing is known about the file.
@@ -89,11 +107,18 @@ fn line_of(json: &str) -> String {
 impl Disk {
     /// Discards a torn tail. The rest is rewritten, because it may have reached only the page cache.
     fn recover(folder: PathBuf) -> std::io::Result<(Disk, Vec<Value>)> {
-        let mut file = File::options().read(true).append(true).create(true).open(folder.join("records"))?;
+        let mut file = File::options()
+            .read(true)
+            .append(true)
+            .create(true)
+            .open(folder.join("records"))?;
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes)?;
         let text = String::from_utf8_lossy(&bytes);
-        let is_intact = |line: &&str| line.get(9..).is_some_and(|json| line_of(json.trim_end()) == *line);
+        let is_intact = |line: &&str| {
+            line.get(9..)
+                .is_some_and(|json| line_of(json.trim_end()) == *line)
+        };
         let lines: Vec<_> = text.split_inclusive('\n').take_while(is_intact).collect();
         let mut disk = Disk { folder, file };
         disk.rewrite(&lines.concat())?;
@@ -118,29 +143,15 @@ impl Disk {
     }
 }
 
-fn print(line: impl std::fmt::Display) {
-    if OUTPUT.lock().unwrap().write_all(format!("{line}\n").as_bytes()).is_err() {
-        process::exit(0);
-    }
-}
-
-/// Dissent takes a line that is no message for a mistake in the set-up, and quotes it.
-fn refuse(reason: &str) -> ! {
-    print(reason);
-    loop {
-        thread::park();
-    }
-}
-
 /// Replaces the C library's, because such traffic would bypass every partition.
 #[no_mangle]
 extern "C" fn socket(_domain: i32, _kind: i32, _protocol: i32) -> i32 {
-    refuse("the library opened its own socket: use the glue's send or call, or test it as a server")
+    unsupported("socket", "it needs the glue's `send` or `call`, or a test as a server, since it opened its own socket")
 }
 
 fn respond_to(message: &Value, mut body: Value) {
     body["in_reply_to"] = message["body"]["msg_id"].clone();
-    print(json!({"src": message["dest"], "dest": message["src"], "body": body}));
+    print_line(json!({"src": message["dest"], "dest": message["src"], "body": body}));
 }
 
 fn response_of(f: &str, effect: &Value) -> Value {
@@ -148,7 +159,9 @@ fn response_of(f: &str, effect: &Value) -> Value {
     match (f, &effect["value"]) {
         _ if effect["type"] == "refuse" => error(11),
         ("read", Value::Null) => error(20),
-        ("read", value) => json!({"type": "read_ok", "value": parse::<Value>(decode::<String>(value))}),
+        ("read", value) => {
+            json!({"type": "read_ok", "value": parse::<Value>(decode::<String>(value))})
+        }
         ("cas", Value::Bool(false)) => error(22),
         _ => json!({"type": format!("{f}_ok")}),
     }
@@ -156,13 +169,15 @@ fn response_of(f: &str, effect: &Value) -> Value {
 
 /// Performs the effects of `act` before another thread can add any.
 fn with_context<T>(act: impl FnOnce(&mut Context) -> T) -> T {
-    let mut context = CONTEXT.lock().unwrap();
-    context.io.now = UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as i64;
-    let result = act(&mut context);
-    for effect in mem::take(&mut context.io.effects) {
-        context.perform(parse(effect));
-    }
-    result
+    exclusively(|| {
+        let mut context = CONTEXT.lock().unwrap();
+        context.io.now = UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as i64;
+        let result = act(&mut context);
+        for effect in mem::take(&mut context.io.effects) {
+            context.perform(parse(effect));
+        }
+        result
+    })
 }
 
 impl Context {
@@ -172,18 +187,33 @@ impl Context {
         match text("type") {
             "send" => {
                 // Maelstrom's bodies are objects.
-                let body =
-                    if is_envelope(&effect["body"]) { &effect["body"] } else { &json!({"message": effect["body"]}) };
-                print(json!({"src": self.io.name, "dest": effect["to"], "body": body}));
+                let body = if is_envelope(&effect["body"]) {
+                    &effect["body"]
+                } else {
+                    &json!({"message": effect["body"]})
+                };
+                print_line(json!({"src": self.io.name, "dest": effect["to"], "body": body}));
             }
             "respond" | "refuse" => {
-                let Some(message) = self.requests.remove(&decode(&effect["id"])) else { return };
-                respond_to(&message, response_of(&decode::<String>(&message["body"]["type"]), &effect));
+                let Some(message) = self.requests.remove(&decode(&effect["id"])) else {
+                    return;
+                };
+                respond_to(
+                    &message,
+                    response_of(&decode::<String>(&message["body"]["type"]), &effect),
+                );
             }
             "write" if effect["replace"] == true => replace(&effect["record"]),
             "write" => write(&effect["record"]),
-            "role" => log(format!("event: {} in term {}", text("role"), effect["term"])),
-            "apply" => log(format!("event: applied {} {}", effect["index"], effect["value"])),
+            "role" => log(format!(
+                "event: {} in term {}",
+                text("role"),
+                effect["term"]
+            )),
+            "apply" => log(format!(
+                "event: applied {} {}",
+                effect["index"], effect["value"]
+            )),
             "snapshot" => log(format!("event: installed snapshot {}", effect["index"])),
             "log" => log(text("text").into()),
             _ => {}
@@ -193,25 +223,37 @@ impl Context {
     fn input_of(&mut self, mut message: Value) -> Option<Input> {
         let (from, body) = (decode::<String>(&message["src"]), &mut message["body"]);
         let Some(client) = from.strip_prefix('c') else {
-            let body = if is_envelope(body) { body.take() } else { body["message"].take() };
+            let body = if is_envelope(body) {
+                body.take()
+            } else {
+                body["message"].take()
+            };
             return self.calls.receive(from, body);
         };
         let (client, f): (u64, String) = (client.parse().ok()?, decode(&body["type"]));
         if !["read", "write", "cas"].contains(&f.as_str()) || body.get("key").is_none() {
-            refuse("this node needs --workload lin-kv");
+            refuse("call", "it needs the workload lin-kv");
         }
         let id = client << 32 | decode::<u64>(&body["msg_id"]);
-        let [key, value, to, from] = ["key", "value", "to", "from"].map(|field| body.get(field).map(encode));
+        let [key, value, to, from] =
+            ["key", "value", "to", "from"].map(|field| body.get(field).map(encode));
         self.io.pending.insert(id);
         self.requests.insert(id, message);
         let value = value.or(to).unwrap_or_default();
-        Some(Input::Request(Request { id, client, f, key: key?, value, from, ..Request::default() }))
+        Some(Input::Request(Request {
+            id,
+            client,
+            f,
+            key: key?,
+            value,
+            from,
+            ..Request::default()
+        }))
     }
 }
 
 /// Runs `main` in a thread, and passes inputs to it. A panic in any thread crashes the node.
 pub fn serve(main: fn(Start, Inputs)) {
-    LazyLock::force(&OUTPUT);
     let previous = panic::take_hook();
     panic::set_hook(Box::new(move |info| {
         previous(info);
@@ -219,7 +261,12 @@ pub fn serve(main: fn(Start, Inputs)) {
     }));
     let mut messages = stdin().lines().map_while(Result::ok).map(parse::<Value>);
     let Some(init) = messages.next() else { return };
-    let Some(folder) = env::var_os("DISSENT_DATA_DIR") else { refuse("this node needs --durable") };
+    let Some(folder) = env::var_os("DISSENT_DATA_DIR") else {
+        refuse(
+            "call",
+            "it needs `durable: true` in dissent.yaml, or --durable",
+        )
+    };
     let (disk, records) = or_exit(Disk::recover(folder.into()));
     *DISK.lock().unwrap() = Some(disk);
     let seed = RandomState::new().hash_one(0) >> 33;
@@ -227,7 +274,13 @@ pub fn serve(main: fn(Start, Inputs)) {
         (io.name, io.seed, *calls) = (decode(&init["dest"]), seed << 32, Calls::new(seed));
     });
     respond_to(&init, json!({"type": "init_ok"}));
-    let start = Start { nodes: decode(&init["body"]["node_ids"]), records, options: json!({}), seed };
+    let options = init["body"].get("options").cloned().unwrap_or(json!({}));
+    let start = Start {
+        nodes: decode(&init["body"]["node_ids"]),
+        records,
+        options,
+        seed,
+    };
     let (sender, inputs) = mpsc::channel();
     thread::spawn(move || main(start, inputs));
     for input in messages.filter_map(|message| with_context(|context| context.input_of(message))) {

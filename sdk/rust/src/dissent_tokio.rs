@@ -1,16 +1,22 @@
-//! The glue for a library on tokio: see docs/async-nodes.md. It needs no edits.
+//! The glue for a library on tokio: see docs/sdk-rust.md. It needs no edits.
 //! Each incarnation of a node has a runtime with a paused clock, and a thread of its own, because
 //! `HashMap` and `rand` keep their seeds in the thread. Only one thread runs at a time.
 #![allow(dead_code)]
 
 use crate::dissent::{self, encode, Io, Node, Request, Start, Value};
-use crate::dissent_calls::Calls;
+use crate::dissent_calls::{exclusively, Calls};
 pub use crate::dissent_calls::{Caller, Input, Timeout};
 use crate::dissent_libc as os;
 use serde::Serialize;
 use std::sync::{mpsc as sync_mpsc, Arc, Once};
-use std::{cell::RefCell, collections::VecDeque, future::Future, mem, panic, thread, time::Duration};
-use tokio::runtime::{Builder, RngSeed}; // It needs RUSTFLAGS="--cfg tokio_unstable".
+use std::{
+    cell::{Cell, RefCell},
+    collections::VecDeque,
+    future::Future,
+    mem, panic, thread,
+    time::Duration,
+};
+use tokio::runtime::{Builder, RngSeed, Runtime}; // It needs RUSTFLAGS="--cfg tokio_unstable".
 use tokio::sync::{mpsc, oneshot, Notify};
 use tokio::time::{self, Instant};
 
@@ -18,6 +24,17 @@ pub type Inputs = mpsc::UnboundedReceiver<Input>;
 
 /// Timers that are later than this fire only once, as after a pause of a real process.
 const CATCH_UP: Duration = Duration::from_millis(200);
+
+/// Timers that are further away than this are reported only once they have come closer.
+const HORIZON: Duration = Duration::from_secs(3600);
+
+/// The progress of `next_timer`.
+#[derive(Clone, Copy, PartialEq)]
+enum Peek {
+    Off,
+    Waiting,
+    Found(Duration),
+}
 
 #[derive(Default)]
 struct Context {
@@ -29,11 +46,16 @@ struct Context {
 thread_local! {
     static CONTEXT: RefCell<Context> = RefCell::default();
     static FIRST_PANIC: RefCell<Option<String>> = const { RefCell::new(None) };
+    static PEEK: Cell<Peek> = const { Cell::new(Peek::Off) };
+}
+
+fn with_context<T>(act: impl FnOnce(&mut Context) -> T) -> T {
+    exclusively(|| CONTEXT.with_borrow_mut(act))
 }
 
 /// Lends the node's `Io` to any of its tasks. `act` must not call a function of this module.
 pub fn io<T>(act: impl FnOnce(&mut Io) -> T) -> T {
-    CONTEXT.with_borrow_mut(|context| act(&mut context.io))
+    with_context(|context| act(&mut context.io))
 }
 
 pub fn send(to: &str, body: impl Serialize) {
@@ -45,13 +67,19 @@ pub async fn call(to: &str, request: impl Serialize, timeout: Duration) -> Resul
     struct Waiting(u64);
     impl Drop for Waiting {
         fn drop(&mut self) {
-            CONTEXT.with_borrow_mut(|context| context.calls.end(self.0));
+            with_context(|context| context.calls.end(self.0));
         }
     }
     let (sender, response) = oneshot::channel();
     let wake = move |value| drop(sender.send(value));
-    let _waiting = Waiting(CONTEXT.with_borrow_mut(|Context { io, calls, .. }| calls.begin(io, to, request, wake)));
-    time::timeout(timeout, response).await.ok().and_then(Result::ok).ok_or(Timeout)
+    let _waiting = Waiting(with_context(|Context { io, calls, .. }| {
+        calls.begin(io, to, request, wake)
+    }));
+    time::timeout(timeout, response)
+        .await
+        .ok()
+        .and_then(Result::ok)
+        .ok_or(Timeout)
 }
 
 pub fn reply(caller: Caller, response: impl Serialize) {
@@ -72,8 +100,15 @@ pub fn replace(record: impl Serialize) -> Durable {
 
 fn persist(record: String, replace: bool) -> Durable {
     let (sender, synced) = oneshot::channel();
-    CONTEXT.with_borrow_mut(|Context { io, writes, .. }| {
-        io.emit("write", &[("record", record), ("async", encode(true)), ("replace", encode(replace))]);
+    with_context(|Context { io, writes, .. }| {
+        io.emit(
+            "write",
+            &[
+                ("record", record),
+                ("async", encode(true)),
+                ("replace", encode(replace)),
+            ],
+        );
         writes.push_back(sender);
     });
     Box::pin(async { synced.await.unwrap_or_default() })
@@ -86,7 +121,7 @@ enum Event {
 }
 
 fn input_of(event: Event) -> Option<Input> {
-    CONTEXT.with_borrow_mut(|context| match event {
+    with_context(|context| match event {
         Event::Message(from, body) => context.calls.receive(from, body),
         Event::Request(request) => Some(Input::Request(request)),
         Event::Synced => context.writes.pop_front()?.send(()).ok().and(None),
@@ -126,7 +161,9 @@ impl Node for Incarnation {
     }
 
     fn flush(&mut self, io: &mut Io) {
-        self.batches.send((mem::take(io), mem::take(&mut self.events))).expect("the node's thread has ended");
+        self.batches
+            .send((mem::take(io), mem::take(&mut self.events)))
+            .expect("the node's thread has ended");
         *io = self.results.recv().expect("the node's thread has ended");
     }
 }
@@ -143,6 +180,52 @@ async fn advance(elapsed: Duration) {
     }
 }
 
+/// Returns a lower bound of the time until the next timer, for which tokio has no function. With its
+/// clock resumed, the idle runtime tries to wait for that long, and `os` intercepts the wait.
+async fn next_timer(idle: &Notify) -> Option<Duration> {
+    PEEK.set(Peek::Waiting);
+    // Without any timer, the wait would have no timeout.
+    let _ = time::timeout(24 * HORIZON, idle.notified()).await;
+    match PEEK.replace(Peek::Off) {
+        Peek::Found(delay) if delay <= HORIZON => Some(delay),
+        _ => None,
+    }
+}
+
+fn before_park(idle: &Notify) {
+    if PEEK.get() != Peek::Waiting {
+        return idle.notify_waiters();
+    }
+    time::resume();
+    os::ON_WAIT.set(Some(|delay| {
+        time::pause();
+        PEEK.set(Peek::Found(delay));
+    }));
+}
+
+fn after_park(idle: &Notify) {
+    os::SKIPPED.take();
+    if os::ON_WAIT.take().is_some() {
+        time::pause(); // The runtime has not waited, so it will park again.
+    } else if PEEK.get() != Peek::Off {
+        idle.notify_waiters();
+    }
+    os::set_monotonic(Instant::now().into_std());
+}
+
+/// The runtime notifies `idle` whenever all of its tasks wait.
+fn new_runtime(seed: u64, idle: &Arc<Notify>) -> Runtime {
+    let (parked, unparked) = (idle.clone(), idle.clone());
+    Builder::new_current_thread()
+        .enable_all() // Signal handlers need the I/O driver.
+        .start_paused(true)
+        .rng_seed(RngSeed::from_bytes(&seed.to_le_bytes()))
+        .on_thread_park(move || before_park(&parked))
+        .on_thread_unpark(move || after_park(&unparked))
+        .build()
+        .expect("cannot create a runtime")
+}
+
 fn run<F>(
     main: fn(Start, Inputs) -> F,
     start: Start,
@@ -151,32 +234,50 @@ fn run<F>(
 ) where
     F: Future<Output = ()> + Send + 'static,
 {
-    CONTEXT.with_borrow_mut(|context| context.calls = Calls::new(start.seed));
+    with_context(|context| context.calls = Calls::new(start.seed));
     let idle = Arc::new(Notify::new());
-    let parked = idle.clone();
-    let runtime = Builder::new_current_thread()
-        .enable_time()
-        .start_paused(true)
-        .rng_seed(RngSeed::from_bytes(&start.seed.to_le_bytes()))
-        .on_thread_park(move || parked.notify_waiters())
-        .on_thread_unpark(|| os::set_monotonic(Instant::now().into_std()))
-        .build()
-        .expect("cannot create a runtime");
+    let runtime = new_runtime(start.seed, &idle);
+    // Programs use the nanoseconds of the date as a seed, so these must differ between nodes.
+    let offset = Duration::from_nanos(start.seed % 1_000_000);
     let (sender, inputs) = mpsc::unbounded_channel();
     runtime.spawn(async move { main(start, inputs).await });
-    let mut last_ms = None;
+    let (mut last_ms, mut quiet) = (None, Duration::ZERO);
     for (lent, events) in batches {
         // The fault `clock` may set `now` back.
-        let elapsed = Duration::from_millis((lent.now - last_ms.replace(lent.now).unwrap_or(lent.now)).max(0) as u64);
-        os::set_time_of_day(lent.now, elapsed);
+        let elapsed = Duration::from_millis(
+            (lent.now - last_ms.replace(lent.now).unwrap_or(lent.now)).max(0) as u64,
+        );
+        let has_timers = lent.has_timers;
+        os::set_time_of_day(
+            lent.now,
+            if has_timers { offset } else { Duration::ZERO },
+            elapsed,
+        );
+        quiet = if events.is_empty() {
+            quiet + elapsed
+        } else {
+            Duration::ZERO
+        };
         io(|io| *io = lent);
-        runtime.block_on(async {
+        os::IN_TASKS.set(true);
+        let delay = runtime.block_on(async {
             advance(elapsed).await;
-            events.into_iter().filter_map(input_of).for_each(|input| drop(sender.send(input)));
+            events
+                .into_iter()
+                .filter_map(input_of)
+                .for_each(|input| drop(sender.send(input)));
             idle.notified().await;
+            if has_timers && os::HAS_SYMBOLS {
+                return next_timer(&idle).await;
+            }
+            // Otherwise, the node wakes 1, 2, 4 and so on milliseconds after its last event.
+            has_timers.then_some(quiet)
         });
+        os::IN_TASKS.set(false);
         if let Some(text) = FIRST_PANIC.take() {
             io(|io| io.emit("panic", &[("text", encode(text))]));
+        } else if let Some(delay) = delay {
+            io(|io| io.wake_after(delay));
         }
         drop(results.send(io(mem::take)));
     }
@@ -187,8 +288,10 @@ fn record_panics() {
     let previous = panic::take_hook();
     panic::set_hook(Box::new(move |info| {
         let text = format!("thread 'main' {info}");
-        if text.contains("IO is disabled") {
-            os::refuse("socket", "tokio::net");
+        // The wording depends on the release of tokio.
+        if text.contains("cannot call `block_in_place`") || text.contains("can call blocking only")
+        {
+            os::refuse("call", "tokio::task::block_in_place");
         }
         previous(info);
         let _ = FIRST_PANIC.try_with(|first| first.borrow_mut().get_or_insert(text).len());
@@ -198,14 +301,19 @@ fn record_panics() {
 /// Runs all nodes. It spawns `main` for each of them, and again after every crash.
 pub fn serve<F: Future<Output = ()> + Send + 'static>(main: fn(Start, Inputs) -> F) {
     let once = Once::new();
-    dissent::serve(|io, start| {
+    dissent::serve(|_, start| {
         once.call_once(record_panics);
-        let ((batches, received), (returned, results)) = (sync_mpsc::channel(), sync_mpsc::channel());
-        let number = dissent::number(&io.name);
+        let ((batches, received), (returned, results)) =
+            (sync_mpsc::channel(), sync_mpsc::channel());
         let thread = thread::spawn(move || {
-            os::enter(number, start.seed);
+            os::enter(start.seed);
             run(main, start, received, returned);
         });
-        Incarnation { events: Vec::new(), batches, results, thread: Some(thread) }
+        Incarnation {
+            events: Vec::new(),
+            batches,
+            results,
+            thread: Some(thread),
+        }
     });
 }

@@ -3,7 +3,9 @@
 
 // Clippy links nothing, so it can check all features in one run.
 #[cfg(all(feature = "threads", feature = "tokio", not(clippy)))]
-compile_error!("choose either the feature `threads` or `tokio`: both replace the C library's `socket`");
+compile_error!(
+    "choose either the feature `threads` or `tokio`: both replace the C library's `socket`"
+);
 
 pub mod dissent;
 #[cfg(any(feature = "threads", feature = "tokio"))]

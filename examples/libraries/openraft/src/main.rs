@@ -1,12 +1,8 @@
-//! A key-value store on openraft, with its own tasks and timers. See docs/async-nodes.md.
+//! A key-value store on openraft, with its own tasks and timers. See docs/sdk-rust.md.
 
-#[path = "../../rust/src/dissent.rs"]
 mod dissent;
-#[path = "../../rust/src/dissent_calls.rs"]
 mod dissent_calls;
-#[path = "../../rust/src/dissent_libc.rs"]
 mod dissent_libc;
-#[path = "../../rust/src/dissent_tokio.rs"]
 mod dissent_tokio;
 mod network;
 mod storage;

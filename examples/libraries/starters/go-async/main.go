@@ -1,4 +1,4 @@
-// An async node without replication: n1 serves everything. See docs/async-go.md.
+// An async node without replication: n1 serves everything. See docs/sdk-go.md.
 package main
 
 import (

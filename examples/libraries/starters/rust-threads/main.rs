@@ -1,4 +1,4 @@
-//! A node with threads and without replication: n1 serves everything. See docs/async-nodes.md.
+//! A node with threads and without replication: n1 serves everything. See docs/sdk-rust.md.
 
 mod dissent;
 mod dissent_calls;

@@ -1,4 +1,4 @@
-//! An async node without replication: n1 serves everything. See docs/async-nodes.md.
+//! An async node without replication: n1 serves everything. See docs/sdk-rust.md.
 
 mod dissent;
 mod dissent_calls;

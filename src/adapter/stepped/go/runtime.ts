@@ -24,7 +24,15 @@ export const runtimeEdits: Edits = {
     atStartOf('selectgo', 'if !block { stepPoll() }'),
   ],
   'runtime/chan.go': [atStartOf('selectnbrecv', 'stepPoll()')],
-  'runtime/time.go': [[/t\.rand = cheaprand\(\)/, 't.rand = stepChoice()']],
+  'runtime/time.go': [
+    [/t\.rand = cheaprand\(\)/, 't.rand = stepChoice()'],
+    atStartOf('time_runtimeNow', 'stepReadClock()'),
+  ],
+  // The run queues of the nodes need a single processor.
+  'runtime/debug.go': [
+    atStartOf('GOMAXPROCS', 'if stepDriver != nil { return 1 }'),
+    atStartOf('SetDefaultGOMAXPROCS', 'if stepDriver != nil { return }'),
+  ],
   'runtime/sema.go': [
     atStartOf('internal_sync_nanotime', 'if n := stepNodeOf(getg()); n != nil { return n.now }'),
   ],
@@ -55,6 +63,17 @@ export const runtimeEdits: Edits = {
       'OpenFile',
       'if flag&(O_WRONLY|O_RDWR) != 0 && name[:min(5, len(name))] != "/dev/" { stepped.StepFail("file", name) }',
     ),
+    atStartOf('(f *File) Read', 'if f == Stdin { stepped.StepFail("call", "os.Stdin.Read") }'),
+  ],
+  'os/exec.go': [
+    importRuntime,
+    atStartOf('StartProcess', 'stepped.StepFail("call", "os.StartProcess of " + name)'),
+  ],
+  'os/signal/signal.go': [
+    importRuntime,
+    ...['Notify', 'Stop', 'Ignore', 'Reset'].map((name) =>
+      atStartOf(name, 'if stepped.StepInNode() { return }'),
+    ),
   ],
 };
 
@@ -68,7 +87,7 @@ type stepNode struct {
 	// Maps draw nothing, because caches that a process fills once would shift the sequence.
 	order, random, maps uint64
 	isShared bool
-	polls int
+	polls, clockReads int // Since the running goroutine was scheduled.
 	fail func(kind string, detail any)
 }
 
@@ -100,6 +119,8 @@ func stepNodeOf(gp *g) *stepNode {
 	return (*stepNode)(unsafe.Pointer(gp.bubble))
 }
 
+func StepInNode() bool { return stepNodeOf(getg()) != nil }
+
 // SplitMix64.
 func stepNext(state *uint64) uint64 {
 	*state += 0x9e3779b97f4a7c15
@@ -130,7 +151,7 @@ func (n *stepNode) pick() *g {
 	for skipped := stepNext(&n.order) % uint64(min(n.queue.size, 32)); skipped > 0; skipped-- {
 		n.queue.pushBack(n.queue.pop())
 	}
-	n.polls = 0
+	n.polls, n.clockReads = 0, 0
 	return n.queue.pop()
 }
 
@@ -162,6 +183,18 @@ func (n *stepNode) Run(until int64, f func()) bool {
 	return n.isShared
 }
 
+// NextTimer returns the time of the earliest timer that would wake or start a goroutine.
+func (n *stepNode) NextTimer() (when int64, exists bool) {
+	for _, entry := range n.timers.heap {
+		t := entry.timer
+		isAwaited := t.when > 0 && t.state&timerZombie == 0 && (!t.isChan || t.blocked > 0)
+		if isAwaited && (!exists || t.when < when) {
+			when, exists = t.when, true
+		}
+	}
+	return
+}
+
 func stepCheckWaker(gp *g) {
 	waker := getg().m.curg
 	if waker == nil || waker.bubble == gp.bubble || gp == stepDriver || !gp.waitreason.isIdleInSynctest() {
@@ -178,6 +211,15 @@ func stepCheckWaker(gp *g) {
 func stepPoll() {
 	if n := stepNodeOf(getg()); n != nil && stepCanBlock() {
 		if n.polls++; n.polls > 2000 {
+			timeSleep(10e6)
+		}
+	}
+}
+
+// stepReadClock lets time pass for a goroutine that spins until a deadline.
+func stepReadClock() {
+	if n := stepNodeOf(getg()); n != nil && stepCanBlock() {
+		if n.clockReads++; n.clockReads > 20000 {
 			timeSleep(10e6)
 		}
 	}
