@@ -302,7 +302,7 @@ function groupProblems(system: System, groups: Groups): readonly string[] {
 }
 
 /** Conflicts between fields that are individually valid. */
-function conflicts(system: System): readonly string[] {
+export function conflicts(system: System): readonly string[] {
   const { options = {}, upgrade = {}, flags = [], server } = system;
   const known = [...new Set([...Object.keys(options), ...(server ? [serverOption(server)] : [])])];
   const optionNames = known.join(', ') || 'none';

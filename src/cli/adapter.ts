@@ -17,6 +17,7 @@ import { exceptionChecks } from '../run/doctor/log-check.ts';
 import { checkOperations } from '../run/doctor/operation-check.ts';
 import { saveMapping } from '../run/doctor/save-mapping.ts';
 import { checkSimulation } from '../run/doctor/simulation-check.ts';
+import { checkWorkload } from '../run/doctor/workload-check.ts';
 import { createRunFolder } from '../run/folder/folder.ts';
 import { servesOf, startAlone, workloadsFor } from '../run/spec/abilities.ts';
 import type { TestRequest } from '../run/spec/build-spec.ts';
@@ -147,7 +148,8 @@ async function run(
   if (flags.saveMapping && flags.world !== 'sim' && command.getOptionValueSource('world') === 'cli')
     throw new BadInput('--save-mapping needs --world sim, since only a simulation shows messages');
   const world = worldOf(flags.saveMapping ? 'sim' : flags.world, [kind.name], flags.network);
-  const check = worldKindOf({ world }).hasHosts ? checkReal : checkSimulated;
+  const onProcesses = kind.ownWorkloads && !kind.algorithm ? checkOwnWorkload : checkReal;
+  const check = worldKindOf({ world }).hasHosts ? onProcesses : checkSimulated;
   const folder =
     flags.out === undefined
       ? mkdtempSync(join(tmpdir(), 'dissent-adapter-'))
@@ -155,7 +157,7 @@ async function run(
   let keepsLogs = true;
   try {
     const outcome = await check(shell, kind, { ...flags, nodes }, folder);
-    const next = nextStep(outcome.result.checks);
+    const next = nextStep(outcome.result.checks, kind.ownWorkloads === undefined);
     if (next !== undefined) shell.line(withPages(next));
     keepsLogs = flags.out !== undefined || outcome.exitCode === exitCodes.violation;
     if (flags.saveMapping) shell.line(saveMapping(kind.file, outcome.result.checks));
@@ -165,7 +167,8 @@ async function run(
   } finally {
     const logs = join(folder, 'nodes');
     if (keepsLogs && existsSync(logs)) shell.line(`The logs of the first run are in ${logs}`);
-    else rmSync(folder, { recursive: true, force: true });
+    else if (!keepsLogs || check !== checkOwnWorkload)
+      rmSync(folder, { recursive: true, force: true });
   }
 }
 
@@ -214,6 +217,22 @@ async function checkSimulated(
   if (valid)
     shell.line('\nThe system can be simulated. --world real checks its client in more depth.');
   return { result: { valid, checks, workloads }, exitCode: exitCodeOfValid(valid) };
+}
+
+/** A Maelstrom node has no client whose requests could be checked one by one. */
+async function checkOwnWorkload(
+  shell: Shell,
+  kind: SystemKind,
+  flags: Flags,
+  folder: string,
+): Promise<Checked> {
+  const { systemOptions = {}, network, nodes = kind.defaultNodes?.(systemOptions, 3) ?? 3 } = flags;
+  const request = { system: kind.name, nodes, systemOptions };
+  const check = await checkWorkload(request, folder, { signal: shell.signal, network });
+  shell.line(checkLine(check));
+  const valid = check.problem === undefined;
+  const result = { valid, checks: [check], workloads: valid ? kind.workloads : [] };
+  return { result, exitCode: exitCodeOfValid(valid) };
 }
 
 const starter =

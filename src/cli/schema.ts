@@ -5,6 +5,7 @@ import { scheduleJsonSchema } from '#nemesis/schedule/json-schema';
 import { BadInput } from '#packages/core/errors';
 import { invocation } from '#packages/core/invocation';
 import { adapterJsonSchema } from '../adapter/yaml/json-schema.ts';
+import { maelstromSchema } from '../adapter/yaml/maelstrom.ts';
 import { steppedSchema } from '../adapter/yaml/stepped.ts';
 import { loadFaultFiles } from '../run/spec/fault-files.ts';
 import { newCommand } from './command.ts';
@@ -13,6 +14,7 @@ const schemas = new Map<string, () => object>([
   ['schedule', () => scheduleJsonSchema()],
   ['adapter', () => adapterJsonSchema()],
   ['stepped', () => adapterJsonSchema(steppedSchema)],
+  ['maelstrom', () => adapterJsonSchema(maelstromSchema)],
 ]);
 
 async function run(what: string, flags: { readonly fault?: string[] }): Promise<void> {
@@ -30,6 +32,6 @@ export const schemaCommand = (): Command =>
     'dissent schema schedule > schedule.schema.json',
     'dissent schema adapter > dissent.schema.json',
   )
-    .argument('<what>', 'schedule, adapter, or stepped for the adapter of a stepped node')
+    .argument('<what>', 'schedule, adapter, or stepped or maelstrom for the adapter of such a node')
     .option('--fault <file...>', 'include a custom fault; see docs/write-a-fault.md')
     .action(run);

@@ -3,7 +3,7 @@
 import { linkText } from '#nemesis/links-around';
 import { Unavailable, type World } from '#nemesis/world/world';
 import type { Connection } from '#packages/core/client/connection';
-import { BadInput } from '#packages/core/errors';
+import { BadInput, Undecided } from '#packages/core/errors';
 import { type ClusterUsage, withPeerBytes } from '#packages/core/metrics/usage';
 import { stream } from '#packages/core/random/random';
 import { plain } from '#reports/kit/text';
@@ -19,6 +19,8 @@ export interface ClusterOptions extends Runtime, Omit<NetworkOptions, 'random'> 
   /** Whether nodes have a data directory, and so may be restarted. */
   readonly durable?: boolean;
   readonly seed: number;
+  /** The field `options` of `init`. */
+  readonly nodeOptions?: object | undefined;
   /** According to the nodes' logs. */
   readonly leaders?: () => readonly string[];
   readonly signal: AbortSignal;
@@ -27,7 +29,7 @@ export interface ClusterOptions extends Runtime, Omit<NetworkOptions, 'random'> 
   /** Called when a node exits by itself. */
   readonly onExit: StartContext<unknown>['onNodeExit'];
   /** Called when a node violates the protocol, which ends the run. */
-  readonly onBadInput: (error: BadInput) => void;
+  readonly onBadInput: (error: BadInput | Undecided) => void;
 }
 
 export interface Cluster extends AsyncDisposable {
@@ -132,7 +134,7 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
       : failed.reject(
           new BadInput(`node ${node} did not respond to "init": ${message.join('\n  ')}`),
         );
-  const onBadLine = (error: BadInput): void => {
+  const onBadLine = (error: BadInput | Undecided): void => {
     failed.reject(error);
     options.onBadInput(error);
   };
@@ -140,7 +142,7 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
   let clients = 0;
   const connect = (node: string) => new RetryingClient(network, `c${clients++}`, node, nodes);
   const initialize = (node: string, timeoutMs: number) =>
-    init(connect(node), node, nodes, processes.get(node), timeoutMs);
+    init(connect(node), node, options, processes.get(node), timeoutMs);
   const isRestartable = () => hasStarted && options.durable === true;
   // Before any node starts, so that an early message to a peer is not taken for one to an unknown
   // name.
@@ -189,9 +191,13 @@ function receive(
   network: Network,
   node: string,
   line: string,
-  onBadLine: (error: BadInput) => void,
+  onBadLine: (error: BadInput | Undecided) => void,
 ): void {
   const message = parseLine(line);
+  if ('unsupported' in message) {
+    const reason = plain(message.unsupported.slice(0, shownLength));
+    return onBadLine(new Undecided(`node ${node} cannot be tested this way: ${reason}`));
+  }
   if ('problem' in message) {
     const advice = 'stdout is for messages only. Was this meant for stderr?';
     return onBadLine(refusal(node, line, message.problem, advice));
@@ -212,11 +218,16 @@ function receive(
 async function init(
   client: Connection<Body>,
   node: string,
-  nodes: readonly string[],
+  { nodes, nodeOptions }: ClusterOptions,
   child: MaelstromNode | undefined,
   timeoutMs: number,
 ): Promise<void> {
-  const body = { type: 'init', node_id: node, node_ids: nodes };
+  const body = {
+    type: 'init',
+    node_id: node,
+    node_ids: nodes,
+    ...(nodeOptions && { options: nodeOptions }),
+  };
   const outcome = await client.call(body, timeoutMs);
   client.close();
   const type: unknown = outcome.kind === 'ok' ? Reflect.get(Object(outcome.result), 'type') : '';

@@ -7,33 +7,30 @@ import type { LogRules } from '#checkers/checker';
 import { fieldsOf, problemsIn, wrongShape } from '#packages/core/shape';
 import { readUserYaml } from '#packages/core/user-files/yaml';
 import { outside } from '../sim/runtime/kernel/running.ts';
-import type { Events, PresetName } from '../system-kind/events/events.ts';
+import type { PresetName } from '../system-kind/events/events.ts';
 import { followLogs } from '../system-kind/events/followed-logs.ts';
-import { type LogPatterns, logPatternFields, logRulesOf } from '../system-kind/events/log-rules.ts';
+import { logPatternFields, logRulesOf } from '../system-kind/events/log-rules.ts';
+import { offerOf } from '../system-kind/events/offer.ts';
 import { patternsOf } from '../system-kind/events/patterns.ts';
 import { presets } from '../system-kind/events/presets.ts';
 import { realRecorder } from '../system-kind/events/real-events.ts';
 import type { EventSources } from '../system-kind/events/recorder.ts';
 import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
 import { mappedIn } from '../system-kind/messages/mapping.ts';
+import type { EventOffer } from '../system-kind/protocol.ts';
 import type { StartContext } from '../system-kind/system.ts';
 import { type MessageHooks, messageHooksFor } from './message-events.ts';
-import { electionTimeoutOf, type Options } from './options.ts';
+import { type DeclaredEvents, electionTimeoutOf, type Settings } from './options.ts';
 import { logFileOf } from './run-files.ts';
-
-interface Declared {
-  readonly events?: Events;
-  readonly logs?: LogPatterns;
-}
 
 const logsField = z.object({ logs: fieldsOf(logPatternFields).optional() });
 
-/** `source` is a preset, or a YAML file with the field `events` or `logs`. Throws BadInput. */
-function declaredIn(source: string | undefined): Declared {
-  if (source === undefined) return {};
+/** A string is a preset, or a YAML file with the field `events` or `logs`. Throws BadInput. */
+function declaredIn(source: Settings['events'] = {}): DeclaredEvents {
+  if (typeof source !== 'string') return source;
   if (Object.hasOwn(presets, source)) return { events: { preset: source as PresetName } };
   return outside(() => {
-    const declared: Declared = Object(readUserYaml(source, 'the events'));
+    const declared: DeclaredEvents = Object(readUserYaml(source, 'the events'));
     const { events, logs } = declared;
     const problems = [
       ...(events === undefined && logs === undefined ? ['events is missing'] : []),
@@ -48,29 +45,37 @@ function declaredIn(source: string | undefined): Declared {
 
 /** Undefined if there are none. */
 export function eventSourcesIn(
-  file: string | undefined,
-  tolerates?: Options['tolerates'],
+  source: Settings['events'],
+  tolerates?: Settings['tolerates'],
 ): EventSources | undefined {
-  const { events } = declaredIn(file);
+  const { events } = declaredIn(source);
+  const file = typeof source === 'string' ? source : source?.file;
   const [patterns, mapped] = [patternsOf(events), mappedIn(events)];
   return patterns.length + mapped.length > 0
     ? {
         patterns,
         mapped,
         file,
-        skipRules: events?.skipRules,
+        skipRules: typeof events === 'object' ? events.skipRules : undefined,
         toleratesMinority: tolerates === 'minority',
       }
     : undefined;
 }
 
+export function eventOfferIn(source: Settings['events']): EventOffer {
+  const { patterns = [], mapped } = eventSourcesIn(source) ?? {};
+  return offerOf(patterns, [], mapped);
+}
+
 /** A stored run can be analyzed without its file. */
-export const logRulesIn = (source = ''): LogRules =>
-  logRulesOf(outside(() => existsSync(source)) ? declaredIn(source).logs : {});
+export const logRulesIn = (source: Settings['events']): LogRules =>
+  logRulesOf(
+    typeof source !== 'string' || outside(() => existsSync(source)) ? declaredIn(source).logs : {},
+  );
 
 /** Follows the logs of real nodes until `owner` is disposed. Call `onStart` before each start. */
 export function followEvents(
-  { nodes, folder, trace, options }: StartContext<Options>,
+  { nodes, folder, trace, options }: StartContext<Settings>,
   owner: AsyncDisposableStack,
 ): {
   readonly leaders: () => readonly string[];

@@ -4,7 +4,8 @@
  *
  *     n1 --send--> [latency] --due--> is n1 -> n2 cut?  yes: dropped   no: n2
  *
- * Messages to and from clients are neither delayed nor dropped, and services can always be reached.
+ * It neither delays nor drops the messages of clients, and services can always be reached. With a
+ * `Transport`, messages then also cross the network of the test's world.
  */
 
 import { Claims } from '#nemesis/world/claims';
@@ -15,6 +16,7 @@ import { drawLatency, type Latency } from './latency.ts';
 import { involvesClient, isClient, type Message } from './protocol.ts';
 import { realTimers, type Timers } from './timers.ts';
 import type { Traffic } from './traffic-file.ts';
+import type { Transport } from './transport/transport.ts';
 
 type Receive = (message: Message) => void;
 
@@ -43,6 +45,7 @@ export interface NetworkOptions {
   /** The fractions of messages between nodes that arrive twice, and that arrive late. */
   readonly duplicates?: number;
   readonly reordered?: number;
+  readonly transport?: Transport | undefined;
   /** Default: real time. */
   readonly timers?: Timers;
   /** False leaves the journal empty, for runs that write no files. */
@@ -123,8 +126,8 @@ export class Network {
     this.#options.onSend?.(message, from);
     if (this.#isJournaled) this.journal.onSend(message, from, this.timers.nowNs());
     this.#traffic[involvesClient(message) ? 'clients' : 'servers'] += 1;
-    if (isClient(from) || isClient(dest)) return this.#deliver(message);
-    const isBetweenNodes = from !== dest && this.#nodes.has(from) && this.#nodes.has(dest);
+    if (isClient(from) || isClient(dest)) return this.#carryForClient(message, from);
+    const isBetweenNodes = this.#isBetweenNodes(from, dest);
     if (isBetweenNodes) this.#traffic.betweenNodes += 1;
     const link = nameOf(from, dest);
     this.sentMessages.set(link, (this.sentMessages.get(link) ?? 0) + 1);
@@ -146,12 +149,42 @@ export class Network {
   }
 
   #transmit(message: Message, from: string, delayMs: number): void {
-    if (delayMs === 0) return this.#arrive(message, from);
+    if (delayMs === 0) return this.#carry(message, from);
     const cancel = this.timers.after(delayMs, () => {
       this.#pending.delete(cancel);
-      this.#arrive(message, from);
+      this.#carry(message, from);
     });
     this.#pending.add(cancel);
+  }
+
+  #carryForClient(message: Message, from: string): void {
+    const { transport } = this.#options;
+    // The handshake belongs to one process, so it must not be in flight during a restart.
+    const isHandshake = message.body.type === 'init' || message.body.type === 'init_ok';
+    const hasNode = this.#nodes.has(from) || this.#nodes.has(message.dest);
+    if (!transport || isHandshake || !hasNode) return this.#deliver(message);
+    transport.carry(message, from, () => this.#deliverIfUp(message));
+  }
+
+  #carry(message: Message, from: string): void {
+    const [{ transport }, { dest }] = [this.#options, message];
+    if (!transport || !this.#isBetweenNodes(from, dest)) return this.#arrive(message, from);
+    if (!transport.links) return transport.carry(message, from, () => this.#arrive(message, from));
+    // A proxy does not report what it drops, so a message counts as dropped unless it arrives.
+    const dropped = Number(this.#isCut(nameOf(from, dest)));
+    this.#traffic.dropped += dropped;
+    transport.carry(message, from, () => {
+      this.#traffic.dropped -= dropped;
+      this.#deliverIfUp(message);
+    });
+  }
+
+  #isBetweenNodes(from: string, to: string): boolean {
+    return from !== to && this.#nodes.has(from) && this.#nodes.has(to);
+  }
+
+  #isCut(link: string): boolean {
+    return this.#wants.on(link).some(({ kind }) => kind === 'cut');
   }
 
   readonly links: World['links'] = {
@@ -159,19 +192,24 @@ export class Network {
       if (style !== 'drop')
         throw new Unavailable('a partition of Maelstrom nodes always drops messages');
       this.#want(owner, links, { kind: 'cut' });
+      return this.#options.transport?.links?.cut(owner, links, style);
     },
     degrade: async (owner, links, quality) => {
       refuse(quality);
+      const proxied = this.#options.transport?.links;
+      if (proxied) return proxied.degrade(owner, links, quality);
       for (const { from, to } of links) {
         this.#wants.drop(owner, nameOf(from, to), ({ kind }) => kind === 'quality');
       }
       this.#want(owner, links, { kind: 'quality', quality });
+      return undefined;
     },
     reset: async () => {
       throw new Unavailable('Maelstrom nodes have no connections that could be reset');
     },
     heal: async (owner) => {
       for (const link of this.#wants.withdraw(owner)) this.#wants.finish(owner, link);
+      return this.#options.transport?.links?.heal(owner);
     },
   };
 
@@ -202,12 +240,15 @@ export class Network {
   #arrive(message: Message, from: string): void {
     if (this.isDown(message.dest) && this.#nodes.has(from)) return;
     const link = nameOf(from, message.dest);
-    const wants = this.#wants.on(link);
     const isUnlucky = ({ loss = 0 }: LinkQuality): boolean =>
       loss > 0 && fraction(this.#random) < loss;
-    if (wants.some(({ kind }) => kind === 'cut')) this.#traffic.dropped += 1;
+    if (this.#isCut(link)) this.#traffic.dropped += 1;
     else if (this.#qualities(link).some(isUnlucky)) this.#traffic.lost += 1;
     else this.#deliver(message);
+  }
+
+  #deliverIfUp(message: Message): void {
+    if (!this.isDown(message.dest)) this.#deliver(message);
   }
 
   #deliver(message: Message): void {

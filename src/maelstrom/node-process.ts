@@ -12,7 +12,7 @@ import { whileStopping } from '#packages/core/log-marks';
 import { processClockSupport } from '../cluster/clock-support.ts';
 import { createNodes } from '../cluster/cluster-nodes.ts';
 import { startFolders } from '../cluster/folders.ts';
-import { type Guardian, startGuardian } from '../cluster/guardian.ts';
+import type { Guardian } from '../cluster/guardian.ts';
 import { beforeSigterm, launch } from '../cluster/launch.ts';
 import { type Machine, thisMachine } from '../cluster/machine.ts';
 import { withNodeEnv } from '../cluster/node-environment.ts';
@@ -27,6 +27,8 @@ import { logFileOf } from './run-files.ts';
 export interface ProgramOptions {
   readonly bin: string;
   readonly args: readonly string[];
+  readonly cwd: string;
+  readonly guardian: Guardian;
   readonly durable?: boolean;
   /** Called before every start. */
   readonly onStart: (node: string) => void;
@@ -40,7 +42,7 @@ class Pipes {
   streams: Pick<ChildProcess, 'stdin' | 'stdout' | 'stderr'> | undefined;
   unfinishedLine = (): string => '';
 
-  launcher(guardian: Guardian, { onStderr }: ProgramOptions): Machine['launch'] {
+  launcher({ guardian, onStderr }: ProgramOptions): Machine['launch'] {
     return async (node, command, logFile) => {
       this.close();
       const onLogLine = splitLines((line) => onStderr?.(node, line));
@@ -83,12 +85,11 @@ async function createProcesses(
   pipes: ReadonlyMap<string, Pipes>,
   owner: AsyncDisposableStack,
 ) {
-  const { bin, args, durable } = program;
+  const { bin, args, cwd, durable, guardian } = program;
   const { nodes, seed, faultyDisks, faultyClocks = true } = context;
-  const guardian = owner.use(await startGuardian());
   const here = { ...thisMachine(guardian), ...(!durable && { makeFolder: async () => {} }) };
   const plans = [...pipes].map(([node, own]) =>
-    planOf(node, context.folder, { ...here, launch: own.launcher(guardian, program) }),
+    planOf(node, context.folder, { ...here, launch: own.launcher(program) }),
   );
   const folders =
     durable && faultyDisks
@@ -113,7 +114,7 @@ async function createProcesses(
       const env = durable ? { [dataDirVariable]: dataDir, ...temporary.get(node) } : {};
       // The lines of a shutdown are marked, so they must pass through the harness.
       const capture = durable && program.onStderr === undefined && { logs: { files: [] } };
-      return withNodeEnv({ file: bin, args, env, ...capture }, context.env);
+      return withNodeEnv({ file: bin, args, cwd, env, ...capture }, context.env);
     },
     probe: async ({ node }) => pipes.get(node)?.events?.ready(),
     nowNs: () => performance.now() * 1e6,

@@ -1,6 +1,8 @@
 /** The options of the system `maelstrom`. */
 
 import { z } from 'zod';
+import type { Events, PresetName } from '../system-kind/events/events.ts';
+import type { LogPatterns } from '../system-kind/events/log-rules.ts';
 import { toleranceSchema } from '../system-kind/tolerance.ts';
 import { distributions } from './latency.ts';
 
@@ -54,15 +56,33 @@ export const optionsSchema = z.strictObject({
   logNetSend: z.boolean().default(false).describe('print every message sent'),
   logNetRecv: z.boolean().default(false).describe('print every message received'),
 });
-export type Options = z.infer<typeof optionsSchema>;
 
-export const electionTimeoutOf = ({ electionTimeoutMs = 1000 }: Options): number =>
+export interface DeclaredEvents {
+  readonly events?: Events | PresetName;
+  readonly logs?: LogPatterns;
+  /** Names their source in messages. */
+  readonly file?: string;
+}
+
+/** What a cluster runs with: the options, or their equivalent in an adapter. */
+export interface Settings extends Omit<z.infer<typeof optionsSchema>, 'events'> {
+  readonly events?: string | DeclaredEvents;
+  readonly adapter?: {
+    readonly file: string;
+    readonly cwd: string;
+    /** The values of its `options`, which nodes get in `init`. */
+    readonly nodeOptions: object | undefined;
+  };
+}
+
+export const electionTimeoutOf = ({ electionTimeoutMs = 1000 }: Settings): number =>
   electionTimeoutMs;
 
 /** The part of a cluster's options that is the same in both worlds. */
-export function clusterOptions(options: Options) {
+export function clusterOptions(options: Settings) {
   const { durable = false, latency: meanMs, latencyDistribution: distribution } = options;
   const usual = durable ? usualDisorder : 0;
   const { duplicates = usual, reordered = usual } = options;
-  return { durable, duplicates, reordered, latency: { meanMs, distribution } };
+  const nodeOptions = options.adapter?.nodeOptions;
+  return { durable, duplicates, reordered, nodeOptions, latency: { meanMs, distribution } };
 }

@@ -72,8 +72,10 @@ export const isClient = (name: string): boolean => name.startsWith('c');
 /** Maelstrom counts these apart from messages between servers. */
 export const involvesClient = ({ src, dest }: Message): boolean => isClient(src) || isClient(dest);
 
-/** A line that a node wrote to stdout, or what is wrong with it. */
-export function parseLine(line: string): Message | { readonly problem: string } {
+/** A line that a node wrote to stdout, or what is wrong with it, or a limit that its glue reports. */
+export function parseLine(
+  line: string,
+): Message | { readonly problem: string } | { readonly unsupported: string } {
   let value: unknown;
   try {
     value = parseExact(line);
@@ -81,7 +83,8 @@ export function parseLine(line: string): Message | { readonly problem: string } 
     return { problem: 'is not JSON' };
   }
   if (!isRecord(value)) return { problem: 'is not a JSON object' };
-  const { src, dest, body } = value;
+  const { src, dest, body, type, text } = value;
+  if (type === 'unsupported' && typeof text === 'string') return { unsupported: text };
   if (typeof src !== 'string') return { problem: 'has no "src"' };
   if (typeof dest !== 'string') return { problem: 'has no "dest"' };
   if (!isRecord(body)) return { problem: 'has no "body"' };

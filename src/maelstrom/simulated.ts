@@ -14,10 +14,11 @@ import { eventSourcesIn, logRulesIn } from './events.ts';
 import { type MessageHooks, messageHooksFor } from './message-events.ts';
 import type { Network } from './network.ts';
 import { dataDirVariable, type Runtime, stdoutReader } from './node.ts';
-import { clusterOptions, electionTimeoutOf, type Options } from './options.ts';
+import { clusterOptions, electionTimeoutOf, type Settings } from './options.ts';
 import type { Message } from './protocol.ts';
 import { writeRunFiles } from './run-files.ts';
 import type { Timers } from './timers.ts';
+import { simulatedTransport } from './transport/simulated.ts';
 
 const timersOf = ({ timeline }: Simulation): Timers => ({
   nowNs: () => timeline.nowNs(),
@@ -27,11 +28,11 @@ const timersOf = ({ timeline }: Simulation): Timers => ({
   },
 });
 
-/** As on real processes, a bare name is a file in the working directory. */
-function commandOf({ bin, args }: Options) {
-  const isLocal = !bin.includes('/') && outside(() => existsSync(bin));
+/** As on real processes, a bare name in `--bin` is a file in the working directory. */
+function commandOf({ bin, args, adapter }: Settings) {
+  const isLocal = !adapter && !bin.includes('/') && outside(() => existsSync(bin));
   const words = [isLocal ? `./${bin}` : bin, ...args];
-  return { words, cwd: process.cwd(), env: {}, hasInput: true };
+  return { words, cwd: adapter?.cwd ?? process.cwd(), env: {}, hasInput: true };
 }
 
 function messageHooks(
@@ -39,13 +40,23 @@ function messageHooks(
   events: SimulatedEvents,
 ): MessageHooks {
   const messages = events.sink && messageHooksFor(events.sink, nodes);
-  const { logNetSend, logNetRecv } = options as Options;
+  const { logNetSend, logNetRecv } = options as Settings;
   const deliveries = new WeakMap<object, () => void>();
   const onSend = (message: Message, from: string): void => {
     messages?.onSend(message, from, events.hasStoppedWithin(from, drainMs));
     const { src, dest, body } = message;
     if (nodes.includes(dest)) network.onSend?.(from);
-    if (record) deliveries.set(body, record(src, 'message', JSON.stringify(body), dest));
+    const isPeer = src === from && nodes.includes(src) && nodes.includes(dest);
+    const capture = isPeer ? network.capture : undefined;
+    if (record || capture) {
+      const text = JSON.stringify(body);
+      const write = capture?.add({ from, to: dest }, Buffer.from(text));
+      const onDelivery = record?.(src, 'message', text, dest);
+      deliveries.set(body, () => {
+        onDelivery?.();
+        if (write !== undefined) capture?.delivered(write, Buffer.byteLength(text));
+      });
+    }
     if (logNetSend) print?.('send', JSON.stringify(message));
   };
   const onReceive = (message: Message): void => {
@@ -65,11 +76,12 @@ function startNodeIn(
   context: SimulatedContext,
   events: SimulatedEvents | undefined,
   nodes: Map<string, ProgramNode>,
+  isStarting: () => boolean,
 ): Runtime['startNode'] {
   const { simulation, print } = context;
-  const { logStderr, durable } = context.options as Options;
-  const command = commandOf(context.options as Options);
-  const mayIgnorePanics = logRulesIn((context.options as Options).events).ignore.length > 0;
+  const { logStderr, durable } = context.options as Settings;
+  const command = commandOf(context.options as Settings);
+  const mayIgnorePanics = logRulesIn((context.options as Settings).events).ignore.length > 0;
   return async (name, { onLine, onExit, onStop, ready }) => {
     const dataDir = `/dissent-sim/${name}/data`;
     let stdout = stdoutReader(onLine);
@@ -94,7 +106,8 @@ function startNodeIn(
         onStop();
       },
       onEnd(end) {
-        onExit([end.error]);
+        // The node's last output may explain its end, so that is read first.
+        if (isStarting()) timersOf(simulation).after(drainMs, () => onExit([end.error]));
         context.onEnd(end);
       },
     });
@@ -115,7 +128,7 @@ function startNodeIn(
  */
 export async function startMaelstrom(context: SimulatedContext): Promise<SimulatedSystem> {
   const { simulation, seed, signal } = context;
-  const options = context.options as Options;
+  const options = context.options as Settings;
   const sources = eventSourcesIn(options.events, options.tolerates);
   const events = new SimulatedEvents(
     context,
@@ -126,14 +139,16 @@ export async function startMaelstrom(context: SimulatedContext): Promise<Simulat
   const damaged = new DamagedNodes(new MembersInForce(context.nodes));
   const { processes, clocks, disks, meters } = programFaults(simulation, nodes, damaged);
   let stopped: Network | undefined;
+  let isStarting = true;
   const cluster = await startCluster({
     nodes: context.nodes,
     seed,
     signal,
-    startNode: startNodeIn(context, sources && events, nodes),
+    startNode: startNodeIn(context, sources && events, nodes, () => isStarting),
     faults: { processes, clocks, disks, meters },
     leaders: () => events.recorder.leaders(),
     timers: timersOf(simulation),
+    transport: options.adapter && simulatedTransport(simulation, seed),
     ...clusterOptions(options),
     isJournaled: simulation.record !== undefined,
     ...messageHooks(context, events),
@@ -143,6 +158,7 @@ export async function startMaelstrom(context: SimulatedContext): Promise<Simulat
     onExit: () => undefined,
     onBadInput: (error) => simulation.abort(error),
   });
+  isStarting = false;
   return {
     nodes: [...nodes.values()],
     world: cluster.world,

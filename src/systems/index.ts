@@ -14,6 +14,7 @@ import { ownSystem } from '../builtin/own.ts';
 import type { ProgramSimulator } from '../system-kind/simulator.ts';
 import type { SystemKind } from '../system-kind/system.ts';
 import * as all from './all.ts';
+import { maelstromAdapter } from './maelstrom/adapter.ts';
 import { simulatedAdapterFile } from './simulated.ts';
 
 // These need no registered system: they read the traces of any run folder, also after a state
@@ -61,6 +62,14 @@ export function addStepped(value: unknown, source: string, file: string): System
   const adapter = checkedSystem(stepped.system, file);
   const kind = add(steppedKind(stepped, file), file);
   setForCommand(adapters, adapter.name, adapter);
+  return kind;
+}
+
+/** The same for a Maelstrom node. */
+export function addMaelstrom(value: unknown, source: string, file: string): SystemKind {
+  const { system, kind } = maelstromAdapter(value, source, file);
+  add(kind, file);
+  setForCommand(adapters, system.name, system);
   return kind;
 }
 

@@ -54,9 +54,17 @@ export interface SteppedAdapter extends Pick<System, (typeof sharedFields)[numbe
   readonly consistencyModel?: string;
 }
 
+/** A Maelstrom node has them too. */
+export const nodeAdapterFields: Readonly<Record<string, z.ZodType>> = {
+  ...Object.fromEntries(sharedFields.map((name) => [name, systemData[name]])),
+  hunt: huntData,
+  logs: fieldsOf(logPatternFields),
+  consistencyModel: allowed(z.string(), 'the name of a model'),
+};
+
 export const steppedSchema = fieldsOf(
   {
-    ...Object.fromEntries(sharedFields.map((name) => [name, systemData[name]])),
+    ...nodeAdapterFields,
     stepped: fieldsOf({
       command: systemData.decoder,
       module: allowed(z.string().regex(/\.[cm]?[jt]s$/), 'a TypeScript or JavaScript file'),
@@ -75,9 +83,6 @@ export const steppedSchema = fieldsOf(
           !given.some((one) => ['learners', 'rejoin', 'single-voter'].includes(one)),
         '`membership` beside `learners`, `rejoin` or `single-voter`',
       ),
-    hunt: huntData,
-    logs: fieldsOf(logPatternFields),
-    consistencyModel: allowed(z.string(), 'the name of a model'),
   },
   ['name', 'stepped'],
 );

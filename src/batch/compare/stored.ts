@@ -5,6 +5,7 @@ import { basename, join, relative } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { createRunFolder, readTest, writeWhole } from '../../run/folder/folder.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
+import { workloadNameFor } from '../../run/spec/known.ts';
 import { folderPart, namesOf } from '../../run/spec/subjects.ts';
 import { systems as known } from '../../systems/index.ts';
 import { linksTo } from './command.ts';
@@ -67,7 +68,9 @@ export async function compareStored(
     throw new BadInput(`compare needs two or more different runs, got: ${runs.join(' ')}`);
   }
   const specs = folders.map((folder) => readTest(folder).spec);
-  const workloads = new Set(specs.map(({ workload }) => workload));
+  const workloads = new Set(
+    specs.map(({ workload }) => workloadNameFor(specs[0]?.system ?? '', workload)),
+  );
   if (workloads.size > 1) {
     throw new BadInput(
       `runs of different workloads cannot be compared: ${[...workloads].join(', ')}`,

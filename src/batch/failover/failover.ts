@@ -21,6 +21,7 @@ import type { Setup } from '#reports/kit/setup-text';
 import { writeWhole } from '../../run/folder/folder.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import { buildSpec, isLeaderless } from '../../run/spec/build-spec.ts';
+import { registerWorkloads } from '../../run/spec/known.ts';
 import { isExcluded } from '../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { folderPart, subjectName, subjectOf } from '../../run/spec/subjects.ts';
@@ -185,7 +186,7 @@ class Subject implements MeasuredSystem {
     // A failover asks the nodes who leads, so events alone do not suffice.
     if (hasUnknownLeader(spec) || (this.#kind.leaderless === true && !isLeaderless(spec))) {
       throw new BadInput(
-        `the leader of ${this.name} is unknown.\nnext: add \`leads\` to its adapter`,
+        `the leader of ${this.name} is unknown.\nnext: add \`${this.#kind.ownWorkloads ? 'events.leader' : 'leads'}\` to its adapter`,
       );
     }
     if (this.#kind.leaderless === true) {
@@ -268,7 +269,7 @@ class Subject implements MeasuredSystem {
         outageThresholdMs: this.#request.outageThresholdMs,
         // With fewer kinds of request, each is more frequent, and outages are measured more
         // precisely.
-        ...(workload === 'register' ? { workloadOptions: { cas: false } } : {}),
+        ...(registerWorkloads.includes(workload) ? { workloadOptions: { cas: false } } : {}),
         // Enough that one is free for every request during an outage.
         clients: Math.max(nodes, Math.ceil((rate * opTimeoutMs) / 1000 / nodes) * nodes),
         time: 1 + schedule.reduce((sum, entry) => sum + entry.for / 1000 + 60, 0),

@@ -6,6 +6,7 @@ import { map } from '#packages/core/generator/index';
 import { emit, pending } from '#packages/core/generator/source';
 import type { Completion, Invocation } from '#packages/core/history/operation';
 import { isUnsupportedCas } from '#packages/core/history/refusal';
+import { keyDistribution } from '#workloads/key-choice';
 import { activeKeysOption, operationsPerKeyOption } from '#workloads/key-options';
 import { register } from '#workloads/register';
 import type { Workload, WorkloadKind } from '#workloads/workload';
@@ -18,6 +19,9 @@ import { anything, like, ofType, speaking } from './words.ts';
 const options = sharedOptions.extend({
   activeKeys: activeKeysOption(5),
   operationsPerKey: operationsPerKeyOption(150),
+  keys: keyDistribution.optional().describe('as in `register`'),
+  readShare: z.number().min(0).max(1).optional().describe('as in `register`'),
+  dedicatedReaders: z.boolean().optional().describe('as in `register`'),
   cas: z
     .boolean()
     .optional()
@@ -69,6 +73,7 @@ export const linKv: WorkloadKind<z.infer<typeof options>, Body> = {
   name: 'lin-kv',
   summary: 'reads, writes and compare-and-sets; each key is one linearizable register',
   options,
+  fixedMix: { dedicatedReaders: false },
   traits: { hasRegisters: true },
   create({ availability, ...keys }, settings) {
     const { setup: _, ...registers } = register.create(register.options.parse(keys), settings);

@@ -85,7 +85,8 @@ export async function simulatedTrial(
     // The tests report a cluster that does not start.
     return { ...(await runProgram(job, { signal }).catch(() => undefined)), isNative: true };
   }
-  if (adapter === undefined || spec.workloadFile !== undefined) return runProgram(job, { signal });
+  if (adapter === undefined || kind?.ownWorkloads || spec.workloadFile !== undefined)
+    return runProgram(job, { signal });
   return runProgram({ ...job, values: 'tried' }, { signal }).catch((error: unknown) => {
     // A client that cannot send a string ends the simulation. Any other cause will recur.
     if (!(error instanceof BadInput || error instanceof Undecided)) throw error;

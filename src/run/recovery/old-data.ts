@@ -10,6 +10,7 @@ import { damage } from '#nemesis/index';
 import type { Outcome } from '#packages/core/client/connection';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { type RecordOf, recordsOf } from '../rules/probes.ts';
+import { registerWorkloads } from '../spec/known.ts';
 import { isExcluded } from '../spec/possible-faults.ts';
 import type { FinalRead } from './final-state.ts';
 import { excerptOf } from './read-back.ts';
@@ -21,7 +22,6 @@ type Reads = RecordOf<'sentinel'>;
 type Read = Reads['reads'][number];
 
 /** In other workloads, the guarantee may not cover a plain read. */
-const registerWorkloads = ['register', 'lin-kv'];
 
 /** Where reads must be fresh, a short wait only tells a stale read from a lost write. */
 const freshWaitMs = 1000;

@@ -91,7 +91,7 @@ function catchUpClaims({ spec, probes }: Evidence): Claim[] {
   const own = systems.get(spec.system)?.remedies?.progress;
   if (requestsOf(probes, 'return').length + voters.length === 0) return [];
   const remedy =
-    spec.systemFile === undefined
+    spec.systemFile === undefined || systems.get(spec.system)?.ownWorkloads
       ? 'a stuck node is noticed only when it must serve'
       : 'add `committed` to `leads` in the adapter';
   const counts = {

@@ -23,7 +23,7 @@ import {
 import { runProgram } from '../programs/run-program.ts';
 import { buildSpec, checkedOptions, misfitIn, nodeNames, type TestRequest } from './build-spec.ts';
 import { concealed, revealed } from './credentials.ts';
-import { known, workloadsOf } from './known.ts';
+import { known, workloadNameFor, workloadsOf } from './known.ts';
 import { networkFor } from './network-of.ts';
 import type { TestSpec } from './spec.ts';
 import { storesStructure, type ValueTypes, valueTypesOf } from './value-types.ts';
@@ -87,7 +87,8 @@ async function inspected<T>(
   inspect: (system: RunningSystem, kind: SystemKind) => Promise<T>,
 ): Promise<T | undefined> {
   const kind = known(systems, 'system', name);
-  if (kind.file === undefined || kind.algorithm !== undefined) return undefined;
+  if (kind.file === undefined || kind.algorithm !== undefined || kind.ownWorkloads)
+    return undefined;
   const folder = mkdtempSync(join(tmpdir(), 'dissent-trial-'));
   try {
     const started = { ...trial, folder, onNodeExit: () => undefined };
@@ -162,14 +163,16 @@ export const fittedTest = (spec: TestSpec, system: Pick<RunningSystem, 'serves'>
 export async function fittedToAll<
   Request extends Pick<TestRequest, 'workload' | 'workloadOptions' | 'world' | 'sim'>,
 >(request: Request, names: readonly string[], trial: Trial): Promise<Request> {
-  const { workload = 'register', workloadOptions = {} } = request;
-  const kind = workloadsOf(names[0] ?? '').get(workload);
-  if (kind?.fitted === undefined) return request;
+  const { workload: given = 'register', workloadOptions = {} } = request;
+  const kindOf = (name: string) => workloadsOf(name).get(workloadNameFor(name, given));
+  const kind = names.map(kindOf).find((one) => one?.fitted !== undefined);
+  if (kind === undefined) return request;
+  const workload = kind.name;
   const abilities: Serves[] = [];
   let simulated = workloadOptions;
   for (const name of new Set(names)) {
     const system = known(systems, 'system', name);
-    if (system.nativeWorkloads?.includes(workload) === true) continue;
+    if (kindOf(name) !== kind || system.nativeWorkloads?.includes(workload) === true) continue;
     if (worldKindOf(request).simulatorOf(system)?.runs === 'in-worker') {
       // Otherwise the deletes of one system would be sent to all.
       const { workloadVersion: _, ...spec } = buildSpec(

@@ -21,7 +21,7 @@ import { refuseUnobservable } from '../triggers/observable.ts';
 import { concealed } from './credentials.ts';
 import { faultInTest } from './fault-files.ts';
 import { accepts, modelsToCheck } from './guarantee.ts';
-import { workloadsOf } from './known.ts';
+import { workloadNameFor, workloadsOf } from './known.ts';
 import { currentIoModel, migrated } from './migrate.ts';
 import { networkAmong, withNetwork } from './network-of.ts';
 import { refuseUnfitRegions } from './placement.ts';
@@ -197,7 +197,7 @@ function systemOf(asked: TestRequest) {
 function workloadKindOf(request: TestRequest, system: SystemKind): WorkloadKind<unknown, unknown> {
   const workload = lookUp(
     'unknown workload',
-    request.workload ?? system.workloads?.[0] ?? 'register',
+    workloadNameFor(system.name, request.workload ?? system.workloads?.[0] ?? 'register'),
     workloadsOf(system.name),
   );
   if (system.workloads?.includes(workload.name) === false) {
@@ -261,7 +261,9 @@ export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
     ...ownFilesOf(request, system),
     ...extrasOf(request),
     ...sentinelOf(request, system, kinds),
-    ...(isAlone && system.algorithm === undefined && { workloadVersion: 2 }),
+    // A Maelstrom node gets no further operations from it, but retries at other nodes.
+    ...((isAlone || system.ownWorkloads) &&
+      system.algorithm === undefined && { workloadVersion: 2 }),
     ...size,
     ...timeoutsOf(request),
     seed,
@@ -292,7 +294,7 @@ export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
     durationMs: spec.time * 1000,
     ...generation,
   });
-  return { ...spec, schedule: playable(schedule, system) };
+  return { ...spec, schedule: playable(schedule, system, request.alike) };
 }
 
 /**
@@ -348,11 +350,17 @@ const timeoutsOf = (request: TestRequest) => ({
     60_000 * Math.ceil(Math.max(1, (request.time ?? 0) / longTestSeconds)),
 });
 
-/** Adapts a schedule to a system without a leader, or with only one style of partition. */
-const playable = (schedule: Schedule, { leaderless, cutStyle }: SystemKind): TestSpec['schedule'] =>
-  schedule
+/** Adapts a schedule to a system without a leader, and to any with only one style of partition. */
+function playable(
+  schedule: Schedule,
+  { name, leaderless }: SystemKind,
+  alike: readonly string[] = [name],
+): TestSpec['schedule'] {
+  const [cutStyle] = alike.flatMap((one) => systems.get(one)?.cutStyle ?? []);
+  return schedule
     .map((entry) => (leaderless === true ? withoutRoles(entry) : entry))
     .map((entry) => (cutStyle === undefined ? entry : withStyle(entry, cutStyle)));
+}
 
 const withStyle = (entry: ScheduleEntry, style: CutStyle): ScheduleEntry =>
   'style' in entry.fault ? { ...entry, fault: { ...entry.fault, style } } : entry;

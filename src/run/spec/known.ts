@@ -13,3 +13,12 @@ export function known<T>(kinds: ReadonlyMap<string, T>, what: string, name: stri
 
 export const workloadsOf = (system: string): ReadonlyMap<string, WorkloadKind<unknown, unknown>> =>
   systems.get(system)?.ownWorkloads ?? workloads;
+
+/** One workload, under its name here and in Maelstrom. */
+export const registerWorkloads: readonly string[] = ['register', 'lin-kv'];
+
+/** The system's own name for a workload, so that one request fits systems of different kinds. */
+export const workloadNameFor = (system: string, name: string): string =>
+  (registerWorkloads.includes(name) &&
+    [name, ...registerWorkloads].find((one) => workloadsOf(system).has(one))) ||
+  name;

@@ -6,6 +6,7 @@
 import { hash } from 'node:crypto';
 import { maskOption, maskOptions } from '#packages/core/credentials';
 import { BadInput } from '#packages/core/errors';
+import { pickFields } from '#packages/core/fields';
 import { parseExactJson } from '#packages/core/large-integers';
 import { systems } from '../../systems/index.ts';
 import type { TestSpec } from './spec.ts';
@@ -41,13 +42,20 @@ export function subjectOf(text: string): Subject {
 
 /** The system with its non-default options: `raft:preVote=false`. */
 export function subjectName({ system, systemOptions }: Subject): string {
-  const usual = systems.get(system)?.options.safeParse({}).data;
-  const defaults = typeof usual === 'object' && usual !== null ? usual : {};
+  const schema = systems.get(system)?.options;
+  const { data, error } = schema?.safeParse({}) ?? {};
+  // The defaults appear only beside the required options, such as Maelstrom's `bin`.
+  const required = (error?.issues ?? []).map(({ path }) => String(path[0]));
+  const defaults: object = Object(
+    data ?? schema?.safeParse(pickFields(systemOptions, required)).data,
+  );
   const written = (value: unknown): string =>
     typeof value === 'string' ? value : JSON.stringify(value);
   const changed = Object.entries(maskOptions(systemOptions))
     .filter(
-      ([name, value]) => written(value) !== written(maskOption(name, Reflect.get(defaults, name))),
+      ([name, value]) =>
+        required.includes(name) ||
+        written(value) !== written(maskOption(name, Reflect.get(defaults, name))),
     )
     .map(([name, value]) => `${name}=${written(value)}`);
   return changed.length === 0 ? system : `${system}:${changed.join(',')}`;

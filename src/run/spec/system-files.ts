@@ -6,7 +6,14 @@ import { BadInput } from '#packages/core/errors';
 import { buildOnce, forgetBuild } from '../../adapter/build.ts';
 import { describedSystem } from '../../adapter/described.ts';
 import { readAdapterYaml } from '../../adapter/yaml/read.ts';
-import { adapterOf, addExported, addMachine, addStepped, systems } from '../../systems/index.ts';
+import {
+  adapterOf,
+  addExported,
+  addMachine,
+  addMaelstrom,
+  addStepped,
+  systems,
+} from '../../systems/index.ts';
 import { defaultExport, pathInTest } from './user-module.ts';
 
 /** Whether this name of a system is a path, such as `./mine.ts`. */
@@ -19,6 +26,7 @@ export async function registerSystemFile(path: string): Promise<string> {
     return addExported(await defaultExport(path, 'the system', 'write-a-system.md'), file).name;
   const value = readAdapterYaml(path);
   if ('stepped' in Object(value)) return addStepped(value, path, file).name;
+  if ('maelstrom' in Object(value)) return addMaelstrom(value, path, file).name;
   return addExported(describedSystem(value, path), file).name;
 }
 

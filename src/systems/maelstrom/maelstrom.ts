@@ -15,21 +15,23 @@ import { BadInput } from '#packages/core/errors';
 import { writeEdn } from '#packages/core/history/write-edn';
 import { invocation } from '#packages/core/invocation';
 import { shellWord } from '#packages/core/shell-word';
+import { startGuardian } from '../../cluster/guardian.ts';
+import { exists } from '../../cluster/launch.ts';
 import { startCluster } from '../../maelstrom/cluster.ts';
-import { eventSourcesIn, followEvents, logRulesIn } from '../../maelstrom/events.ts';
+import { eventOfferIn, followEvents, logRulesIn } from '../../maelstrom/events.ts';
 import { figuresOf } from '../../maelstrom/figures.ts';
 import { realRuntime } from '../../maelstrom/node-process.ts';
 import {
   clusterOptions,
   electionTimeoutOf,
-  type Options,
   optionsSchema,
+  type Settings,
 } from '../../maelstrom/options.ts';
 import { resultsEdn } from '../../maelstrom/results-edn.ts';
 import { writeRunFiles } from '../../maelstrom/run-files.ts';
+import { proxiedTransport } from '../../maelstrom/transport/proxied.ts';
 import { maelstromWorkloads } from '../../maelstrom/workloads/index.ts';
 import { modelledOptions } from '../../sim/modelled.ts';
-import { offerOf } from '../../system-kind/events/offer.ts';
 import type { RunningSystem, StartContext, SystemKind } from '../../system-kind/system.ts';
 
 /** The program that a script's `#!` line names. */
@@ -45,26 +47,31 @@ function interpreterOf(file: string): string | undefined {
   return /^#![ \t]*([^ \t\n\0]+)/.exec(start.toString())?.[1];
 }
 
-/** Throws BadInput that says what the file is instead of a program. */
-function checkProgram(bin: string): void {
-  const file = resolve(bin);
+/** Returns the program to launch. Throws BadInput that says what the file is instead. */
+function checkedProgram({ bin, adapter }: Settings, cwd: string): string {
+  const source = adapter ? `${adapter.file}: the command ${bin}` : `--bin ${bin}`;
+  if (adapter && !bin.includes('/')) {
+    if (exists({ file: bin, args: [], cwd })) return bin;
+    throw new BadInput(`${source} is not on the PATH.\nnext: install it, or write ./${bin}`);
+  }
+  const file = resolve(cwd, bin);
   const found = statSync(file, { throwIfNoEntry: false });
-  if (found === undefined) throw new BadInput(`--bin ${bin}: there is no file ${file}`);
-  if (!found.isFile()) throw new BadInput(`--bin ${bin}: ${file} is not a file`);
+  if (found === undefined) throw new BadInput(`${source}: there is no file ${file}`);
+  if (!found.isFile()) throw new BadInput(`${source}: ${file} is not a file`);
   try {
     accessSync(file, constants.X_OK);
   } catch {
     throw new BadInput(
-      `--bin ${bin}: ${file} cannot be executed.\nnext: chmod +x ${shellWord(bin)}, and begin a script with #!, such as #!/usr/bin/env node`,
+      `${source}: ${file} cannot be executed.\nnext: chmod +x ${shellWord(bin)}, and begin a script with #!, such as #!/usr/bin/env node`,
     );
   }
   const interpreter = interpreterOf(file);
-  if (interpreter === undefined || existsSync(interpreter)) return;
+  if (interpreter === undefined || existsSync(interpreter)) return file;
   const next = interpreter.endsWith('\r')
     ? 'save it with Unix line endings'
     : 'install that, or correct the line';
   throw new BadInput(
-    `--bin ${bin}: its #! line names ${plainLines(interpreter)}, which does not exist.\nnext: ${next}`,
+    `${source}: its #! line names ${plainLines(interpreter)}, which does not exist.\nnext: ${next}`,
   );
 }
 
@@ -72,14 +79,19 @@ const print = (what: string, text: string): void => {
   invocation().stderr.write(`${what}: ${plainLines(text)}\n`);
 };
 
-async function start(context: StartContext<Options>): Promise<RunningSystem> {
+async function start(context: StartContext<Settings>): Promise<RunningSystem> {
   const { options, nodes, folder, seed, signal } = context;
-  checkProgram(options.bin);
+  const cwd = options.adapter?.cwd ?? process.cwd();
+  const bin = checkedProgram(options, cwd);
   await using starting = new AsyncDisposableStack();
   const { leaders, onStart, messages } = followEvents(context, starting);
+  const guardian = starting.use(await startGuardian());
+  const transport = options.adapter && (await proxiedTransport(context, guardian, starting));
   const program = {
     ...options,
-    bin: resolve(options.bin),
+    bin,
+    cwd,
+    guardian,
     onStart,
     ...(options.logStderr && { onStderr: print }),
   };
@@ -90,6 +102,7 @@ async function start(context: StartContext<Options>): Promise<RunningSystem> {
     seed,
     signal,
     leaders,
+    transport,
     onStopped: (network) => writeRunFiles(folder, nodes, network),
     onSend(message, from) {
       messages?.onSend(message, from);
@@ -111,7 +124,7 @@ async function start(context: StartContext<Options>): Promise<RunningSystem> {
     statuses: async () => [],
     usage: cluster.usage,
     linkTraffic: () => cluster.linkTraffic(),
-    proxy: 'none: all messages pass the harness',
+    proxy: transport?.description ?? 'none: all messages pass the harness',
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
 }
@@ -122,7 +135,7 @@ const durableFaults = ['kill', 'power-loss', 'disk', 'clock'];
 const membershipAdvice = 'for membership, write a stepped node; see docs/stepped-nodes.md';
 const faultAdvice = `for ${durableFaults.join(', ')}, add --durable; see docs/maelstrom.md\nnext: ${membershipAdvice}`;
 
-const whenDurable = {
+export const whenDurable = {
   // Maelstrom's rate and timeout would leave few requests around a crash.
   defaults: { clients: 10, rate: 50 },
   faults: [...faults, ...durableFaults],
@@ -140,7 +153,7 @@ const whenDurable = {
   },
 };
 
-export const maelstrom: SystemKind<Options> = {
+export const maelstrom: SystemKind<Settings> = {
   name: 'maelstrom',
   summary: 'any program that implements the Maelstrom protocol (Gossip Glomers): --bin ./node',
   options: optionsSchema,
@@ -179,10 +192,7 @@ export const maelstrom: SystemKind<Options> = {
   cutStyle: 'drop',
   endsWithNode: true,
   electionTimeoutMs: electionTimeoutOf,
-  events({ events }) {
-    const { patterns = [], mapped } = eventSourcesIn(events) ?? {};
-    return offerOf(patterns, [], mapped);
-  },
+  events: ({ events }) => eventOfferIn(events),
   logRules: ({ events }) => logRulesIn(events),
   figures: figuresOf,
   files: (results, history) => ({

@@ -102,6 +102,7 @@ export const declared =
   (kind: 'membership' | 'transfer'): Need =>
   (setting) => {
     if (setting.kinds.includes(kind)) return true;
+    if (systems.get(setting.subject.system)?.faults?.includes(kind) === false) return false;
     const adapter = adapterOf(setting.subject.system);
     const methods = kind === 'transfer' ? [kind] : (['add', 'remove'] as const);
     if (methods.some((name) => adapter?.[name] !== undefined)) return `use --nemesis ${kind}`;
