@@ -1,4 +1,4 @@
-name: small-raft
+name: js-raft
 maelstrom:
   command: node raft.js
   workload: lin-kv

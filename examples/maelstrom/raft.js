@@ -139,18 +139,21 @@ onPeer('vote', ({ granted }, peer, isCurrent) => {
   if (isCurrent && granted && role === 'candidate') countVote(peer);
 });
 
-onPeer('append_entries', ({ prevLogIndex, prevLogTerm, entries, leaderCommit }, peer, isCurrent) => {
-  if (isCurrent && role !== 'follower') become('follower');
-  if (isCurrent) resetTimer();
-  const success = isCurrent && log[prevLogIndex]?.term === prevLogTerm;
-  const matchIndex = success ? prevLogIndex + entries.length : commit;
-  if (success) {
-    const first = entries.findIndex((entry, i) => log[prevLogIndex + 1 + i]?.term !== entry.term);
-    if (first >= 0) persist(entries.slice(first), prevLogIndex + 1 + first);
-    applyUpTo(Math.min(leaderCommit, matchIndex));
-  }
-  send(peer, { type: 'append_response', term, success, matchIndex });
-});
+onPeer(
+  'append_entries',
+  ({ prevLogIndex, prevLogTerm, entries, leaderCommit }, peer, isCurrent) => {
+    if (isCurrent && role !== 'follower') become('follower');
+    if (isCurrent) resetTimer();
+    const success = isCurrent && log[prevLogIndex]?.term === prevLogTerm;
+    const matchIndex = success ? prevLogIndex + entries.length : commit;
+    if (success) {
+      const first = entries.findIndex((entry, i) => log[prevLogIndex + 1 + i]?.term !== entry.term);
+      if (first >= 0) persist(entries.slice(first), prevLogIndex + 1 + first);
+      applyUpTo(Math.min(leaderCommit, matchIndex));
+    }
+    send(peer, { type: 'append_response', term, success, matchIndex });
+  },
+);
 
 onPeer('append_response', ({ success, matchIndex }, peer, isCurrent) => {
   if (!isCurrent || role !== 'leader') return;

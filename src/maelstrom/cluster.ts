@@ -172,7 +172,13 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
 }
 
 function usageOf(processes: ReadonlyMap<string, MaelstromNode>, network: Network): ClusterUsage {
-  const nodes = [...processes].map(([node, child]) => [node, child.usage?.() ?? {}] as const);
+  const sentBy = (from: string): number =>
+    [...processes.keys()]
+      .filter((to) => to !== from)
+      .reduce((sum, to) => sum + (network.sentMessages.get(linkText({ from, to })) ?? 0), 0);
+  const nodes = [...processes].map(
+    ([node, child]) => [node, { ...child.usage?.(), peerMessages: sentBy(node) }] as const,
+  );
   return { nodes: withPeerBytes(nodes, network.sentBytes) };
 }
 

@@ -14,11 +14,11 @@ import { offerOf } from '../system-kind/events/offer.ts';
 import { patternsOf } from '../system-kind/events/patterns.ts';
 import { presets } from '../system-kind/events/presets.ts';
 import { realRecorder } from '../system-kind/events/real-events.ts';
-import type { EventSources } from '../system-kind/events/recorder.ts';
+import type { EventRecorder, EventSources } from '../system-kind/events/recorder.ts';
 import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
 import { mappedIn } from '../system-kind/messages/mapping.ts';
 import type { EventOffer } from '../system-kind/protocol.ts';
-import type { StartContext } from '../system-kind/system.ts';
+import type { RunningSystem, StartContext } from '../system-kind/system.ts';
 import { type MessageHooks, messageHooksFor } from './message-events.ts';
 import { type DeclaredEvents, electionTimeoutOf, type Settings } from './options.ts';
 import { logFileOf } from './run-files.ts';
@@ -73,6 +73,15 @@ export const logRulesIn = (source: Settings['events']): LogRules =>
     typeof source !== 'string' || outside(() => existsSync(source)) ? declaredIn(source).logs : {},
   );
 
+type Observations = Pick<RunningSystem, 'patternMatches' | 'loggedProgress' | 'isCaughtUp'>;
+
+/** Only for nodes with an adapter: final checks act on these, and stored tests of `--bin` must replay. */
+export const observationsOf = (recorder: EventRecorder): Observations => ({
+  patternMatches: () => recorder.matches,
+  loggedProgress: () => new Map(recorder.progress),
+  isCaughtUp: (node) => recorder.isCaughtUp(node),
+});
+
 /** Follows the logs of real nodes until `owner` is disposed. Call `onStart` before each start. */
 export function followEvents(
   { nodes, folder, trace, options }: StartContext<Settings>,
@@ -80,6 +89,7 @@ export function followEvents(
 ): {
   readonly leaders: () => readonly string[];
   readonly onStart: (node: string) => void;
+  readonly observations?: Observations | undefined;
   readonly messages?: MessageHooks | undefined;
 } {
   const sources = eventSourcesIn(options.events, options.tolerates);
@@ -96,6 +106,7 @@ export function followEvents(
   );
   return {
     messages: sink && messageHooksFor(sink, nodes),
+    observations: options.adapter && observationsOf(recorder),
     leaders() {
       logs.poll();
       return recorder.leaders();

@@ -9,8 +9,15 @@
  */
 
 import { Claims } from '#nemesis/world/claims';
-import { type Link, type LinkQuality, Unavailable, type World } from '#nemesis/world/world';
+import {
+  type CutStyle,
+  type Link,
+  type LinkQuality,
+  Unavailable,
+  type World,
+} from '#nemesis/world/world';
 import { fraction, type Random } from '#packages/core/random/random';
+import { strongest } from '../cluster/network/line-state.ts';
 import { Journal } from './journal.ts';
 import { drawLatency, type Latency } from './latency.ts';
 import { involvesClient, isClient, type Message } from './protocol.ts';
@@ -21,7 +28,9 @@ import type { Transport } from './transport/transport.ts';
 type Receive = (message: Message) => void;
 
 /** The effect of a fault on a link. */
-type Want = { readonly kind: 'cut' } | { readonly kind: 'quality'; readonly quality: LinkQuality };
+type Want =
+  | { readonly kind: 'cut'; readonly style: CutStyle }
+  | { readonly kind: 'quality'; readonly quality: LinkQuality };
 
 const nameOf = (from: string, to: string): string => `${from}->${to}`;
 
@@ -71,6 +80,8 @@ export class Network {
   readonly #pending = new Set<() => void>();
   readonly #traffic = { servers: 0, clients: 0, betweenNodes: 0, dropped: 0, lost: 0 };
   readonly #disorder = { duplicated: 0, reordered: 0 };
+  /** By partitions of the style `hold`, in order. */
+  readonly #held = new Set<{ readonly message: Message; readonly from: string }>();
   readonly #down = new Set<string>();
   /** Called with a node whose process has ended. */
   readonly downListeners = new Set<(node: string) => void>();
@@ -171,10 +182,10 @@ export class Network {
     if (!transport || !this.#isBetweenNodes(from, dest)) return this.#arrive(message, from);
     if (!transport.links) return transport.carry(message, from, () => this.#arrive(message, from));
     // A proxy does not report what it drops, so a message counts as dropped unless it arrives.
-    const dropped = Number(this.#isCut(nameOf(from, dest)));
-    this.#traffic.dropped += dropped;
+    const cut = this.#cutOf(nameOf(from, dest));
+    if (cut) this.#traffic.dropped += 1;
     transport.carry(message, from, () => {
-      this.#traffic.dropped -= dropped;
+      if (cut && cut !== 'hold') this.#traffic.dropped -= 1;
       this.#deliverIfUp(message);
     });
   }
@@ -183,15 +194,16 @@ export class Network {
     return from !== to && this.#nodes.has(from) && this.#nodes.has(to);
   }
 
-  #isCut(link: string): boolean {
-    return this.#wants.on(link).some(({ kind }) => kind === 'cut');
+  /** The style of the partition on a link, if any. */
+  #cutOf(link: string): CutStyle | undefined {
+    return strongest(this.#wants.on(link).flatMap((one) => (one.kind === 'cut' ? one.style : [])));
   }
 
   readonly links: World['links'] = {
     cut: async (owner, links, style) => {
-      if (style !== 'drop')
+      if (style !== 'drop' && !this.#options.transport)
         throw new Unavailable('a partition of Maelstrom nodes always drops messages');
-      this.#want(owner, links, { kind: 'cut' });
+      this.#want(owner, links, { kind: 'cut', style });
       return this.#options.transport?.links?.cut(owner, links, style);
     },
     degrade: async (owner, links, quality) => {
@@ -209,6 +221,11 @@ export class Network {
     },
     heal: async (owner) => {
       for (const link of this.#wants.withdraw(owner)) this.#wants.finish(owner, link);
+      for (const one of this.#held) {
+        if (this.#cutOf(nameOf(one.from, one.message.dest)) === 'hold') continue;
+        this.#held.delete(one);
+        this.#arrive(one.message, one.from);
+      }
       return this.#options.transport?.links?.heal(owner);
     },
   };
@@ -242,7 +259,9 @@ export class Network {
     const link = nameOf(from, message.dest);
     const isUnlucky = ({ loss = 0 }: LinkQuality): boolean =>
       loss > 0 && fraction(this.#random) < loss;
-    if (this.#isCut(link)) this.#traffic.dropped += 1;
+    const cut = this.#cutOf(link);
+    if (cut === 'hold') this.#held.add({ message, from });
+    if (cut) this.#traffic.dropped += 1;
     else if (this.#qualities(link).some(isUnlucky)) this.#traffic.lost += 1;
     else this.#deliver(message);
   }

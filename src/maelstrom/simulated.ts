@@ -10,7 +10,7 @@ import { programFaults } from '../sim/runtime/program-faults.ts';
 import { SimulatedEvents } from '../system-kind/events/simulated-events.ts';
 import type { SimulatedContext, SimulatedSystem } from '../system-kind/simulated-system.ts';
 import { startCluster } from './cluster.ts';
-import { eventSourcesIn, logRulesIn } from './events.ts';
+import { eventSourcesIn, logRulesIn, observationsOf } from './events.ts';
 import { type MessageHooks, messageHooksFor } from './message-events.ts';
 import type { Network } from './network.ts';
 import { dataDirVariable, type Runtime, stdoutReader } from './node.ts';
@@ -40,18 +40,18 @@ function messageHooks(
   events: SimulatedEvents,
 ): MessageHooks {
   const messages = events.sink && messageHooksFor(events.sink, nodes);
-  const { logNetSend, logNetRecv } = options as Settings;
+  const { logNetSend, logNetRecv, adapter } = options as Settings;
   const deliveries = new WeakMap<object, () => void>();
   const onSend = (message: Message, from: string): void => {
     messages?.onSend(message, from, events.hasStoppedWithin(from, drainMs));
     const { src, dest, body } = message;
     if (nodes.includes(dest)) network.onSend?.(from);
     const isPeer = src === from && nodes.includes(src) && nodes.includes(dest);
-    const capture = isPeer ? network.capture : undefined;
+    const capture = adapter && isPeer ? network.capture : undefined;
     if (record || capture) {
       const text = JSON.stringify(body);
       const write = capture?.add({ from, to: dest }, Buffer.from(text));
-      const onDelivery = record?.(src, 'message', text, dest);
+      const onDelivery = record?.(src, 'message', text, dest, write);
       deliveries.set(body, () => {
         onDelivery?.();
         if (write !== undefined) capture?.delivered(write, Buffer.byteLength(text));
@@ -164,6 +164,7 @@ export async function startMaelstrom(context: SimulatedContext): Promise<Simulat
     world: cluster.world,
     connect: (node) => cluster.connect(node),
     protocolEvents: () => events.finish(),
+    ...(options.adapter && observationsOf(events.recorder)),
     statuses: async () => [],
     usage: cluster.usage,
     linkTraffic: () => cluster.linkTraffic(),

@@ -13,7 +13,7 @@ const schema = z.strictObject({
   clients: z.number(),
   /** Sent by nodes to other nodes. */
   betweenNodes: z.number(),
-  /** Dropped by a partition. */
+  /** Dropped or held by a partition. */
   dropped: z.number(),
   /** Lost on a lossy link. */
   lost: z.number(),

@@ -5,7 +5,7 @@ import type { CounterSample } from './cost.ts';
 import type { EpisodeEvidence, TimedCounters } from './episodes.ts';
 import type { Parts } from './phases.ts';
 import { type TrafficBin, type TrafficCounter, trafficIn, untyped } from './traffic.ts';
-import { type Resources, resourcesIn } from './usage.ts';
+import { peerMessagesIn, type Resources, resourcesIn } from './usage.ts';
 import type { Span } from './waits.ts';
 
 type CostMetric = `${TrafficCounter}PerOp`;
@@ -63,7 +63,10 @@ function countersOf({ samples, usage = [] }: EpisodeEvidence): Record<TrafficCou
     samples: usage,
   });
   return {
-    messages: [reported('messagesSent')],
+    messages: [
+      reported('messagesSent'),
+      { increaseIn: (span) => peerMessagesIn(usage, span) ?? Number.NaN, samples: usage },
+    ],
     // Unlike the systems' own counters, the network's byte count is comparable across systems.
     bytes: [observed((resources) => resources?.total.peerBytesPerOp), reported('bytesSent')],
     fsyncs: [reported('fsyncs'), observed((resources) => resources?.fsyncs)],

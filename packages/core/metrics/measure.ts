@@ -17,6 +17,7 @@ import type { Availability, FaultFigures, Leadership, Load, Quantiles } from './
 import {
   type HarnessLoad,
   harnessLoadIn,
+  peerMessagesIn,
   type Resources,
   resourcesIn,
   type UsageSample,
@@ -87,7 +88,8 @@ export function measure(evidence: Evidence): Measured {
     ),
   });
   const { usage = [] } = evidence;
-  const resources = resourcesIn(usage, span, successesIn(attempts, span));
+  const [successes, messages] = [successesIn(attempts, span), peerMessagesIn(usage, span)];
+  const resources = resourcesIn(usage, span, successes);
   const cost = costPerOp(samples, counts.ok);
   return {
     counts,
@@ -112,7 +114,11 @@ export function measure(evidence: Evidence): Measured {
       ...impacts[i],
     })),
     leader: roleEvents.length === 0 ? { changes: null, elections: null } : leader,
-    cost: { ...cost, bytesPerOp: resources?.total.peerBytesPerOp ?? cost.bytesPerOp },
+    cost: {
+      ...cost,
+      ...(messages !== null && successes > 0 && { messagesPerOp: messages / successes }),
+      bytesPerOp: resources?.total.peerBytesPerOp ?? cost.bytesPerOp,
+    },
     ...withoutUndefined({ resources, harness: harnessLoadIn(usage, span) }),
     leaderships,
   };

@@ -18,6 +18,8 @@ export interface NodeUsage {
   readonly fsyncs?: number | undefined;
   /** Payload sent to other nodes. */
   readonly peerBytes?: number | undefined;
+  /** Messages sent to other nodes, where the harness routes them. */
+  readonly peerMessages?: number | undefined;
 }
 
 export interface ClusterUsage {
@@ -156,6 +158,15 @@ export function resourcesIn(
     nodes: Object.fromEntries(all.map((one) => [one.node, figuresOf((name) => one[name])])),
   };
 }
+
+/** The messages between all nodes in the span. Null where the harness does not count them. */
+export const peerMessagesIn = (samples: readonly UsageSample[], span: Span): number | null =>
+  orNull(
+    windowOf(samples, span)?.increase(({ nodes }) => {
+      const counts = Object.values(nodes).map((one) => one.peerMessages ?? Number.NaN);
+      return counts.length === 0 ? undefined : counts.reduce((a, b) => a + b);
+    }) ?? Number.NaN,
+  );
 
 /** The cores that each node used. Undefined where CPU time is not measured. */
 export function nodeCoresIn(

@@ -67,15 +67,10 @@ export async function recordSimulated(run: RunInFolder, isVerified = true): Prom
 
 async function decodedLog({ spec, signal }: RunInFolder, { events, captured }: SimulatedRun) {
   const simulator = systems.get(spec.system)?.simulation;
-  if (
-    !events ||
-    !captured?.writes.length ||
-    simulator?.runs !== 'in-worker' ||
-    !simulator.messageFormat
-  )
+  if (!events || !captured?.writes.length || simulator?.runs !== 'in-worker')
     return { events, notes: [] };
   const { decodeMessages, limitNote } = await import('../messages/decode.ts');
-  const log = await decodeMessages(events, captured, await simulator.messageFormat(), signal)
+  const log = await decodeMessages(events, captured, await simulator.messageFormat?.(), signal)
     // No bytes that a node sends may cost the run its verdict.
     .catch((error: unknown) => ({
       events,

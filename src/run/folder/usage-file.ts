@@ -15,6 +15,7 @@ export const usageSchema: z.ZodType<UsageSample> = z.object({
       diskBytes: counter,
       fsyncs: counter,
       peerBytes: counter,
+      peerMessages: counter,
     }),
   ),
   unattributedBytes: counter,

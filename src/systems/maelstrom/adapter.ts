@@ -17,6 +17,7 @@ import { optionsSchema, type Settings } from '../../maelstrom/options.ts';
 import { maelstromWorkloads } from '../../maelstrom/workloads/index.ts';
 import { modelledOptions } from '../../sim/modelled.ts';
 import { eventProblems, logProblems } from '../../system-kind/events/schema.ts';
+import { libraryOf } from '../../system-kind/messages/presets.ts';
 import type { SystemKind } from '../../system-kind/system.ts';
 import { maelstrom, whenDurable } from './maelstrom.ts';
 
@@ -109,6 +110,7 @@ function kindOf(adapter: MaelstromAdapter, system: System, file: string): System
       runs: 'in-worker',
       models: [...modelledOptions.Maelstrom, 'network.latencyMs', 'network.clientLatencyMs'],
       triggers: durable ? ['log', 'disk'] : ['log'],
+      messageFormat: async () => ({ library: libraryOf(Object(adapter.events).messages) }),
       async load() {
         const { startMaelstrom } = await import('../../maelstrom/simulated.ts');
         return (context) =>

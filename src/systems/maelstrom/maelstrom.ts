@@ -84,7 +84,7 @@ async function start(context: StartContext<Settings>): Promise<RunningSystem> {
   const cwd = options.adapter?.cwd ?? process.cwd();
   const bin = checkedProgram(options, cwd);
   await using starting = new AsyncDisposableStack();
-  const { leaders, onStart, messages } = followEvents(context, starting);
+  const { leaders, onStart, messages, observations } = followEvents(context, starting);
   const guardian = starting.use(await startGuardian());
   const transport = options.adapter && (await proxiedTransport(context, guardian, starting));
   const program = {
@@ -118,6 +118,7 @@ async function start(context: StartContext<Settings>): Promise<RunningSystem> {
   starting.use(cluster);
   const owned = starting.move();
   return {
+    ...observations,
     world: cluster.world,
     connect: (node) => cluster.connect(node),
     // They say nothing of themselves.
