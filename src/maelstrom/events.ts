@@ -75,7 +75,10 @@ export const logRulesIn = (source: Settings['events']): LogRules =>
 
 type Observations = Pick<RunningSystem, 'patternMatches' | 'loggedProgress' | 'isCaughtUp'>;
 
-/** Only for nodes with an adapter: final checks act on these, and stored tests of `--bin` must replay. */
+/**
+ * Only for nodes with an adapter: final checks act on these, and stored tests of `--bin` must
+ * replay.
+ */
 export const observationsOf = (recorder: EventRecorder): Observations => ({
   patternMatches: () => recorder.matches,
   loggedProgress: () => new Map(recorder.progress),

@@ -72,7 +72,9 @@ export const isClient = (name: string): boolean => name.startsWith('c');
 /** Maelstrom counts these apart from messages between servers. */
 export const involvesClient = ({ src, dest }: Message): boolean => isClient(src) || isClient(dest);
 
-/** A line that a node wrote to stdout, or what is wrong with it, or a limit that its glue reports. */
+/**
+ * A line that a node wrote to stdout, or what is wrong with it, or a limit that its glue reports.
+ */
 export function parseLine(
   line: string,
 ): Message | { readonly problem: string } | { readonly unsupported: string } {

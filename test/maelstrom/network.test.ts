@@ -8,11 +8,12 @@ import { drawLatency } from '#src/maelstrom/latency';
 import { Network } from '#src/maelstrom/network';
 import { describeError, parseLine } from '#src/maelstrom/protocol';
 import { topologies, topologyOf } from '#src/maelstrom/topology';
+import type { Transport } from '#src/maelstrom/transport/transport';
 
-function network(meanMs = 0) {
+function network(meanMs = 0, transport?: Transport) {
   const nodes = ['n0', 'n1', 'n2'];
   const latency = { meanMs, distribution: 'constant' } as const;
-  const made = new Network({ nodes, latency, random: stream(1, 'latency') });
+  const made = new Network({ nodes, latency, transport, random: stream(1, 'latency') });
   const got: string[] = [];
   for (const name of [...nodes, 'c1', 'lin-kv']) {
     made.attach(name, ({ src, body }) => got.push(`${src} ${body.type} ${name}`));
@@ -36,6 +37,17 @@ describe('the network of Maelstrom nodes', () => {
     send('n0', 'n1');
     assert.deepEqual(got, ['n1 -> n0', 'n0 -> lin-kv', 'c1 -> n0', 'n0 -> n1']);
     assert.deepEqual(net.traffic, { servers: 5, clients: 1, betweenNodes: 4, dropped: 2, lost: 0 });
+  });
+
+  it('holds messages on a transport until the last partition heals, and spares a node that is down', async () => {
+    const { network: net, got, send } = network(0, { carry: (_, __, arrive) => arrive() });
+    for (const owner of ['a', 'b']) await net.links.cut(owner, [{ from: 'n0', to: 'n1' }], 'hold');
+    for (const type of ['first', 'second']) send('n0', 'n1', type);
+    await net.links.heal('a');
+    net.setDown('n2');
+    for (const type of ['read', 'init']) send('c1', 'n2', type);
+    await net.links.heal('b');
+    assert.deepEqual(got, ['c1 init n2', 'n0 first n1', 'n0 second n1']);
   });
 
   it('applies partitions at delivery time, and latency only between servers', async () => {

@@ -18,7 +18,9 @@ import type { StartContext } from '../../system-kind/system.ts';
 import { isClient, type Message } from '../protocol.ts';
 import type { Transport } from './transport.ts';
 
-/** A line on a connection is a message and its number, by which the other end finds its callback. */
+/**
+ * A line on a connection is a message and its number, by which the other end finds its callback.
+ */
 class Connections implements Disposable {
   readonly #inFlight = new Map<number, { readonly socket: Socket; readonly arrive: () => void }>();
   readonly #open = new Set<Socket>();

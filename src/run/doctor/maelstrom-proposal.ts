@@ -1,4 +1,4 @@
-/** Proposes or proves `events.messages` for Maelstrom nodes, which have no adapter to validate. */
+/** Proposes or proves `events.messages` for Maelstrom nodes that have no adapter. */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

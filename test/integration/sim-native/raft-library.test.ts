@@ -1,4 +1,4 @@
-/** The durable Maelstrom node in examples/raft-library, with and without its fsync. */
+/** etcd's Raft as a durable Maelstrom node without an adapter, with and without its fsync. */
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ describe('a Raft library as a durable Maelstrom node', () => {
     needCompiler(this);
     cwd = await built(
       "go build -o correct && sed -i '/Without this line/d' wal.go && go build -o unsynced",
-      'examples/raft-library',
+      'test/integration/sim-native/systems/raft-library',
     );
   });
 

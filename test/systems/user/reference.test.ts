@@ -3,12 +3,14 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { groupSchema, systemSchema } from '#src/adapter/problems';
+import { maelstromSchema } from '#src/adapter/yaml/maelstrom';
 import {
   clientSchema as client,
   conditionFields,
   stepSchema,
   yamlSchema,
 } from '#src/adapter/yaml/schema';
+import { steppedSchema } from '#src/adapter/yaml/stepped';
 
 const sections = new Map(
   readFileSync('docs/adapter-reference.md', 'utf8')
@@ -35,7 +37,11 @@ const fields = (...schemas) =>
 describe('the adapter reference', () => {
   for (const [language, { shape }, group] of [
     ['code', systemSchema, groupSchema],
-    ['YAML', yamlSchema, yamlSchema.shape.groups],
+    [
+      'YAML',
+      { shape: { ...steppedSchema.shape, ...maelstromSchema.shape, ...yamlSchema.shape } },
+      yamlSchema.shape.groups,
+    ],
   ]) {
     it(`has the fields of adapters in ${language}`, () => {
       assert.deepEqual(documented(language, 'System', 'Nodes'), fields({ shape }));
@@ -45,6 +51,15 @@ describe('the adapter reference', () => {
       }
     });
   }
+
+  it('has the fields of stepped and Maelstrom nodes', () => {
+    assert.deepEqual(documented('YAML', 'Stepped'), fields(steppedSchema.shape.stepped));
+    assert.deepEqual(documented('YAML', 'Maelstrom'), fields(maelstromSchema.shape.maelstrom));
+    const unlisted = [...fields(steppedSchema, maelstromSchema)].filter(
+      (name) => !sections.get('Stepped and Maelstrom nodes').includes(`\`${name}\``),
+    );
+    assert.deepEqual(unlisted, ['stepped', 'maelstrom']);
+  });
 
   it('has the fields of requests, probes and lists', () => {
     const { lists, leads } = yamlSchema.shape;
