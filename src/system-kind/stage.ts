@@ -14,8 +14,28 @@ import type { Timeline } from './timeline.ts';
 /** Returns no promise in a simulation, where waiting for one could reorder events. */
 export type DumpThreads = (phase: ThreadDump['phase'], timeNs: number) => Promise<void> | undefined;
 
-/** A running cluster, its time, and its liveness rules. */
+/** What only the environment can tell the final phase about its nodes. */
+interface LivenessHooks {
+  /**
+   * Whether this node will serve no client for the rest of the run, so that the final phase need
+   * not wait for it.
+   */
+  readonly isLost?: (node: string, isServing: boolean) => boolean;
+  /**
+   * Called once all faults are healed. Returns the core: the nodes that must make progress from
+   * then on. If omitted, none must.
+   */
+  readonly chooseCore?: () => readonly string[];
+  /** Further liveness checks, once the core has shown progress. */
+  readonly inspect?: (core: Core) => Promise<Stall | undefined>;
+  /** What each node is waiting for, one sentence per node. */
+  readonly describeWaiting?: () => readonly string[];
+}
+
+/** A running cluster and its time. */
 export interface Stage {
+  /** `src/run/recovery/plan.ts` derives the final phase from it. */
+  readonly environment: 'real' | 'simulated-built-in' | 'simulated-program' | 'step-loop';
   readonly system: Pick<
     RunningSystem,
     | 'world'
@@ -45,13 +65,7 @@ export interface Stage {
   readonly timeline: Timeline;
   /** The same time, with promises. */
   readonly clock: Clock;
-  /** Whether waiting for a cluster that does not serve takes long, in real time or in CPU time. */
-  readonly isWaitingCostly?: boolean;
-  /**
-   * Whether the final phase reads each key at one node only, and probes with one write. For one of
-   * thousands of tests, which are shorter than a whole final phase.
-   */
-  readonly isBrief?: boolean;
+  readonly liveness: LivenessHooks;
   /** The time between two polls of the nodes' statuses, if it is not the usual one. */
   readonly sampleEveryMs?: number | undefined;
   /** Only in real time. */
@@ -72,27 +86,8 @@ export interface Stage {
   readonly amendments?: Amendments;
   /** Aborting it heals all faults and ends the main phase. */
   readonly healEarly?: AbortSignal;
-  /**
-   * Whether liveness limits have no allowance for a busy machine, and an idle cluster must keep its
-   * leader.
-   */
-  readonly isStrict?: boolean;
-  /**
-   * Whether this node will serve no client for the rest of the run, so that the final phase need
-   * not wait for it.
-   */
-  readonly isLost?: (node: string, isServing: boolean) => boolean;
-  /**
-   * Called once all faults are healed. Returns the core: the nodes that must make progress from
-   * then on. If omitted, none must.
-   */
-  readonly chooseCore?: () => readonly string[];
-  /** Further liveness checks, once the core has shown progress. */
-  readonly finalChecks?: (core: Core) => Promise<Stall | undefined>;
   /** Called at a stall. Omitted without a run folder. */
   readonly dumpThreads?: DumpThreads | undefined;
-  /** What each node is waiting for, one sentence per node. */
-  readonly describeWaiting?: () => readonly string[];
 }
 
 /** The fields of a test that can change during its workload. */

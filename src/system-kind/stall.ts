@@ -66,15 +66,21 @@ export const stallTimeouts = 30;
 /** On a busy machine, healthy nodes are slow. */
 const minLenientMs = 8000;
 
-/** How long the core may go without progress. `isStrict` is that of the `Stage`. */
+/**
+ * `strict` limits count only election timeouts. `lenient` ones also allow for a busy machine, a
+ * backlog of requests and lost requests.
+ */
+export type StallLimits = 'strict' | 'lenient';
+
+/** How long the core may go without progress. */
 export const stallMsOf = (
   electionTimeoutMs: number | undefined,
-  isStrict: boolean,
+  limits: StallLimits,
   electionTimeouts = stallTimeouts,
 ): number =>
   Math.max(
     electionTimeouts * (electionTimeoutMs ?? Number.POSITIVE_INFINITY),
-    isStrict ? 0 : minLenientMs,
+    limits === 'strict' ? 0 : minLenientMs,
   );
 
 /**

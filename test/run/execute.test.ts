@@ -56,7 +56,8 @@ describe('execute', () => {
       sleepUntil: (ns: number) =>
         new Promise((resolve) => void timeline.at(ns, () => resolve(undefined))),
     };
-    const stage = { system, timeline, clock, isWaitingCostly: true, chooseCore: () => ['n1'] };
+    const liveness = { chooseCore: () => ['n1'] };
+    const stage = { environment: 'real', system, timeline, clock, liveness };
     const environment = { system, control: new RunControl(), open: () => stage };
     const { history } = await timeline.runUntil(execute(spec, environment, {}));
     const rules = stalls({ spec, history }).map(({ rule }) => rule);

@@ -38,9 +38,9 @@ async function lastRecords(mayRemove, valueAt = (_leader) => 77, consistencyMode
     evidence: { history: [], probes: records },
     core: { nodes, clock, connect, signal: new AbortController().signal },
     running: nodes,
-    requests: [],
     own: { lastAcknowledged: () => undefined },
     electionTimeoutMs: 100,
+    plan: { requests: [], limits: 'lenient', operations: 'best-effort' },
     patience: { opTimeoutMs: 100, recoveryTimeoutMs: 1000 },
     record: (one) => records.push(one),
   });

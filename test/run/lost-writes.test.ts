@@ -63,7 +63,7 @@ async function run(
     perform({
       spec,
       workload,
-      stage: { system: { world, connect }, timeline, clock: timeline },
+      stage: { system: { world, connect }, timeline, clock: timeline, liveness: {} },
       recorder,
       control: new RunControl(),
     }),

@@ -16,7 +16,7 @@ async function written(indices, leaders, unelected = []) {
     },
     electionTimeoutMs: 100,
     patience: { opTimeoutMs: 100, recoveryTimeoutMs: 1000 },
-    requests: [{ f: 'write', key: 'x', value: 1 }],
+    plan: { requests: [{ f: 'write', key: 'x', value: 1 }], promptsNewLeader: true },
     own: { substitutesFor: () => [], lastAcknowledged: () => undefined },
     record: ({ node }) => sent.push(node),
   };

@@ -39,7 +39,7 @@ function recoveryOf(workload: string, f: string, final: number, outcome: object)
     own,
     core,
     patience: { opTimeoutMs: 100, recoveryTimeoutMs: 0 },
-    requests: [],
+    plan: { requests: [] },
     electionTimeoutMs: 100,
     run: { spec, stage: { system: { world: { nodes, links: { cut: async () => undefined } } } } },
     sent: () => sent,

@@ -22,7 +22,6 @@ const request = {
   ],
   patience: { opTimeoutMs: 100, recoveryTimeoutMs: 5000 },
   substitutesFor: () => [],
-  isStrict: true,
 } as const;
 
 interface Behaviour {
@@ -85,7 +84,9 @@ async function checkLiveness(
     signal,
   };
   const probes = [];
-  const prober = { ...request, core, wakesOnResponse, isStrict, record: (one) => probes.push(one) };
+  const limits = isStrict ? 'strict' : 'lenient';
+  const plan = { requests: request.requests, wakesOnResponse, limits };
+  const prober = { ...request, core, plan, record: (one) => probes.push(one) };
   const probe = async () =>
     (await probeService(prober)) &&
     (await probeService(prober, true)) &&

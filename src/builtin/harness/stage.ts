@@ -23,12 +23,21 @@ export interface SimulatedTest extends InProcessContext {
 export function stageOf(test: SimulatedTest, which: InProcessOptions['core']): Stage {
   const { cluster } = test;
   const { timeline } = cluster;
-  const stage = { system: cluster, timeline, clock: timeline, isStrict: true };
-  if (which === undefined) return { ...stage, isLost: (node) => isLost(test, node) };
+  const liveness = livenessOf(test, which);
+  return {
+    environment: 'simulated-built-in',
+    system: cluster,
+    timeline,
+    clock: timeline,
+    liveness,
+  };
+}
+
+function livenessOf(test: SimulatedTest, which: InProcessOptions['core']): Stage['liveness'] {
+  if (which === undefined) return { isLost: (node) => isLost(test, node) };
   prepareFinalChecks(test);
   let hasStalled = (): boolean => false;
   return {
-    ...stage,
     chooseCore: () => {
       const core = chooseCore(test, which);
       // A single test waits for its whole recovery timeout; a hunt has other seeds to try.
@@ -36,8 +45,8 @@ export function stageOf(test: SimulatedTest, which: InProcessOptions['core']): S
       return core;
     },
     isLost: (node, isServing) => isLost(test, node) || (!isServing && hasStalled()),
-    finalChecks: (core) => runFinalChecks(test, core),
-    describeWaiting: () => cluster.describeWaiting(),
+    inspect: (core) => runFinalChecks(test, core),
+    describeWaiting: () => test.cluster.describeWaiting(),
   };
 }
 
@@ -49,7 +58,7 @@ function stallWatch(test: SimulatedTest, core: readonly string[]): () => boolean
   const { cluster } = test;
   const { timeline } = cluster;
   const timeoutNs = electionTimeoutNs(test);
-  const limitNs = stallMsOf(timeoutNs / 1e6, true) * 1e6;
+  const limitNs = stallMsOf(timeoutNs / 1e6, 'strict') * 1e6;
   const stalledNs = stallTimer(timeline);
   const roles = test.rolesOf(cluster.world.nodes);
   const servers = core.filter((node) => roles.servers.includes(node));

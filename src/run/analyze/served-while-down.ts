@@ -9,7 +9,7 @@ import type { History, Operation } from '#packages/core/history/operation';
 import { faultWindowsOf, injectionsIn } from '#packages/core/metrics/fault-windows';
 import { isReadOnly } from '#packages/core/metrics/read-only';
 import { systems } from '../../systems/index.ts';
-import type { Performance } from '../execute/perform.ts';
+import type { RunningTest } from '../execute/running-test.ts';
 
 /** The `f` of the remark that records it. */
 export const servedWhileDownRemark = 'served-while-down';
@@ -102,7 +102,7 @@ export function servedWhileDown(history: History): readonly { node: string; erro
  * Recorded at the end of the run, not derived by the analysis: older histories name a client's home
  * node instead of the one that responded. Built-in nodes are single processes.
  */
-export function recordServedWhileDown({ spec, stage, recorder }: Performance): void {
+export function recordServedWhileDown({ spec, stage, recorder }: RunningTest): void {
   if (systems.get(spec.system)?.algorithm !== undefined) return;
   for (const found of servedWhileDown(recorder.operations)) {
     const time = stage.timeline.nowNs();

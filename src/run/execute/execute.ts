@@ -18,7 +18,8 @@ import { fittedTest } from '../spec/abilities.ts';
 import { allNodes } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { RunControl } from './control.ts';
-import { type Observers, type Performed, perform } from './perform.ts';
+import { type Performed, perform } from './perform.ts';
+import type { Observers } from './running-test.ts';
 import { setUp } from './set-up.ts';
 
 /** A cluster that is up. */

@@ -19,7 +19,7 @@ import { known } from '../spec/known.ts';
 import { nodesByRegion, nodesOfClients } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn, type TestSpec } from '../spec/spec.ts';
-import type { Performance } from './perform.ts';
+import type { RunningTest } from './running-test.ts';
 import { watchService } from './service.ts';
 
 /**
@@ -40,7 +40,7 @@ export interface Nemesis extends Playing {
   readonly targets: () => readonly string[];
 }
 
-export function startNemesis(run: Performance): Nemesis {
+export function startNemesis(run: RunningTest): Nemesis {
   const { recorder, control } = run;
   const ended = new AbortController();
   run.stage.healEarly?.addEventListener('abort', () => ended.abort('the faults end early'));
@@ -89,7 +89,7 @@ export function startNemesis(run: Performance): Nemesis {
 
 /** Returns whether the operator's last request has taken effect, once the faults have ended. */
 function watchMembers(
-  run: Performance,
+  run: RunningTest,
   over: () => Playing['over'],
   ended: AbortSignal,
 ): () => boolean {
@@ -109,7 +109,7 @@ function watchMembers(
  * Plays the schedule one fault after another, with retries if it was generated, or else as written.
  */
 function playSchedule(
-  { spec, stage, recorder }: Performance,
+  { spec, stage, recorder }: RunningTest,
   signal: AbortSignal,
   report: PlayOptions['report'],
   onAmended: (over: Playing['over']) => void,

@@ -186,10 +186,10 @@ function environmentOf(
         system,
         timeline,
         clock: wallClock(nowNs),
-        isWaitingCostly: true,
+        environment: 'real',
         harnessUsage,
         throttle,
-        chooseCore: () => notEnded(history, world.nodes),
+        liveness: { chooseCore: () => notEnded(history, world.nodes) },
         watchEvents,
         dumpThreads: kind.protocol === undefined ? dumps.dump : undefined,
       };

@@ -7,7 +7,7 @@ import type { StatusLine } from '#reports/kit/status-line';
 import { plural } from '#reports/kit/text';
 import type { RunOptions } from '../run-test.ts';
 import type { TestSpec } from '../spec/spec.ts';
-import type { OnProgress } from './perform.ts';
+import type { OnProgress } from './running-test.ts';
 
 export interface RunInFolder extends RunOptions {
   readonly spec: TestSpec;

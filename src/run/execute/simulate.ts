@@ -7,7 +7,7 @@ import type { ProgramJob } from '../programs/jobs.ts';
 import { simulateProgram } from '../programs/simulate-program.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { refuseUnobservable } from '../triggers/observable.ts';
-import type { OnProgress } from './perform.ts';
+import type { OnProgress } from './running-test.ts';
 import { simulateInProcess } from './simulate-in-process.ts';
 import type { SimulatedRun } from './simulated-run.ts';
 

@@ -2,7 +2,7 @@
 
 import { nodeCpuOf, nodeCpuRemark } from '#packages/core/metrics/node-cpu';
 import type { TestSpec } from '../spec/spec.ts';
-import type { Performance } from './perform.ts';
+import type { RunningTest } from './running-test.ts';
 import type { UsageSampler } from './usage-sampler.ts';
 
 /** Only the first call of `begin` and of `end` has an effect. */
@@ -19,7 +19,7 @@ const warmUpMs = ({ time, schedule }: TestSpec): number =>
 
 /** Undefined without an allowance. An open loop has a warm-up of its own, and calls `begin`. */
 export function throttlingOf(
-  { spec, control, stage: { throttle, timeline } }: Performance,
+  { spec, control, stage: { throttle, timeline } }: RunningTest,
   usage: UsageSampler | undefined,
 ): Throttling | undefined {
   if (throttle === undefined) return undefined;

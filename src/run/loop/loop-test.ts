@@ -18,8 +18,8 @@ import type { LoopCluster, LoopContext } from '../../system-kind/step-loop.ts';
 import type { Timeline } from '../../system-kind/timeline.ts';
 import { RunControl } from '../execute/control.ts';
 import { type Executed, execute } from '../execute/execute.ts';
-import type { OnProgress } from '../execute/perform.ts';
 import { LatestEvents, limitMsOf, timelineFrom } from '../execute/program-run.ts';
+import type { OnProgress } from '../execute/running-test.ts';
 import { ProgramFeatures } from '../programs/features.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { eventSummary } from '../programs/protocol-events.ts';
@@ -149,7 +149,7 @@ export class LoopTest {
 
   #open(): Stage {
     const { system } = this.#cluster;
-    const { sim, finalChecks = [], time } = this.#job.spec;
+    const { sim, time } = this.#job.spec;
     this.#originNs = this.#timeline.nowNs();
     this.#cluster.beginFaults();
     if (this.#stopReason !== undefined) this.#control.stop(this.#stopReason);
@@ -163,19 +163,20 @@ export class LoopTest {
       this.#timeline.at(endNs, () => this.#cluster.abandonRequests());
     }
     return {
+      environment: 'step-loop',
       system: { ...system, world },
       timeline: sim?.stepMs ? pollingSlowly(timeline, time * 1e9, sim.stepMs * 1e6) : timeline,
       clock: timeline,
-      chooseCore: () => {
-        system.calm?.();
-        if (this.#job.skipsFinalPhase) this.#stop('the final phase is skipped');
-        return world.nodes;
+      liveness: {
+        chooseCore: () => {
+          system.calm?.();
+          if (this.#job.skipsFinalPhase) this.#stop('the final phase is skipped');
+          return world.nodes;
+        },
       },
       watchEvents: this.#triggers.watchEvents,
       dumpThreads: this.#job.files && simulatedDumps(this.#job.files.folder, system),
       outlastsScript: true,
-      isWaitingCostly: true,
-      isBrief: sim?.shortFinalPhase === true && finalChecks.every((one) => one === 'survivors'),
     };
   }
 

@@ -5,7 +5,7 @@
 
 import type { BusyLoop } from '../../sim/runtime/kernel/simulation.ts';
 import type { DebugTask } from '../debug/tasks.ts';
-import type { OnProgress } from '../execute/perform.ts';
+import type { OnProgress } from '../execute/running-test.ts';
 import type { SentError } from '../execute/sent-error.ts';
 import type { ProgramFields, SimulatedRun } from '../execute/simulated-run.ts';
 import type { TestSpec } from '../spec/spec.ts';

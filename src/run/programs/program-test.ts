@@ -25,8 +25,8 @@ import { systems } from '../../systems/index.ts';
 import { remarkUnexplained } from '../analyze/unexplained-response.ts';
 import { RunControl } from '../execute/control.ts';
 import { type Environment, type Executed, execute } from '../execute/execute.ts';
-import type { OnProgress } from '../execute/perform.ts';
 import { timelineFrom } from '../execute/program-run.ts';
+import type { OnProgress } from '../execute/running-test.ts';
 import { nativeWorkloadOf } from '../folder/recorded.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { known } from '../spec/known.ts';
@@ -295,7 +295,6 @@ export class ProgramTest {
     };
   }
 
-  /** The stage is not strict: those rules assume the built-in algorithms. */
   async #open(system: SimulatedSystem, history: History): Promise<Stage> {
     if (sparesSetUp(this.#job.spec.schedule)) await system.world.disks.settle?.();
     this.originNs = this.#simulation.timeline.nowNs();
@@ -318,24 +317,26 @@ export class ProgramTest {
     const isGone = (node: string): boolean =>
       this.#ends.some((end) => end.node === node && (end.cause === 'system' || end.isForGood));
     return {
+      environment: 'simulated-program',
       system: { ...system, world },
       timeline,
       clock: timeline,
-      chooseCore: () => {
-        system.calm?.();
-        if (this.#job.skipsFinalPhase)
-          setTimeout(() => this.#cutOff(new Interrupted('the final phase is skipped')), 1);
-        return world.nodes.filter((node) => !isGone(node));
+      liveness: {
+        chooseCore: () => {
+          system.calm?.();
+          if (this.#job.skipsFinalPhase)
+            setTimeout(() => this.#cutOff(new Interrupted('the final phase is skipped')), 1);
+          return world.nodes.filter((node) => !isGone(node));
+        },
+        isLost: (node) =>
+          sim?.shortFinalPhase === true &&
+          system.nodes.some(({ id, isDown, end }) => id === node && isDown && end?.isForGood),
       },
-      isLost: (node) =>
-        sim?.shortFinalPhase === true &&
-        system.nodes.some(({ id, isDown, end }) => id === node && isDown && end?.isForGood),
       watchEvents: this.#watchEvents(system, timeline),
       dumpThreads: this.#job.files && simulatedDumps(this.#job.files.folder, system),
       outlastsScript: true,
       amendments: this.#amendments(),
       healEarly: this.#budget.healEarly,
-      isWaitingCostly: true,
       sampleEveryMs: sim?.statusMs,
     };
   }

@@ -12,7 +12,7 @@ import { HarnessFailure, Undecided } from '#packages/core/errors';
 import { invocation } from '#packages/core/invocation';
 import { unreaped } from '../../cluster/unreaped.ts';
 import { gdbDescriptor } from '../debug/tasks.ts';
-import type { OnProgress } from '../execute/perform.ts';
+import type { OnProgress } from '../execute/running-test.ts';
 import { fromSentError } from '../execute/sent-error.ts';
 import {
   busyMarker,

@@ -1,12 +1,14 @@
 /** Watches nodes catch up after an outage. */
 
+import type { NodeStatus } from '#packages/core/node-status';
 import { promptNewLeader } from './new-leader.ts';
 import { probeNodes, probeWrite, wait } from './node-probes.ts';
 import type { Recovery } from './recovery.ts';
 
-/** In election timeouts. */
+/** The time between two polls of a node, in election timeouts. */
 const pollTimeouts = 0.25;
 
+/** The cluster's state at the end of an outage, which the returning nodes must reach. */
 export interface Goal {
   /** The highest commit index, or -1 if it is not known. */
   readonly index: number;
@@ -21,53 +23,78 @@ export async function currentGoal({ core, evidence }: Recovery): Promise<Goal> {
   };
 }
 
+interface Wait {
+  readonly node: string;
+  /** The commit index to reach. If undefined, the node only has to rejoin the cluster. */
+  readonly goalIndex: number | undefined;
+  readonly fromNs: number;
+  readonly writeNodes: readonly string[];
+  readonly onStatuses: (statuses: readonly NodeStatus[]) => Promise<void>;
+}
+
 /**
- * Waits until each node has rejoined and reached the goal. The limit counts from the node's last
- * progress. Clients write at `loaded` meanwhile.
+ * Polls a node until it has caught up, or has made no progress for the recovery timeout. Resolves
+ * with its commit index (-1 if unknown), or with undefined if a write failed or the run was stopped.
+ */
+async function awaitNode(
+  recovery: Recovery,
+  { node, goalIndex, fromNs, writeNodes, onStatuses }: Wait,
+): Promise<number | undefined> {
+  const { core, patience, run } = recovery;
+  let index = -1;
+  let lastProgressNs = fromNs;
+  while (!core.signal.aborted && (await probeNodes(recovery, 'return', writeNodes))) {
+    const statuses = goalIndex === undefined ? [] : await core.statuses();
+    const reported = statuses.find((one) => one.node === node)?.commitIndex ?? -1;
+    if (reported > index) {
+      index = reported;
+      lastProgressNs = core.clock.nowNs();
+    }
+    const hasCaughtUp =
+      goalIndex === undefined
+        ? !(await run.stage.system.world.notJoined?.())?.includes(node)
+        : index >= goalIndex;
+    const hasStalled = core.clock.nowNs() - lastProgressNs >= patience.recoveryTimeoutMs * 1e6;
+    if (hasCaughtUp || hasStalled) return index;
+    await onStatuses(statuses);
+    await wait(recovery, pollTimeouts);
+  }
+  return undefined;
+}
+
+/**
+ * Waits for each returned node in turn, while clients write at `writeNodes`, and records how far it
+ * got. Resolves with false if a node stays below the goal's commit index, or a write fails.
  */
 export async function probeCatchUp(
   recovery: Recovery,
-  nodes: readonly string[],
+  returned: readonly string[],
   { index: goal, leaders }: Goal,
-  loaded: readonly string[],
+  writeNodes: readonly string[],
 ): Promise<boolean> {
-  const { core, patience, run } = recovery;
-  const { world } = run.stage.system;
+  const { core } = recovery;
   const fromNs = core.clock.nowNs();
-  // If no other node took over, a returning node may only believe that it still leads.
-  const unelected = leaders.every((one) => nodes.includes(one)) ? nodes : [];
-  for (const node of nodes) {
+  const isUnderLoad = writeNodes.length > 0;
+  // If no other node took over, a returned node that claims to lead may be a stale leader.
+  const unelected = leaders.every((one) => returned.includes(one)) ? returned : [];
+  for (const node of returned) {
     const prompt = promptNewLeader(recovery, [node], unelected);
-    const hasIndex = goal >= 0 && core.nodes.includes(node);
-    let [index, grewNs] = [-1, fromNs];
-    for (;;) {
-      if (core.signal.aborted || !(await probeNodes(recovery, 'return', loaded))) return false;
-      const statuses = hasIndex ? await core.statuses() : [];
-      const now = statuses.find((one) => one.node === node)?.commitIndex ?? -1;
-      if (now > index) [index, grewNs] = [now, core.clock.nowNs()];
-      const isBack = hasIndex ? index >= goal : !(await world.notJoined?.())?.includes(node);
-      if (isBack || core.clock.nowNs() - grewNs >= patience.recoveryTimeoutMs * 1e6) break;
-      await prompt(statuses, goal);
-      await wait(recovery, pollTimeouts);
-    }
-    if (!hasIndex) continue;
-    const time = { fromNs, untilNs: core.clock.nowNs() };
-    recovery.record({
-      kind: 'catch-up',
-      node,
-      index,
-      goal,
-      isUnderLoad: loaded.length > 0,
-      ...time,
-    });
+    const goalIndex = goal >= 0 && core.nodes.includes(node) ? goal : undefined;
+    const onStatuses: Wait['onStatuses'] = (statuses) => prompt(statuses, goal);
+    const index = await awaitNode(recovery, { node, goalIndex, fromNs, writeNodes, onStatuses });
+    if (index === undefined) return false;
+    if (goalIndex === undefined) continue;
+    const untilNs = core.clock.nowNs();
+    recovery.record({ kind: 'catch-up', node, index, goal, isUnderLoad, fromNs, untilNs });
     if (index < goal) return false;
   }
   return true;
 }
 
 /**
- * A snapshot can take a node to the commit index although its log accepts no further entry. One
- * write at `node` shows that, whereas many would cause the next snapshot.
+ * Writes once at `node`, and waits until the returned nodes have committed that entry too. A
+ * snapshot can bring a node up to date although its log accepts no further entry. More writes would
+ * hide that defect by causing another snapshot.
  */
 export async function probeNextEntry(
   recovery: Recovery,

@@ -5,7 +5,7 @@
 
 import type { Generator } from '#packages/core/generator/index';
 import { systems } from '../../systems/index.ts';
-import type { Performance } from '../execute/perform.ts';
+import type { RunningTest } from '../execute/running-test.ts';
 import { unless } from '../interpreter/phases.ts';
 import { unservedIn } from '../rules/probes.ts';
 import { known } from '../spec/known.ts';
@@ -19,10 +19,10 @@ const withoutNumbers = (error = ''): string => error.replace(/\d+/g, '');
 export class CertainStall {
   /** Whether the final phase was cut short. */
   hasEnded = false;
-  readonly #run: Performance;
+  readonly #run: RunningTest;
   #errors: readonly string[] = [];
 
-  constructor(run: Performance) {
+  constructor(run: RunningTest) {
     this.#run = run;
   }
 

@@ -19,8 +19,8 @@ type Check = (recovery: Recovery) => Promise<boolean | Miss>;
 
 const idle: Check = async (recovery) => {
   const { spec, stage } = recovery.run;
-  // It has been checked, as in every test.
-  if (recovery.isStrict) return true;
+  // An earlier step has already checked it.
+  if (recovery.plan.steps.includes('idle-leader')) return true;
   if (!appliesTo(calmLeaderStays, spec)) {
     return { cause: 'a busy host can cause elections', remedy: 'add --world sim' };
   }

@@ -13,10 +13,10 @@ import type { Recovery } from './recovery.ts';
  * long as the outage lasted. The limit is recorded, so that a failure can name it.
  */
 export function withRecoveryLimit(recovery: Recovery, outageMs = 0): Recovery {
-  const { run, electionTimeoutMs, isStrict } = recovery;
+  const { run, electionTimeoutMs, plan } = recovery;
   const { opTimeoutMs, recoveryTimeoutMs } = run.spec;
-  const ms = Math.max(recoveryTimeoutMs, stallMsOf(electionTimeoutMs, isStrict)) + outageMs;
-  if (!isStrict) recovery.record({ kind: 'limit', ms });
+  const ms = Math.max(recoveryTimeoutMs, stallMsOf(electionTimeoutMs, plan.limits)) + outageMs;
+  if (plan.limits === 'lenient') recovery.record({ kind: 'limit', ms });
   return { ...recovery, patience: { opTimeoutMs, recoveryTimeoutMs: ms } };
 }
 

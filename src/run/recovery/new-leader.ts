@@ -38,11 +38,11 @@ export function promptNewLeader(
   nodes: readonly string[],
   unelected: readonly string[] = [],
 ): OnStatuses {
-  const { core, electionTimeoutMs, isStrict } = recovery;
+  const { core, electionTimeoutMs, plan } = recovery;
   let writes = 0;
   let sinceNs: number | undefined;
   return async (statuses, goal) => {
-    const leader = isStrict ? undefined : waitingLeader(statuses, nodes, goal);
+    const leader = plan.promptsNewLeader ? waitingLeader(statuses, nodes, goal) : undefined;
     if (leader === undefined || unelected.includes(leader) || writes === writesMax) {
       sinceNs = undefined;
       return;

@@ -12,8 +12,8 @@ export const wait = (
   clock.sleepUntil(clock.nowNs() + Math.ceil(electionTimeouts * electionTimeoutMs * 1e6), signal);
 
 /** A write and a read, or those of them that the system and the workload have. */
-export function serviceRequests({ requests, own }: Recovery): readonly Omit<Request, 'node'>[] {
-  const standard = requests.flatMap((call) => {
+export function serviceRequests({ plan, own }: Recovery): readonly Omit<Request, 'node'>[] {
+  const standard = plan.requests.flatMap((call) => {
     const others = own.substitutesFor(call);
     return others
       ? { f: call.f, isRead: isReadOnly(call), probes: [plainProbe(call), ...others] }

@@ -33,17 +33,18 @@ async function complete(
 ): Promise<boolean> {
   const { clock, signal } = recovery.core;
   const fromNs = clock.nowNs();
-  const { patience, electionTimeoutMs, isStrict } = recovery;
+  const { patience, electionTimeoutMs, plan } = recovery;
   const limitMs = Math.max(
     operationTimeouts * electionTimeoutMs,
-    isStrict ? 0 : patience.recoveryTimeoutMs,
+    plan.limits === 'strict' ? 0 : patience.recoveryTimeoutMs,
   );
   const deadlineNs = fromNs + limitMs * 1e6;
   for (let attempts = 1; !signal.aborted; attempts += 1) {
     const said = await request();
     const error = said.kind === 'confirmed' ? undefined : said.why;
     if (error === undefined || (clock.nowNs() >= deadlineNs && attempts >= fewestAttempts)) {
-      if (error !== undefined && !isStrict) recovery.record({ kind: 'limit', ms: limitMs });
+      if (error !== undefined && plan.limits === 'lenient')
+        recovery.record({ kind: 'limit', ms: limitMs });
       recovery.record({ kind: 'operation', ...what, error, fromNs, untilNs: clock.nowNs() });
       return error === undefined;
     }
@@ -60,7 +61,8 @@ async function transferTo(recovery: Recovery, node: string | undefined): Promise
   return complete(recovery, { operation: 'transfer', nodes: [node] }, async () => {
     const [before] = await world.leaders();
     const said = await operator.handOver(node);
-    if (said.kind === 'confirmed' || recovery.isStrict || before === undefined) return said;
+    if (said.kind === 'confirmed' || recovery.plan.operations === 'exact' || before === undefined)
+      return said;
     // Some systems can only make their leader step down, and elect any successor.
     const [after = before] = await world.leaders();
     return after === before ? said : { kind: 'confirmed' };
@@ -92,7 +94,7 @@ async function changeTo(
   const { world } = recovery.run.stage.system;
   return complete(recovery, { operation: 'membership', nodes }, async () => {
     const said = await operator.changeMembers(() => nodes);
-    if (said.kind === 'confirmed' || recovery.isStrict) return said;
+    if (said.kind === 'confirmed' || recovery.plan.operations === 'exact') return said;
     // Some systems refuse to remove their leader, so the next attempt removes a follower.
     const [leader] = await world.leaders();
     if (leader !== undefined && !nodes.includes(leader))
@@ -150,7 +152,8 @@ export async function probeReconfiguration(recovery: Recovery): Promise<boolean 
     isOptional: true,
   });
   // Flexible quorums grow with the members, and a program may refuse to grow while one is down.
-  const mustGrow = recovery.isStrict && rolesOf(run.spec, before).sizes === undefined;
+  const mustGrow =
+    recovery.plan.operations === 'exact' && rolesOf(run.spec, before).sizes === undefined;
   if (!mustGrow && before.some((node) => !recovery.running.includes(node)))
     return skipped('a member was down');
   try {

@@ -14,6 +14,7 @@ import type { Stage } from '../../system-kind/stage.ts';
 import { type Core, stallMsOf, stallTimeouts, stallTimer } from '../../system-kind/stall.ts';
 import { laggingNodes, leaderChangesMax } from '../rules/replication.ts';
 import type { OnStatuses } from './new-leader.ts';
+import type { FinalPlan } from './plan.ts';
 import { type Probe, type Prober, plainProbe, type Result, retryEach, send } from './retry.ts';
 
 /**
@@ -44,16 +45,9 @@ export const coreOf = (
 
 export interface ProgressProber extends Prober {
   readonly electionTimeoutMs: number;
-  /** One request of each kind that the system must serve. */
-  readonly requests: readonly Invocation[];
+  readonly plan: Pick<FinalPlan, 'requests' | 'limits' | 'wakesOnResponse'>;
   /** As in `WorkloadRequests`. */
   substitutesFor(request: Invocation): readonly Probe[] | undefined;
-  /** As in `Stage`. On a busy machine, healthy nodes are slow. */
-  readonly isStrict: boolean;
-  /**
-   * Whether the last response ends the wait for the probes at once, instead of at the next poll.
-   */
-  readonly wakesOnResponse: boolean;
 }
 
 interface Sent {
@@ -65,10 +59,10 @@ const subjectOf = ({ node, call }: Sent) => ({ node, f: call.f, isRead: isReadOn
 
 /** Sends all probes to all nodes at once. The outcome is undefined if there was no response. */
 async function firstAttempts(
-  { core, requests, wakesOnResponse }: ProgressProber,
+  { core, plan }: ProgressProber,
   limit: Limit,
 ): Promise<readonly (Sent & { readonly outcome: Outcome | undefined })[]> {
-  const sent = core.nodes.flatMap((node) => requests.map((call) => ({ node, call })));
+  const sent = core.nodes.flatMap((node) => plan.requests.map((call) => ({ node, call })));
   const outcomes = new Map<Sent, Outcome>();
   const answered = new AbortController();
   const connections = sent.map((probe) => {
@@ -80,7 +74,7 @@ async function firstAttempts(
   });
   const ofMembers = (): Sent[] => sent.filter(({ node }) => core.nodes.includes(node));
   const pending = (): number => ofMembers().filter((probe) => !outcomes.has(probe)).length;
-  const wake = wakesOnResponse ? answered.signal : undefined;
+  const wake = plan.wakesOnResponse ? answered.signal : undefined;
   if (!(await untilStall(core, limit, pending, wake))) await core.learnMembers();
   const attempts = ofMembers().map((probe) => ({ ...probe, outcome: outcomes.get(probe) }));
   for (const connection of connections) connection.close();
@@ -135,7 +129,7 @@ async function retrySilent(
   let isServed = true;
   for (const sent of silent) {
     const result: Result =
-      isServed && !prober.isStrict
+      isServed && prober.plan.limits === 'lenient'
         ? await send(rest, sent.node, [{ request: sent.call, errorOf }])
         : { outcome: 'failed', attempts: 0 };
     isServed &&= result.outcome !== 'failed';
@@ -186,9 +180,9 @@ export async function probeConvergence(
   prober: ProgressProber,
   onStatuses?: OnStatuses,
 ): Promise<boolean> {
-  const { core, patience, isStrict } = prober;
+  const { core, patience, plan } = prober;
   const usual = limitOf(prober, progressLimits.stall);
-  const stallMs = isStrict ? usual.stallMs : patience.recoveryTimeoutMs;
+  const stallMs = plan.limits === 'strict' ? usual.stallMs : patience.recoveryTimeoutMs;
   const totalMs = Math.max(usual.totalMs, 2 * stallMs);
   const fromNs = core.clock.nowNs();
   const found = await settle(core, { stallMs, totalMs, onStatuses });
@@ -237,8 +231,8 @@ interface Limit {
   readonly onStatuses?: OnStatuses | undefined;
 }
 
-const limitOf = ({ electionTimeoutMs, isStrict }: ProgressProber, stall: number): Limit => ({
-  stallMs: stallMsOf(electionTimeoutMs, isStrict, stall),
+const limitOf = ({ electionTimeoutMs, plan }: ProgressProber, stall: number): Limit => ({
+  stallMs: stallMsOf(electionTimeoutMs, plan.limits, stall),
   totalMs: progressLimits.total * electionTimeoutMs,
 });
 

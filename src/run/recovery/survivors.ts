@@ -68,9 +68,9 @@ async function chooseAbsent(recovery: Recovery, nemesis: Nemesis) {
 export async function probeSurvivors(early: Recovery, nemesis: Nemesis): Promise<Survival> {
   const { run, core, evidence } = early;
   const { processes } = run.stage.system.world;
-  const write = early.requests.find((call) => !isReadOnly(call));
+  const write = early.plan.requests.find((call) => !isReadOnly(call));
   // The history is not over, so the write must be invisible to the workload.
-  const hasProbeKey = run.sentinel?.isStored ?? run.stage.isBrief;
+  const hasProbeKey = run.sentinel?.isStored ?? early.plan.assumesProbeKey;
   if (write === undefined || !hasProbeKey) return noProbeKey;
   const fault = outageFaultOf(run.spec, 'failover');
   const { down, primary } = await chooseAbsent(early, nemesis);
@@ -117,7 +117,7 @@ export async function recordSurvival(recovery: Recovery): Promise<boolean | Miss
   // A system may reject the probe's key at any time.
   const takesProbe = requestsOf(
     recovery.evidence.probes,
-    recovery.run.stage.isBrief ? 'healed' : 'first',
+    recovery.plan.steps.includes('one-write') ? 'healed' : 'first',
   ).some(({ isRead, outcome }) => !isRead && outcome === 'served');
   if (!isServed && !takesProbe && !recovery.stall?.hasEnded) return noProbeKey;
   for (const record of survival.records) recovery.record(record);

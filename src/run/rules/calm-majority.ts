@@ -62,7 +62,7 @@ function outlastsBackoff(
 /** Never longer than the recovery timeout. */
 export function stallLimitMs(spec: Evidence['spec']): number {
   const timeoutMs = systems.get(spec.system)?.electionTimeoutMs(spec.systemOptions);
-  return Math.min(spec.recoveryTimeoutMs, stallMsOf(timeoutMs, false));
+  return Math.min(spec.recoveryTimeoutMs, stallMsOf(timeoutMs, 'lenient'));
 }
 
 /**

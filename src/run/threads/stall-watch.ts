@@ -2,8 +2,8 @@
 
 import type { History } from '#packages/core/history/operation';
 import { isReadOnly } from '#packages/core/metrics/read-only';
-import type { Performance } from '../execute/perform.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
+import type { RunningTest } from '../execute/running-test.ts';
 import { evidenceIn } from '../rules/all.ts';
 import { calmMajorityServes, stallLimitMs } from '../rules/calm-majority.ts';
 
@@ -21,7 +21,7 @@ function areWritesFailing(history: History, sinceNs: number): boolean {
 }
 
 /** Call the result for each operation. A timer would change a simulation. */
-export function watchStalls({ spec, stage, recorder }: Performance): (() => void) | undefined {
+export function watchStalls({ spec, stage, recorder }: RunningTest): (() => void) | undefined {
   const { dumpThreads, timeline } = stage;
   // An open loop overloads the system on purpose.
   if (dumpThreads === undefined || spec.openLoop) return undefined;

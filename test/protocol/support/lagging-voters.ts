@@ -37,7 +37,7 @@ export async function probedVoters(
     patience: { recoveryTimeoutMs: 10_000 },
     electionTimeoutMs: 100,
     evidence: { history: [] },
-    requests: [],
+    plan: { requests: [], limits: 'lenient' },
     own: { lastAcknowledged: () => undefined },
     record: (one) => probes.push(one),
   });

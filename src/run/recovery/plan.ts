@@ -1,0 +1,161 @@
+/** Decides what a test does after its workload. The rest of the final phase follows this plan. */
+
+import { isOnlyEventual } from '#checkers/consistency';
+import type { Invocation } from '#packages/core/history/operation';
+import type { StallLimits } from '../../system-kind/stall.ts';
+import { systems } from '../../systems/index.ts';
+import type { RunningTest } from '../execute/running-test.ts';
+import { appliesTo } from '../rules/all.ts';
+import { failedOperationsRecover, followersServe, writesAreVisible } from '../rules/service.ts';
+import { known } from '../spec/known.ts';
+
+/** `steps.ts` has the function of each. */
+export type StepName =
+  | 'one-write'
+  | 'service'
+  | 'failed-joins'
+  | 'unread-keys'
+  | 'workload-write'
+  | 'refusing-nodes'
+  | 'failed-operations'
+  | 'service-again'
+  | 'read-back'
+  | 'old-data'
+  | 'members'
+  | 'convergence'
+  | 'idle-leader'
+  | 'voters'
+  | 'final-checks'
+  | 'inspection';
+
+/** The final reads, which are part of the history. */
+interface Reads {
+  /** The clients that must be served again, and then send the workload's final operations. */
+  readonly clients: 'all' | 'one-per-node';
+  /** Where the sweep reads each key. `serving-nodes` omits those that only redirect. */
+  readonly sweep: 'every-node' | 'serving-nodes' | 'once';
+  /** Whether the final operations omit the reads that the sweep sends anyway. */
+  readonly omitsSweptReads: boolean;
+}
+
+/** What a healed cluster must do, and how long it is given. */
+interface Expectations {
+  readonly limits: StallLimits;
+  /**
+   * `exact`: a transfer must elect its target, and a membership change must succeed as requested.
+   * `best-effort`: any new leader will do, and the cluster gets help to remove its leader.
+   */
+  readonly operations: 'exact' | 'best-effort';
+  /** Whether a new leader gets a write, in case it appends no entry of its own. */
+  readonly promptsNewLeader: boolean;
+  /** Whether a cluster that did not serve the final reads is still probed, to explain its stall. */
+  readonly probesAfterTimeout: boolean;
+}
+
+/** What the system offers to the probes. */
+interface Probes {
+  /** One request of each kind that the system must serve. */
+  readonly requests: readonly Invocation[];
+  /** Whether the nodes' statuses have commit indices. */
+  readonly reportsCommits: boolean;
+}
+
+export interface FinalPlan extends Reads, Expectations, Probes {
+  /** The probes that follow the final reads, in order. The first that fails ends them. */
+  readonly steps: readonly StepName[];
+  /** Whether a key outside the workload is taken to work, although no sentinel has shown that. */
+  readonly assumesProbeKey: boolean;
+  /** Whether the last response ends a wait for probes at once, instead of at the next poll. */
+  readonly wakesOnResponse: boolean;
+}
+
+type Test = Pick<RunningTest, 'spec' | 'workload' | 'stage'>;
+
+/**
+ * A single test is `full`. A hunt's tests are `reduced`, which omits redundant reads. In the step
+ * loop even that would cost more than the workload, so most of its tests are `minimal`.
+ */
+type Extent = 'full' | 'reduced' | 'minimal';
+
+function extentOf({ spec: { sim, finalChecks = [] }, stage }: Test): Extent {
+  if (sim?.shortFinalPhase !== true) return 'full';
+  const hasLateChecks = finalChecks.some((check) => check !== 'survivors');
+  return stage.environment === 'step-loop' && !hasLateChecks ? 'minimal' : 'reduced';
+}
+
+function readsOf({ spec, workload }: Test, extent: Extent): Reads {
+  if (extent === 'full') return { clients: 'all', sweep: 'every-node', omitsSweptReads: false };
+  // A follow-up continues a client's final operation, so neither can be omitted.
+  const omitsSweptReads = workload.finalFollowUp === undefined;
+  const comparesReplicas = isOnlyEventual(spec.consistencyModels);
+  return extent === 'minimal' && omitsSweptReads && !comparesReplicas
+    ? { clients: 'one-per-node', sweep: 'once', omitsSweptReads }
+    : { clients: 'all', sweep: 'serving-nodes', omitsSweptReads };
+}
+
+/** Simulated built-in algorithms have a known design, and waiting for them costs little. */
+const ofKnownDesign: Expectations = {
+  limits: 'strict',
+  operations: 'exact',
+  promptsNewLeader: false,
+  probesAfterTimeout: true,
+};
+
+const ofAnyDesign: Expectations = {
+  limits: 'lenient',
+  operations: 'best-effort',
+  promptsNewLeader: true,
+  probesAfterTimeout: false,
+};
+
+function probesOf({ spec, stage: { system } }: Test): Probes {
+  const kind = known(systems, 'system', spec.system);
+  return {
+    requests: system.requests ?? kind.requests ?? [],
+    reportsCommits: system.hasLog ?? kind.hasLog ?? kind.leaderless !== true,
+  };
+}
+
+const when = (condition: boolean, ...steps: StepName[]): StepName[] => (condition ? steps : []);
+
+function stepsOf({ spec, stage }: Test, extent: Extent, probes: Probes): StepName[] {
+  const voters = when(stage.system.appliedIndices !== undefined, 'voters');
+  // One write suffices, because the final reads have shown that every node's clients are served.
+  if (extent === 'minimal')
+    return ['one-write', 'failed-joins', 'unread-keys', 'members', ...voters, 'final-checks'];
+  const repeatsWorkload = appliesTo(failedOperationsRecover, spec);
+  // A system with a key for probes has two requests: a write and a read.
+  const hasProbeKey = probes.requests.length >= 2;
+  return [
+    'service',
+    'failed-joins',
+    'unread-keys',
+    ...when(repeatsWorkload && !hasProbeKey, 'workload-write'),
+    ...when(appliesTo(followersServe, spec), 'refusing-nodes'),
+    ...when(repeatsWorkload, 'failed-operations'),
+    'service-again',
+    ...when(appliesTo(writesAreVisible, spec), 'read-back'),
+    'old-data',
+    'members',
+    ...when(probes.reportsCommits, 'convergence'),
+    ...when(stage.environment === 'simulated-built-in', 'idle-leader'),
+    // Voters come before the final checks too, whose faults may repair one that is stuck.
+    ...voters,
+    'final-checks',
+    ...when(spec.finalChecks !== undefined, 'members', ...voters),
+    'inspection',
+  ];
+}
+
+export function finalPlanOf(test: Test): FinalPlan {
+  const extent = extentOf(test);
+  const probes = probesOf(test);
+  return {
+    ...readsOf(test, extent),
+    ...(test.stage.environment === 'simulated-built-in' ? ofKnownDesign : ofAnyDesign),
+    ...probes,
+    steps: stepsOf(test, extent, probes),
+    assumesProbeKey: extent === 'minimal',
+    wakesOnResponse: extent !== 'full',
+  };
+}
