@@ -28,6 +28,9 @@ export interface NodeEnd {
   readonly during?: string;
 }
 
+/** Rejects a pending start. The fault that killed the node restarts it when it is healed. */
+export class KilledWhileStarting extends Error {}
+
 export interface ProcessDisk {
   /** Whether a fault makes writes or syncs fail. */
   readonly isFailing: boolean;

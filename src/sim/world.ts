@@ -18,7 +18,7 @@ import {
   type World,
 } from '#nemesis/world/world';
 import type { SimEvent } from './events.ts';
-import type { SimProcess } from './process.ts';
+import { KilledWhileStarting, type SimProcess } from './process.ts';
 import type { SimTimeline } from './timeline.ts';
 
 /** The links between nodes, as faults see them. */
@@ -228,10 +228,10 @@ async function ensureUp(node: SimProcess): Promise<void> {
   await startUnlessBroken(node);
 }
 
-/** An exit that a disk fault causes is not a failure to start. */
+/** Starts the node. It has not failed to start if a disk fault or another fault's kill stops it. */
 async function startUnlessBroken(node: SimProcess): Promise<void> {
   await node.start().catch((error: unknown) => {
-    if (node.end?.cause !== 'injected') throw error;
+    if (!(error instanceof KilledWhileStarting) && node.end?.cause !== 'injected') throw error;
   });
 }
 

@@ -72,6 +72,16 @@ describe('sim: processes', () => {
     await assert.rejects(processes.pause('owner', 'n1'), /exited at its start/);
   });
 
+  it('a heal succeeds if another fault kills its node during the restart', async () => {
+    const result = await run({
+      1000: ({ world }) => world.processes.kill('first', 'n1'),
+      1100: ({ world }) => world.processes.release('first'),
+      1101: ({ world }) => world.processes.kill('second', 'n1'),
+      2000: ({ world }) => world.processes.release('second'),
+    });
+    assert.ok(startsOf(result, 'n1')[1].timeNs > 2e9);
+  });
+
   it('a kill keeps unsynced writes, and a power loss drops them', async () => {
     const records: Record<string, number> = {};
     for (const unsynced of ['kept', 'lost'] as const) {

@@ -11,7 +11,12 @@ import type { NodeClock } from '../../sim/clock.ts';
 import type { SimEvent } from '../../sim/events.ts';
 import { countingRandom, draw, mix } from '../../sim/mix.ts';
 import type { Network } from '../../sim/network.ts';
-import type { EndCause, NodeEnd, SimProcess } from '../../sim/process.ts';
+import {
+  type EndCause,
+  KilledWhileStarting,
+  type NodeEnd,
+  type SimProcess,
+} from '../../sim/process.ts';
 import type { Stamp } from '../../sim/protocol-event.ts';
 import type { SimOptions } from '../../sim/test-options.ts';
 import type { SimTimeline } from '../../sim/timeline.ts';
@@ -295,7 +300,7 @@ export class SimNode implements SimProcess {
     this.disk.crash(unsynced);
     if (!this.#folder.exists(walFileName)) this.disk.unlink();
     this.#state = { kind: 'down' };
-    this.#starting?.reject(new Error(`node ${this.id} was killed while it started`));
+    this.#starting?.reject(new KilledWhileStarting(`node ${this.id} was killed while it started`));
     this.#starting = undefined;
     if (was !== 'up' && was !== 'starting') return;
     hash?.number(timeline.nowNs());
