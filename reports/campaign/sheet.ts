@@ -21,6 +21,7 @@ import {
   campaignSentence,
   campaignTotals,
   campaignWord,
+  isFailure,
   outcomeWords,
 } from './text.ts';
 import { changeSentence, isRegression, trendSections, trendSentences } from './trend.ts';
@@ -38,9 +39,11 @@ function failureSections({ failures, failuresLeft }: CampaignReportData, open: n
   const findings =
     failuresLeft === 0 ? [] : [`${grouped(failuresLeft)} more are in campaign.json.`];
   const rest = cards.slice(open);
+  const title = failures.some(isFailure) ? 'Failures' : 'Inconclusive results';
+  const more = failures.slice(open).some(isFailure) ? 'more failure' : 'more inconclusive result';
   return [
-    { id: 'failures', title: 'Failures', findings, cards: cards.slice(0, open) },
-    { title: plural(rest.length, 'more failure'), cards: rest, isDetail: true },
+    { id: 'failures', title, findings, cards: cards.slice(0, open) },
+    { title: plural(rest.length, more), cards: rest, isDetail: true },
   ].filter((section) => section.cards.length > 0);
 }
 
@@ -110,7 +113,7 @@ export function campaignSheet(data: CampaignReportData, openFailures = 2): Sheet
     warnings: [],
     findings: [
       campaignSentence(data),
-      ...trendSentences(data.trend),
+      ...trendSentences(data.trend, data.totals.runs > 0),
       ...campaignNotes(data),
     ].filter((sentence) => sentence !== headline),
     sections: [

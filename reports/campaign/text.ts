@@ -13,7 +13,7 @@ import {
   shorten,
 } from '../kit/text.ts';
 import { trendSentences } from './trend.ts';
-import type { CampaignReportData, ContestRow, Outcome } from './types.ts';
+import type { CampaignFailure, CampaignReportData, ContestRow, Outcome } from './types.ts';
 
 export const outcomeWords: Readonly<Record<Outcome, string>> = {
   valid: 'valid',
@@ -52,22 +52,30 @@ function done({ totals, systems }: CampaignReportData): string {
   return `${parts.length === 0 ? 'nothing' : parts.join(' and ')} of ${listed(systems)}`;
 }
 
+export const isFailure = ({ outcome }: CampaignFailure): boolean =>
+  outcome === 'violation' || outcome === 'not-recovered';
+
 /** The verdict in a sentence. */
 export function campaignSentence(data: CampaignReportData): string {
-  const count = data.failures.filter(
-    ({ outcome }) => outcome === 'violation' || outcome === 'not-recovered',
-  ).length;
+  const count = data.failures.filter(isFailure).length;
   const none = data.signatures.length > 0 ? 'No new failure' : 'No failure';
-  const open = data.failures.length - count;
   const all = data.failuresLeft > 0 ? ' or more' : '';
   if (count > 0) return `${plural(count, 'failure')}${all} in ${done(data)}.`;
   if (data.totals.runs + data.totals.seeds === 0) return 'No test was run.';
-  if (open > 0) {
-    return `${none} in ${done(data)}, but ${plural(open, 'run')}${all} ${open === 1 ? 'does' : 'do'} not count as a pass.`;
+  const [doubt, ...others] = data.failures;
+  if (doubt !== undefined) {
+    const { system, group, seed, reasons } = doubt;
+    const which = `${system} (${group}, seed ${seed})`;
+    const what =
+      others.length === 0
+        ? `a result of ${which} is inconclusive`
+        : `${data.failures.length + data.failuresLeft} results are inconclusive, such as that of ${which}`;
+    return `${none} in ${done(data)}, but ${what}: ${firstLine(reasons[0] ?? '').replace(/[.:]$/, '')}.`;
   }
+  // Early versions stored no reasons.
   const undecided = data.hunts.reduce((sum, hunt) => sum + hunt.undecided, 0);
   if (undecided > 0) {
-    return `${none} in ${done(data)}; ${plural(undecided, 'simulated history', 'simulated histories')} could not be fully checked.`;
+    return `${none} in ${done(data)}, but ${plural(undecided, 'test is', 'tests are')} inconclusive.`;
   }
   const { notRun, exitCode, interrupted, shards } = data;
   if (shards.missing.length > 0 && exitCode === 2 && notRun.length === 0) {
@@ -76,8 +84,7 @@ export function campaignSentence(data: CampaignReportData): string {
   if (notRun.length > 0 && exitCode !== 0 && !interrupted) {
     return `${none} in ${done(data)}, but there was no time for ${plural(notRun.length, 'part')} of the plan: increase --minutes.`;
   }
-  const hasGaps = data.hunts.some(({ untested = [] }) => untested.length > 0);
-  return `${none} in ${done(data)}${hasGaps ? ', but some claims were never tested' : ''}.`;
+  return `${none} in ${done(data)}.`;
 }
 
 export const campaignWord = ({ exitCode, interrupted, valid }: CampaignReportData): string =>
@@ -98,13 +105,18 @@ const missingShards = ({ had, missing }: CampaignReportData['shards']): string =
     ? `Only shard ${had[0]} is included.`
     : `${missing.length} of ${had.length + missing.length} shards are missing: ${missing.join(', ')}.`;
 
-/** The hunts of a system often lack the same evidence. */
-const untestedNotes = ({ hunts }: CampaignReportData): Set<string> =>
-  new Set(
-    hunts.flatMap(({ system, untested = [] }) =>
-      untested.map((text) => plain(`In a hunt of ${system}, ${text}.`)),
-    ),
-  );
+function notRunNotes({
+  notRun,
+  longerCommand,
+  interrupted,
+  exitCode,
+}: CampaignReportData): string[] {
+  if (notRun.length === 0) return [];
+  const parts = `${plural(notRun.length, 'part')} of the plan: ${notRun.join(', ')}.`;
+  if (interrupted || exitCode === 255) return [`The campaign ended before ${parts}`];
+  const next = longerCommand === undefined ? [] : [`With more time: ${plain(longerCommand)}`];
+  return [`There was no time for ${parts}`, ...next];
+}
 
 /** How much ran. */
 export function campaignTotals(data: CampaignReportData): string[] {
@@ -126,9 +138,8 @@ export function campaignTotals(data: CampaignReportData): string[] {
 
 /** Caveats, one sentence each. */
 export function campaignNotes(data: CampaignReportData): string[] {
-  const { notRun, shards, leftOut, interrupted } = data;
+  const { shards, leftOut, interrupted } = data;
   return [
-    ...untestedNotes(data),
     ...data.signatures.flatMap((row) =>
       entryLines(row).map(
         (line) => `${row.known === undefined ? 'New' : 'Known'} signature: ${line}`,
@@ -152,11 +163,7 @@ export function campaignNotes(data: CampaignReportData): string[] {
           `No run reached these assertions, so they were not tested: ${shorten(plain(data.neverReached.join('; ')), 1000)}.`,
         ]
       : []),
-    ...(notRun.length > 0
-      ? [
-          `There was no time for ${plural(notRun.length, 'part')} of the matrix: ${notRun.join(', ')}.`,
-        ]
-      : []),
+    ...notRunNotes(data),
   ];
 }
 
@@ -197,9 +204,11 @@ export function campaignConsole(data: CampaignReportData): string[] {
   return [
     '',
     `${campaignWord(data)}: ${campaignSentence(data)}`,
-    ...[...campaignNotes(data), ...trendSentences(data.trend), ...campaignTotals(data)].map(
-      (line) => `  ${line}`,
-    ),
+    ...[
+      ...campaignNotes(data),
+      ...trendSentences(data.trend, data.totals.runs > 0),
+      ...campaignTotals(data),
+    ].map((line) => `  ${line}`),
     ...data.failures
       .slice(0, 10)
       .flatMap(({ world, system, group, seed, outcome, reasons, replay }) => [

@@ -51,7 +51,7 @@ export const trendSections = ({ trend }: { readonly trend: Trend }): Section[] =
 const shownMax = 5;
 
 /** At least one sentence. */
-export function trendSentences(trend: Trend): string[] {
+export function trendSentences(trend: Trend, hasRealRuns = true): string[] {
   const { campaigns, tested, figures, changes, newFailures, returnedFailures } = trend;
   if (campaigns === 0) return ['There is no earlier campaign to compare with.'];
   const since = campaigns === 1 ? 'the previous campaign' : `the ${campaigns} previous campaigns`;
@@ -65,10 +65,13 @@ export function trendSentences(trend: Trend): string[] {
     ...changes.map(changeSentence),
   ];
   const count = `${changes.length || 'None'} of ${plural(tested, 'figure')} changed significantly since ${since}.`;
+  const untested = hasRealRuns
+    ? `Too few real runs to compare their figures with ${since}.`
+    : `Only failures are compared with ${since}: downtime and latency need real runs (--world real).`;
   return [
     ...all.slice(0, shownMax),
     ...(all.length > shownMax ? [`${all.length - shownMax} more changes are not listed.`] : []),
-    tested === 0 ? `Too few real runs to compare their figures with ${since}.` : count,
+    tested === 0 ? untested : count,
     ...sensitivitySentence(figures),
   ];
 }

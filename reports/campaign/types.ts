@@ -188,6 +188,8 @@ export interface CampaignReportData {
     readonly outcomes: Readonly<Record<Outcome, number>>;
   };
   readonly notRun: readonly string[];
+  /** If parts did not run: the command of the same campaign with more time. */
+  readonly longerCommand?: string;
   /**
    * Runs in which a planned fault never took effect, although it did in other runs of the same
    * system.
@@ -197,7 +199,7 @@ export interface CampaignReportData {
   readonly neverReached: readonly string[];
   /** Over all runs and hunts, including the known ones. */
   readonly signatures: readonly SignatureRow[];
-  /** Violations first. */
+  /** Violations first, and the causes of inconclusive results last. */
   readonly failures: readonly CampaignFailure[];
   readonly failuresLeft: number;
   /** Of all runs. Omitted in results of older versions. */

@@ -18,6 +18,7 @@ import { regenerated } from '../../tools/docs/pages.ts';
 
 /** The page of each field that is new since `surface.txt`. */
 const documented: Readonly<Record<string, string>> = {
+  longerCommand: 'nightly.md',
   outsideLoop: 'stepped-nodes.md',
   lengthened: 'stepped-nodes.md',
 };

@@ -14,7 +14,7 @@ import { renderCampaign, summaryIn } from '../formats/write-campaign.ts';
 import { systemsGiven } from '../system-argument.ts';
 import { type Campaigned, runCampaign } from './chaos.ts';
 import type { CampaignWorld } from './fault-groups.ts';
-import type { CampaignHooks, CampaignRequest } from './options.ts';
+import type { CampaignCommands, CampaignHooks, CampaignRequest, CampaignTest } from './options.ts';
 
 export type ChaosInput = WithDefaults<CampaignRequest, 'systems'> & {
   /** Default: `both`, which simulates only the built-in algorithms. */
@@ -61,8 +61,50 @@ export async function campaignOf(
   }
   if (!worlds.includes('real')) refuseNetworkInSimulation(options.network);
   const systems = await systemsGiven(input.systems, input.machine);
-  const command = commandOf(input, options, systems);
-  return runCampaign({ ...options, ...request, systems, worlds, command });
+  const commands = commandsOf(input, options, systems);
+  return runCampaign({ ...options, ...request, systems, worlds, commands });
+}
+
+const testFlags = (test: CampaignTest) => ({
+  workload: test.workloadFile ?? test.workload,
+  'workload-options': JSON.stringify(test.workloadOptions),
+  'system-options': JSON.stringify(test.systemOptions && maskOptions(test.systemOptions)),
+  'consistency-model': test.consistencyModels?.join(','),
+  regions: JSON.stringify(test.regions),
+  'node-cpu': test.nodeCpu,
+  'disk-profile': test.diskProfile,
+  'recovery-timeout': test.recoveryTimeoutMs,
+  check: test.check,
+  'min-successes': test.minSuccesses,
+  fault: test.faultFiles,
+});
+
+/** `names` are those of the campaign's loaded systems. */
+export function commandsOf(
+  input: ChaosInput,
+  options: RunOptions,
+  names: readonly string[],
+): CampaignCommands {
+  const { systems, machine, known } = input;
+  const { guided: _, corpus: __, shard: ___, ...real } = input;
+  return {
+    campaign: (minutes) => commandOf({ ...input, minutes }, options, names),
+    hunt: (system, test, kinds) =>
+      commandFor('hunt', [systems[names.indexOf(system)] ?? system], {
+        machine,
+        world: 'sim',
+        nemesis: kinds?.join(','),
+        ...testFlags(test),
+        known,
+      }),
+    // The first cell runs in any budget, and no second one fits into this.
+    realCell: ({ group, seed }) =>
+      commandOf(
+        { ...real, world: 'real', groups: [group.name], seed, minutes: 0.1 },
+        options,
+        names,
+      ),
+  };
 }
 
 /** The command that repeats a campaign. `names` are those of its loaded systems. */
@@ -75,7 +117,7 @@ export function commandOf(
   const { network, toxiproxy = 'auto', ports } = options;
   // An adapter's `world` replaces the default of the flag.
   const hasDeclaredWorld = names.some((name) => adapterOf(name)?.world !== undefined);
-  const { systems, minutes, seed, machine, world, workload, check, corpus, shard } = request;
+  const { systems, minutes, seed, machine, world, corpus, shard } = request;
   return commandFor('chaos', systems, {
     minutes,
     seed,
@@ -88,21 +130,11 @@ export function commandOf(
     keep: request.keep === chaosDefaults.keep ? undefined : request.keep,
     'shrink-budget': request.shrinkBudgetSeconds,
     groups: request.groups?.join(','),
-    workload: request.workloadFile ?? workload,
-    'workload-options': JSON.stringify(request.workloadOptions),
-    'system-options': JSON.stringify(request.systemOptions && maskOptions(request.systemOptions)),
-    'consistency-model': request.consistencyModels?.join(','),
+    ...testFlags(request),
     'outage-threshold': request.outageThresholdMs,
-    regions: JSON.stringify(request.regions),
-    'node-cpu': request.nodeCpu,
-    'disk-profile': request.diskProfile,
-    'recovery-timeout': request.recoveryTimeoutMs,
-    check,
-    'min-successes': request.minSuccesses,
     corpus,
     known: request.known,
     shard: shard.of > 1 ? `${shard.index}/${shard.of}` : undefined,
     guided: request.guided || undefined,
-    fault: request.faultFiles,
   });
 }

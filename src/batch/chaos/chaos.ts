@@ -6,7 +6,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { exitCodes, HarnessFailure, Undecided } from '#packages/core/errors';
+import { exitCodes, HarnessFailure, SeedFailure } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import { documentText } from '#packages/core/format';
 import { runLine } from '#reports/campaign/text';
@@ -20,13 +20,14 @@ import {
   campaignHuntSchema,
   campaignRunSchema,
 } from '../formats/campaign.ts';
-import { outcomeOf } from '../formats/campaign-outcome.ts';
+import { madeUpFor, outcomeOf } from '../formats/campaign-outcome.ts';
 import { knownFailuresOf } from '../hunt/known/file.ts';
 import { loadCustomParts } from '../hunt/subject.ts';
 import { ResultsFile } from '../results-file.ts';
 import { type Batch, runBatch, Stopwatch } from '../run-batch.ts';
-import type { CampaignWorld, FaultGroup } from './fault-groups.ts';
-import { failedHunt, huntCell } from './hunt-cell.ts';
+import { Workers } from '../worker/workers.ts';
+import type { FaultGroup } from './fault-groups.ts';
+import { failedHunt, huntCell, huntLine } from './hunt-cell.ts';
 import {
   type CampaignOptions,
   chosenGroups,
@@ -35,14 +36,14 @@ import {
   testOf,
 } from './options.ts';
 import {
-  cellSeconds,
   everything,
   firstOverheadSeconds,
   type HuntCell,
-  planHunts,
+  huntTurns,
+  type Plan,
+  planCampaign,
   type RealCell,
-  realCell,
-  simShare,
+  realTurns,
 } from './plan.ts';
 import { type RealOptions, runReal } from './real-run.ts';
 import { shrinkingSaid, shrunkRun } from './repro.ts';
@@ -60,6 +61,9 @@ export const shrinkBudgetSeconds = (minutes: number): number => (minutes < 20 ? 
 
 /** After this many, the harness evidently cannot work on this host. */
 const harnessFailuresInARowMax = 3;
+
+/** A hunt that lacks evidence may continue for this multiple of its time. */
+const overtimeFactor = 3;
 
 /** The stored result of a job. A shrunk run replaces its original. */
 const partSchema = z.union([
@@ -83,10 +87,13 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
   const { systems, worlds, groups, minutes, seed, shard, commandLine, signal } = options;
   const knownFailures = knownFailuresOf(options.systems, options.known);
   const hasRealRuns = worlds.includes('real');
+  const simulated = simulatedSystems(options);
   const byWorld = {
-    real: hasRealRuns ? chosenGroups('real', groups, systems, options) : [],
-    sim: chosenGroups('sim', groups, simulatedSystems(options)),
+    real: { systems, groups: hasRealRuns ? chosenGroups('real', groups, systems, options) : [] },
+    sim: { systems: simulated, groups: chosenGroups('sim', groups, simulated, options) },
   };
+  const plan = planCampaign(minutes, byWorld, groups !== undefined);
+  if (plan.warning !== undefined) options.onLine?.(`warning: ${plan.warning}`);
   const test = testOf(options);
   const asked = hasRealRuns ? await fittedToAll(test, systems, options) : test;
   const folder = options.folder ?? createRunFolder(options.store, 'chaos', new Date());
@@ -97,7 +104,12 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
     schema: partSchema,
     onTrouble: options.onLine,
   });
-  const chaos = new Chaos({ ...options, asked, knownFailures }, byWorld, folder, results.startedAt);
+  await using chaos = new Chaos(
+    { ...options, asked, knownFailures },
+    plan,
+    folder,
+    results.startedAt,
+  );
   // So that the folder is recognized even if the first run is killed.
   if (options.folder === undefined) chaos.save();
   const failure = await runBatch(chaos, { workers: 1, signal, results, watch: chaos.watch });
@@ -108,31 +120,30 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
 /** `asked`: the test of the real runs, with a workload that all systems support. */
 type ChaosOptions = CampaignOptions & Required<Pick<RealOptions, 'asked' | 'knownFailures'>>;
 
-class Chaos implements Batch<Job, Part> {
+class Chaos implements Batch<Job, Part>, AsyncDisposable {
   readonly watch = new Stopwatch();
   readonly #options: ChaosOptions;
   readonly #folder: string;
   readonly #startedAt: string;
-  readonly #groups: Readonly<Record<CampaignWorld, readonly FaultGroup[]>>;
-  readonly #cells: readonly HuntCell[];
+  readonly #plan: Plan;
+  /** Shared by all hunts, because a new thread takes seconds to load and optimize its code. */
+  readonly #workers: Workers;
   readonly #jobs = this.#allJobs();
   readonly #runs: CampaignRun[] = [];
   readonly #hunts: CampaignHunt[] = [];
   /** The real runs since this process started, and their durations. */
   readonly #measured = { runs: 0, seconds: 0, workloadSeconds: 0 };
 
-  constructor(
-    options: ChaosOptions,
-    groups: Readonly<Record<CampaignWorld, readonly FaultGroup[]>>,
-    folder: string,
-    startedAt: string,
-  ) {
+  constructor(options: ChaosOptions, plan: Plan, folder: string, startedAt: string) {
     this.#options = options;
-    this.#groups = groups;
+    this.#plan = plan;
     this.#folder = folder;
     this.#startedAt = startedAt;
-    const only = options.groups !== undefined;
-    this.#cells = planHunts(simulatedSystems(options), groups.sim, this.#simSeconds(), { only });
+    this.#workers = new Workers(options.workers, options.signal);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#workers[Symbol.asyncDispose]();
   }
 
   next(): Job | undefined {
@@ -172,58 +183,59 @@ class Chaos implements Batch<Job, Part> {
     yield* this.#shrinkJobs();
   }
 
-  /**
-   * Hunts may overrun on a slow host. The remaining hunts share that loss, so that none is skipped
-   * while time is left, and the real runs keep their time.
-   */
+  /** Shrinking may use up the time. Only then are hunts skipped, since the verdict is settled. */
   *#huntJobs(): Generator<Job, undefined> {
-    let planned = this.#cells.reduce((sum, { seconds }) => sum + seconds, 0);
-    for (const cell of this.#cells) {
-      const left = this.#simSeconds() - this.watch.seconds;
-      const seconds = Math.max(1, Math.min(cell.seconds, (left * cell.seconds) / planned));
-      planned -= cell.seconds;
-      if (left <= 0 && this.#hunts.length > 0) return;
-      yield { name: nameOfCell(cell), run: () => this.#hunt({ ...cell, seconds }) };
+    for (const cell of huntTurns(this.#plan.hunts, () => this.watch.seconds)) {
+      const hasFailed = this.#hunts.some(({ result }) => result.valid === false);
+      if (hasFailed && this.watch.seconds >= this.#plan.simSeconds) return;
+      yield { name: nameOfCell(cell), run: () => this.#hunt(cell) };
     }
   }
 
-  /** A harness failure in one hunt does not end the campaign. */
+  /** A hunt that cannot run is recorded with its cause, and does not end the campaign. */
   async #hunt(cell: HuntCell): Promise<Part | undefined> {
-    const { onLine } = this.#options;
+    const spareSeconds = this.#leftSeconds() - this.#plan.roundSeconds - cell.seconds;
+    const overtimeSeconds = Math.max(0, Math.min(spareSeconds, overtimeFactor * cell.seconds));
+    const context = { workers: this.#workers, overtimeSeconds };
+    const keep = (hunt: CampaignHunt): Part => {
+      this.#options.onLine?.(`${nameOfCell(cell)}: ${huntLine(hunt)}`);
+      return this.#keep({ hunt });
+    };
     try {
-      const found = await huntCell(cell, this.#folder, this.#options);
-      const { runs, failures, signatures } = found.result;
-      const none = signatures === undefined ? 'no failure' : 'no new failure';
-      const words = failures.length === 0 ? none : `${failures.length} FAILED`;
-      onLine?.(`${nameOfCell(cell)}: ${runs} seeds, ${words}`);
-      return this.#unlessStopped(this.#keep({ hunt: found }));
+      return this.#unlessStopped(keep(await huntCell(cell, this.#folder, this.#options, context)));
     } catch (error) {
-      if (!(error instanceof HarnessFailure)) throw error;
-      onLine?.(`${nameOfCell(cell)}: the harness failed: ${error.message}`);
-      if (!(error instanceof Undecided))
-        this.#keep({ hunt: failedHunt(cell, this.#options, error.message) });
+      const hasRun = this.#hunts.some(({ result }) => result.system === cell.system);
+      if (!(error instanceof HarnessFailure || (error instanceof SeedFailure && hasRun)))
+        throw error;
+      keep(failedHunt(cell, this.#options, error));
       return undefined;
     }
   }
 
-  /**
-   * One run per system in every cell that fits into the remaining time. The first cell always runs.
-   */
   *#realJobs(): Generator<Job, undefined> {
-    const { systems, seed, shard } = this.#options;
-    const groups = this.#groups.real;
-    for (let at = 0, skipped = 0; skipped < groups.length; at += 1) {
-      const cell = realCell(systems, groups, { seed, shard }, at);
-      const fits = cellSeconds(cell, this.#overheadSeconds()) <= this.#leftSeconds();
-      skipped = fits || this.#runs.length === 0 ? 0 : skipped + 1;
-      for (const system of skipped === 0 ? cell.systems : []) {
+    const cells = realTurns(this.#options.systems, this.#plan.realGroups, this.#options, {
+      leftSeconds: () => this.#leftSeconds(),
+      overheadSeconds: () => this.#overheadSeconds(),
+      lacksEvidence: (group) => this.#lacksEvidence(group),
+    });
+    for (const cell of cells) {
+      for (const system of cell.systems) {
         const name = `real ${system} ${cell.group.name} ${cell.seed}`;
         yield { name, run: () => this.#runReal(cell, system) };
       }
     }
   }
 
+  #lacksEvidence({ name }: FaultGroup): boolean {
+    const missed = this.#runs.filter((run) => run.group === name && run.missed?.length);
+    return (
+      missed.length > 0 && !new Set(missed).isSubsetOf(new Set(madeUpFor({ runs: this.#runs })))
+    );
+  }
+
   async #runReal(cell: RealCell, system: string): Promise<Part | undefined> {
+    // The hunts are over, and their threads must not compete with real nodes.
+    await this.#workers[Symbol.asyncDispose]();
     const { keep, asked, knownFailures, onLine } = this.#options;
     const options = pickFields(this.#options, ['ports', 'toxiproxy', 'network', 'signal', 'words']);
     const startedSeconds = this.watch.seconds;
@@ -239,10 +251,13 @@ class Chaos implements Batch<Job, Part> {
     this.#measured.seconds += this.watch.seconds - startedSeconds;
     this.#measured.workloadSeconds += run.seconds;
     const seen = this.#runs.flatMap(newEntries);
-    const part = this.#keep({ run });
+    const hasResults = run.exitCode !== exitCodes.harnessFailure;
+    const part = this.#keep({
+      run: hasResults ? run : { ...run, command: this.#options.commands.realCell(cell) },
+    });
     onLine?.(`${this.#place()} ${runLine({ ...run, outcome: outcomeOf(run) })}`);
     for (const one of newEntries(run)) if (!seen.includes(one)) onLine?.(`  signature: ${one}`);
-    return run.exitCode === exitCodes.harnessFailure ? undefined : part;
+    return hasResults ? part : undefined;
   }
 
   /** The first real failure of each system and signature. This comes last, so it delays nothing. */
@@ -287,12 +302,6 @@ class Chaos implements Batch<Job, Part> {
     return this.#options.signal?.aborted === true ? undefined : part;
   }
 
-  #simSeconds(): number {
-    const { minutes, worlds } = this.#options;
-    return minutes * 60 * (worlds.includes('real') ? simShare : 1);
-  }
-
-  /** The mean time of a real run besides its workload. */
   #overheadSeconds(): number {
     const { runs, seconds, workloadSeconds } = this.#measured;
     return runs === 0 ? firstOverheadSeconds : Math.max(1, (seconds - workloadSeconds) / runs);
@@ -317,7 +326,9 @@ class Chaos implements Batch<Job, Part> {
 
   /** Writes the current campaign.json. */
   save(): Campaign {
-    const { systems, minutes, seed, shard, groups, command, signal } = this.#options;
+    const { systems, minutes, seed, shard, groups, commands, signal } = this.#options;
+    const notRun = this.#notRun();
+    const enoughMinutes = Math.max(this.#plan.neededMinutes, Math.ceil(1.5 * minutes));
     const campaign: Campaign = {
       kind: 'dissent-campaign',
       version: 1,
@@ -329,8 +340,9 @@ class Chaos implements Batch<Job, Part> {
       shards: [{ seed, ...shard, ...(groups === undefined ? {} : { groups: [...groups] }) }],
       merged: false,
       interrupted: signal?.aborted === true,
-      command,
-      notRun: this.#notRun(),
+      command: commands.campaign(minutes),
+      notRun,
+      ...(notRun.length > 0 && { longerCommand: commands.campaign(enoughMinutes) }),
       runs: this.#runs,
       hunts: this.#hunts,
     };
@@ -348,11 +360,11 @@ class Chaos implements Batch<Job, Part> {
       this.#hunts.map(({ group, result }) => `simulated ${result.system} ${group}`),
     );
     const ran = new Set(this.#runs.map(({ system, group }) => `real ${system} ${group}`));
-    const real = this.#groups.real.flatMap(({ name }) =>
+    const real = this.#plan.realGroups.flatMap(({ name }) =>
       this.#options.systems.map((system) => `real ${system} ${name}`),
     );
     return [
-      ...this.#cells.map(nameOfCell).filter((name) => !hunted.has(name)),
+      ...this.#plan.hunts.map(nameOfCell).filter((name) => !hunted.has(name)),
       ...real.filter((name) => !ran.has(name)),
     ];
   }

@@ -4,13 +4,16 @@
  */
 
 import { join, relative } from 'node:path';
+import { GlueFailure, Undecided } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
 import { foundLine } from '#reports/hunt/failure-lines';
+import { printableLines, shorten } from '#reports/kit/text';
 import { algorithmOf } from '../../systems/index.ts';
 import type { CampaignHunt } from '../formats/campaign.ts';
+import { doubtsOf } from '../formats/campaign-doubts.ts';
 import { noCounts, resultOf } from '../formats/hunt-result.ts';
-import { hunt } from '../hunt/hunt.ts';
-import { type CampaignOptions, testOf } from './options.ts';
+import { type HuntContext, type HuntOptions, hunt } from '../hunt/hunt.ts';
+import { type CampaignOptions, type CampaignTest, testOf } from './options.ts';
 import { everything, type HuntCell } from './plan.ts';
 
 /** Shrinking each takes time from the other hunts. */
@@ -18,23 +21,28 @@ const failuresMax = 3;
 
 const shrinkSeconds = 20;
 
+/** The parts of the campaign's test that apply to the hunts of a system. */
+function huntedTest(system: string, options: CampaignOptions): CampaignTest {
+  // The allowance is for the campaign's real runs.
+  const { workload, workloadOptions, nodeCpu: _, ...test } = testOf(options);
+  const runsAllWorkloads = algorithmOf(system) !== undefined && test.workloadFile === undefined;
+  return runsAllWorkloads ? test : { ...test, ...withoutUndefined({ workload, workloadOptions }) };
+}
+
 /** `folder`: the campaign's. */
 export async function huntCell(
   { system, group, seconds }: HuntCell,
   folder: string,
   options: CampaignOptions,
+  context: HuntContext,
 ): Promise<CampaignHunt> {
   const { seed, shard, workers, guided, corpus, signal, onHunt, onHuntEnd, onLine } = options;
-  // The allowance is for the campaign's real runs.
-  const { workload, workloadOptions, nodeCpu: __, ...test } = testOf(options);
-  const runsAllWorkloads = algorithmOf(system) !== undefined && test.workloadFile === undefined;
+  const test = huntedTest(system, options);
   const name = group?.name ?? everything;
   const out = join(folder, 'sim', name);
-  // The line of each seed stays in the hunt's own folder.
-  const { seeds: _, ...result } = await hunt({
+  const request: HuntOptions = {
     system,
     ...test,
-    ...(runsAllWorkloads ? {} : withoutUndefined({ workload, workloadOptions })),
     nemesis: group?.kinds,
     seed,
     timeBudgetSeconds: seconds,
@@ -51,25 +59,41 @@ export async function huntCell(
     onTrouble: onLine,
     onFailure: (failure) => onLine?.(foundLine(failure)),
     onProgress: onHunt,
-  });
-  onHuntEnd?.();
+  };
+  // The line of each seed stays in the hunt's own folder.
+  const { seeds: _, ...result } = await hunt(request, context).finally(onHuntEnd);
   const failures = result.failures.map((one) => ({ ...one, repro: relative(folder, one.repro) }));
-  return { group: name, result: { ...result, failures } };
+  const command = options.commands.hunt(system, test, group?.kinds);
+  return { group: name, command, result: { ...result, failures } };
 }
 
-/** The record of a hunt in which the harness finished no test. */
+/** The record of a hunt that an error ended without a result. */
 export function failedHunt(
   { system, group }: HuntCell,
-  { seed, shard }: CampaignOptions,
-  message: string,
+  options: CampaignOptions,
+  error: Error,
 ): CampaignHunt {
-  const undecidedSeeds = [
-    { seed: seed + shard.index - 1, reason: `the harness failed: ${message}` },
-  ];
-  const counts = { ...noCounts, runs: 1, undecided: 1, harnessErrors: 1, undecidedSeeds };
+  const { seed, shard, commands } = options;
+  const isOurs = !(error instanceof Undecided || error instanceof GlueFailure);
+  const reason = `${isOurs ? 'the harness failed: ' : ''}${error.message}`;
+  const command = commands.hunt(system, huntedTest(system, options), group?.kinds);
+  // The error does not say which test raised it, so the replay is a whole hunt.
+  const undecidedSeeds = [{ seed, reason, replay: `${command} --seed ${seed}` }];
+  const counts = { ...noCounts, runs: 1, undecided: 1, undecidedSeeds };
   const result = resultOf({ system, seed, shard, asked: {} }, counts, {
     seconds: 0,
     interrupted: false,
   });
-  return { group: group?.name ?? everything, result: { ...result, harnessFailure: message } };
+  const blame = isOurs && { harnessErrors: 1, harnessFailure: error.message };
+  return { group: group?.name ?? everything, command, result: { ...result, ...blame } };
+}
+
+/** The outcome of a finished hunt, for its line of progress. */
+export function huntLine(finished: CampaignHunt): string {
+  const { runs, failures, signatures } = finished.result;
+  if (failures.length > 0) return `${runs} seeds, ${failures.length} FAILED`;
+  const [doubt] = doubtsOf(finished);
+  if (doubt === undefined) return `${runs} seeds, no ${signatures ? 'new ' : ''}failure`;
+  const [reason = ''] = printableLines(doubt.reasons[0] ?? '');
+  return `${runs} seeds, inconclusive: ${shorten(reason, 200)}`;
 }

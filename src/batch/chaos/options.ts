@@ -30,6 +30,7 @@ import {
   isSimulated,
   randomTestsName,
 } from './fault-groups.ts';
+import type { RealCell } from './plan.ts';
 import type { Keep } from './real-run.ts';
 
 const testFields = [
@@ -89,13 +90,20 @@ export interface CampaignHooks extends ResumeOptions {
   readonly onHuntEnd?: () => void;
 }
 
+/** The commands that repeat a campaign or a part of it, for its report. */
+export interface CampaignCommands {
+  campaign(minutes: number): string;
+  /** Without its seeds. */
+  hunt(system: string, test: CampaignTest, kinds: readonly string[] | undefined): string;
+  realCell(cell: RealCell): string;
+}
+
 export interface CampaignOptions
   extends CampaignRequest,
     CampaignHooks,
     Omit<RunOptions, 'summary'> {
   readonly worlds: readonly CampaignWorld[];
-  /** The command that repeats the campaign, for its report. */
-  readonly command: string;
+  readonly commands: CampaignCommands;
 }
 
 /** As far as that is known without a run. */

@@ -35,7 +35,7 @@ const codes: Readonly<Record<Outcome, number>> = {
   valid: exitCodes.valid,
 };
 
-const huntOutcome = ({ result }: CampaignHunt): Outcome =>
+export const huntOutcome = ({ result }: CampaignHunt): Outcome =>
   outcomeOf({ exitCode: huntExitCode(result) });
 
 /**
@@ -51,7 +51,7 @@ const testedIn = (runs: readonly CampaignRun[]): string[] => [
 ];
 
 /** Runs that are inconclusive only for claims that other runs of the same system have tested. */
-export function madeUpFor({ runs }: Campaign): readonly CampaignRun[] {
+export function madeUpFor({ runs }: Pick<Campaign, 'runs'>): readonly CampaignRun[] {
   const made = new Set(
     [...Map.groupBy(runs, ({ system }) => system)].flatMap(([system, own]) =>
       testedIn(own).map((name) => `${system} ${name}`),

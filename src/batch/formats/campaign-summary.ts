@@ -23,6 +23,7 @@ import { shrinkingSaid } from '../chaos/repro.ts';
 import { pageOf } from '../hunt/repro/repro-page.ts';
 import type { Campaign, CampaignFault, CampaignHunt, CampaignRun } from './campaign.ts';
 import { trendOf } from './campaign-changes.ts';
+import { distinctDoubts } from './campaign-doubts.ts';
 import { downtimeRows } from './campaign-downtime.ts';
 import { exitCodeOf, gravity, madeUpFor, outcomeOf } from './campaign-outcome.ts';
 import { leftOut, presentAndMissing } from './campaign-shards.ts';
@@ -51,7 +52,8 @@ const counted = (all: readonly Outcome[]): Record<Outcome, number> => {
 function realFailure(run: CampaignRun, prefix: string): CampaignFailure[] {
   const outcome = outcomeOf(run);
   if (outcome === 'valid' || run.known) return [];
-  const { system, group, seed, folder, repro } = run;
+  const { system, group, seed, folder, repro = folder, command } = run;
+  const replay = repro === undefined ? command : `npx dissent replay ${shellWord(prefix + repro)}`;
   const shrinking = shrinkingSaid(run);
   const reasons = [run.headline, ...run.reasons, shrinking].filter((one) => one !== undefined);
   return [
@@ -63,7 +65,7 @@ function realFailure(run: CampaignRun, prefix: string): CampaignFailure[] {
       seed,
       reasons,
       ...(folder === undefined ? {} : { report: `${folder}/report.html` }),
-      ...(repro === undefined ? {} : { replay: `npx dissent replay ${shellWord(prefix + repro)}` }),
+      ...(replay === undefined ? {} : { replay }),
     },
   ];
 }
@@ -242,6 +244,7 @@ function failuresOf(campaign: Campaign, prefix: string): CampaignFailure[] {
   const all = [
     ...hunts.flatMap((one) => huntFailures(one, prefix)),
     ...runs.flatMap((one) => realFailure(one, prefix)),
+    ...distinctDoubts(hunts),
   ];
   return all.toSorted((a, b) => gravity.indexOf(a.outcome) - gravity.indexOf(b.outcome));
 }
@@ -298,6 +301,7 @@ export function summaryOf(
     command: campaign.command,
     totals: totalsOf(campaign),
     notRun,
+    ...(campaign.longerCommand && { longerCommand: campaign.longerCommand }),
     madeUpFor: madeUpFor(campaign).length,
     neverReached: neverReached(campaign),
     failures: failures.slice(0, failuresMax),

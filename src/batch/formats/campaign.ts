@@ -88,6 +88,8 @@ export const campaignRunSchema = z.strictObject({
   reached: z.record(z.string(), z.number()).optional(),
   /** Of a failure: the file that replays it, relative to the campaign's folder. */
   repro: z.string().optional(),
+  /** Of a harness failure, which leaves no folder to replay: the command that repeats the run. */
+  command: z.string().optional(),
   /** The size after shrinking. Omitted if no smaller test failed. */
   shrunk: z.strictObject({ faults: z.number().int(), operations: z.number().int() }).optional(),
   /** How often the repro was repeated, and failed in the same way. */
@@ -99,6 +101,8 @@ export type CampaignRun = z.infer<typeof campaignRunSchema>;
 
 export const campaignHuntSchema = z.strictObject({
   group: z.string(),
+  /** The command that repeats it, without its seeds. Omitted by older versions. */
+  command: z.string().optional(),
   /** Paths in it are relative to the campaign's folder. */
   result: huntResultSchema,
 });
@@ -126,6 +130,8 @@ export const campaignSchema = z.strictObject({
   command: z.string(),
   /** The cells that got no time, such as `real raft clocks`. */
   notRun: z.array(z.string()),
+  /** If there are any: the same campaign with more time. */
+  longerCommand: z.string().optional(),
   runs: z.array(campaignRunSchema),
   hunts: z.array(campaignHuntSchema),
 });

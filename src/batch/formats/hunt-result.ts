@@ -88,7 +88,14 @@ const countFields = {
   harnessErrors: z.number().int().optional(),
   /** The first inconclusive seeds, with their reasons. */
   undecidedSeeds: z
-    .array(z.strictObject({ seed: z.number().int(), reason: z.string() }))
+    .array(
+      z.strictObject({
+        seed: z.number().int(),
+        reason: z.string(),
+        /** The command that repeats it, if its seed alone may not. */
+        replay: z.string().optional(),
+      }),
+    )
     .optional(),
   virtualSeconds: z.number(),
   /** How often each coverage point was reached, over all runs. */

@@ -34,8 +34,8 @@ export function rebased(campaign: Campaign, from: string, to: string): Campaign 
       ...(run.folder && { folder: move(run.folder) }),
       ...(run.repro && { repro: move(run.repro) }),
     })),
-    hunts: campaign.hunts.map(({ group, result }) => ({
-      group,
+    hunts: campaign.hunts.map(({ result, ...hunt }) => ({
+      ...hunt,
       result: {
         ...result,
         failures: result.failures.map((one) => ({ ...one, repro: move(one.repro) })),

@@ -35,8 +35,13 @@ export interface Attempt<O extends Outcome = Outcome> {
   readonly unshrunk?: Repro | undefined;
   /** Of a failure, if runs are costly, so that shrinking need not repeat its run. */
   readonly outcome?: O;
-  /** Its simulated test, if a server sent a response that made no sense. */
+  /**
+   * Its inconclusive simulated test, if that needs a run folder: a server sent a response that made
+   * no sense, or its seed generates another test.
+   */
   readonly unexplained?: TestSpec;
+  /** The command that replays that folder. */
+  readonly replay?: string;
   /** With `findsPoints` or `features`: the test, and what it reached. */
   readonly spec?: TestSpec;
   readonly features?: readonly Feature[] | undefined;

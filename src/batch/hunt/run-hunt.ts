@@ -30,6 +30,7 @@ import {
   noCounts,
   resultOf,
   sumOf,
+  verdictOf,
   worldField,
 } from '../formats/hunt-result.ts';
 import { ResultsFile } from '../results-file.ts';
@@ -96,7 +97,12 @@ type Options = HuntLimits &
     /** The seeds that run before the others. */
     readonly opening?: readonly number[];
     readonly coverage?: boolean | undefined;
+    /** See `HuntContext`. */
+    readonly overtimeSeconds?: number;
   };
+
+/** Chance does not explain evidence that this many tests lack, so they get no overtime. */
+const overtimeRunsMax = 200;
 
 /** Runs the tests of seeds. */
 export interface HuntWorld extends FailureKeeper {
@@ -131,7 +137,7 @@ export async function runHunt(
   where: HuntWorld,
   preparedSeconds = 0,
 ): Promise<HuntResult> {
-  const { timeBudgetSeconds: seconds, signal, command, onTrouble } = options;
+  const { timeBudgetSeconds = Infinity, overtimeSeconds = 0, signal, command, onTrouble } = options;
   const hunt = new Hunt(options, where, preparedSeconds);
   const folder = folderOf(options);
   const stored = { asked: hunt.identity, command, schema: huntCountsSchema, onTrouble };
@@ -139,7 +145,7 @@ export async function runHunt(
   const { workers } = where;
   const searchError = await runBatch(hunt, {
     workers,
-    seconds,
+    seconds: timeBudgetSeconds + overtimeSeconds,
     signal,
     results,
     watch: hunt.watch,
@@ -237,6 +243,8 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
   next(): readonly number[] | undefined {
     const isLate = this.#started > 0 && this.#triage.needsRestOfTime;
     if (this.#triage.isFull || isLate || this.errors.isHopeless) return undefined;
+    const { timeBudgetSeconds = Infinity } = this.#options;
+    if (this.watch.seconds >= timeBudgetSeconds && !this.#mayYetPass) return undefined;
     const seeds: number[] = [];
     for (let left = this.#where.seedsPerJob(this.#started); left > 0; left -= 1) {
       const { value } = this.#seeds.next();
@@ -321,6 +329,12 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     }
     this.#counts = sumOf(this.#counts, found);
     return sumOf(counts, found);
+  }
+
+  /** Whether the hunt only lacks evidence, which further tests may give. */
+  get #mayYetPass(): boolean {
+    const { runs, undecided } = this.#counts;
+    return runs < overtimeRunsMax && undecided === 0 && verdictOf(this.#counts) === 'unknown';
   }
 
   /** On the clock of `watch`. */

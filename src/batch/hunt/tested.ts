@@ -157,7 +157,7 @@ const testedIn = (claims: readonly Claim[], kind: Claim['kind']): Record<string,
 
 /** The counts of one seed, without its repro. A test that shows nothing covers nothing. */
 export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
-  const { seed, virtualSeconds, coverage, electionTimeout } = attempt;
+  const { seed, virtualSeconds, coverage, electionTimeout, replay } = attempt;
   const { claims, isCutShort = false, outcomes, ...facts } = attempt.facts;
   const options = facts.options.filter((one) => space['options']?.includes(one));
   const line = { seed, ...verdictIn(attempt), ...facts, options };
@@ -182,7 +182,10 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
     ...noCounts,
     runs: 1,
     idle: Number(isIdle),
-    ...(verdict === 'undecided' && { undecided: 1, undecidedSeeds: [{ seed, reason }] }),
+    ...(verdict === 'undecided' && {
+      undecided: 1,
+      undecidedSeeds: [{ seed, reason, ...(replay && { replay }) }],
+    }),
     ...(attempt.harnessError !== undefined && { harnessErrors: 1 }),
     virtualSeconds,
     coverage,

@@ -13,10 +13,13 @@ export const unexplainedKeptMax = 3;
 export const isUnexplained = ({ verdict, history }: Outcome): boolean =>
   verdict.kind === 'undecided' && unexplainedIn(history) !== undefined;
 
+export const replayOf = (folder: string): string =>
+  `dissent replay ${shellWord(shortPath(folder))}`;
+
 export const withReplay = (verdict: Verdict, folder: string): Verdict =>
   verdict.kind === 'undecided'
     ? {
         ...verdict,
-        reason: `${verdict.reason}; replay: dissent replay ${shellWord(shortPath(folder))}`,
+        reason: `${verdict.reason}; replay: ${replayOf(folder)}`,
       }
     : verdict;

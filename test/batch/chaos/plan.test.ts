@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import { faults } from '#nemesis/index';
 import { groupsOf } from '#src/batch/chaos/fault-groups';
-import { cellSeconds, everything, planHunts, realCell } from '#src/batch/chaos/plan';
+import {
+  cellSeconds,
+  everything,
+  huntTurns,
+  planCampaign,
+  planHunts,
+  realCell,
+  realTurns,
+} from '#src/batch/chaos/plan';
 import { specOf } from '#src/batch/chaos/real-run';
 
 describe('campaign: groups of faults', () => {
@@ -114,5 +122,68 @@ describe('campaign: the plan', () => {
   it("estimates a cell's duration", () => {
     const group = { name: 'x', kinds: ['kill'], intensity: 'normal', seconds: 10 } as const;
     assert.equal(cellSeconds({ group, systems }, 5), 30);
+  });
+});
+
+describe('campaign: turns on a scripted clock', () => {
+  const systems = ['raft', 'paxos'];
+  const [sim, real] = ['sim', 'real'].map((world) => ({
+    systems,
+    groups: groupsOf(world, faults, ['membership', 'transfer', 'upgrade']),
+  }));
+  const names = real.groups.map(({ name }) => name);
+
+  /** Every hunt overruns by `overrun` seconds, and every real run by `overhead`. */
+  function play(minutes: number, { overrun = 0, overhead = 7, lacking = '' } = {}) {
+    const plan = planCampaign(minutes, { sim, real });
+    const played = { seconds: 0, hunts: 0, turns: [] };
+    for (const cell of huntTurns(plan.hunts, () => played.seconds)) {
+      played.seconds += cell.seconds + overrun;
+      played.hunts += 1;
+    }
+    const progress = {
+      leftSeconds: () => 60 * minutes - played.seconds,
+      overheadSeconds: () => overhead,
+      lacksEvidence: ({ name }) => name === lacking,
+    };
+    const seeds = { seed: 1, shard: { index: 1, of: 1 } };
+    for (const cell of realTurns(systems, real.groups, seeds, progress)) {
+      played.seconds += cellSeconds(cell, overhead);
+      played.turns.push(cell.group.name);
+    }
+    return played;
+  }
+
+  it('reach every group of both worlds in ten minutes, also on a slow host', () => {
+    for (const slow of [{}, { overrun: 6 }, { overrun: 14, overhead: 15 }]) {
+      const { seconds, hunts, turns } = play(10, slow);
+      assert.deepEqual([hunts, turns.slice(0, 7)], [14, names]);
+      assert.ok(seconds > 540 && seconds < 660, `${seconds} s`);
+    }
+  });
+
+  it('never give a group its second before another has had its first', () => {
+    for (let minutes = 0.1; minutes < 12; minutes += 0.1) {
+      const first = play(minutes, { overhead: 9 }).turns.slice(0, 7);
+      assert.deepEqual(first, names.slice(0, Math.max(1, first.length)));
+    }
+  });
+
+  it('shorten the simulation for the first real round', () => {
+    assert.deepEqual(play(5).turns, names);
+  });
+
+  it('begin the second round with a group that lacks evidence', () => {
+    assert.equal(play(10, { lacking: 'operations' }).turns[7], 'operations');
+  });
+
+  it('are announced if the budget is too short for them', () => {
+    const warning = (minutes, worlds = { sim, real }) => planCampaign(minutes, worlds).warning;
+    assert.match(warning(2), /--minutes 2 is too short .*about 7 minutes.*inconclusive/);
+    assert.equal(warning(7), undefined);
+    const simulated = { sim, real: { systems, groups: [] } };
+    assert.match(warning(1, simulated), /about 2 minutes.*mix all faults/);
+    assert.equal(warning(2, simulated), undefined);
+    assert.equal(warning(5, { sim: { ...sim, systems: [] }, real }), undefined);
   });
 });

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stamped } from '#packages/core/format';
+import { commandsOf } from '#src/batch/chaos/api';
 import { runCampaign } from '#src/batch/chaos/chaos';
 import type { CampaignOptions } from '#src/batch/chaos/options';
 import { readCampaign } from '#src/batch/formats/merge-campaigns';
@@ -23,7 +24,7 @@ describe('a campaign that was stopped', () => {
     shard: { index: 1, of: 1 },
     workers: 1,
     keep: 'all',
-    command: '',
+    commands: commandsOf({ systems: ['single-decree'] }, { store }, ['single-decree']),
     store,
   };
 

@@ -440,3 +440,22 @@ describe('a hunt', () => {
     assert.deepEqual([again.tried, failures.length, runs], [[], 1, 8]);
   });
 });
+
+describe('the overtime of a hunt', () => {
+  /** Every test takes a second, and the budget is two. */
+  async function ending(verdicts, overtimeSeconds: number) {
+    const where = world(undefined, verdicts);
+    using _ = useBudgetClock({ nowMs: () => 1000 * where.tried.length, after: () => undefined });
+    const limits = { seed: 1, shard: { index: 1, of: 1 }, failuresMax: 1, timeBudgetSeconds: 2 };
+    const { runs, valid } = await runHunt({ system: 'raft', ...limits, overtimeSeconds }, where);
+    return [runs, valid];
+  }
+
+  it('lasts only while more tests may give the evidence for a pass', async () => {
+    const idle = Object.fromEntries([1, 2, 3, 4].map((seed) => [seed, { kind: 'idle' }]));
+    assert.deepEqual(await ending(idle, 20), [6, true]);
+    assert.deepEqual(await ending(idle, 2), [4, 'unknown']);
+    assert.deepEqual(await ending({}, 20), [2, true]);
+    assert.deepEqual(await ending({ 1: undecided }, 20), [2, 'unknown']);
+  });
+});
