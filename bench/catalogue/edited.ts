@@ -26,10 +26,11 @@ export interface Program {
 }
 
 const root = join(import.meta.dirname, '..', '..');
-const glue = 'examples/libraries/typescript/dissent.ts';
+/** Projects get a copy of `dissent/node`, because a checkout of 0.9.0 does not provide it. */
+const glue = ['node.ts', 'io.ts', 'store.ts', 'values.ts'];
 
 const read = (path: string): string =>
-  readFileSync(join(root, path), 'utf8').replace(`../../../${glue}`, './dissent.ts');
+  readFileSync(join(root, path), 'utf8').replace("'dissent/node'", "'./node.ts'");
 
 function apply(files: Map<string, string>, [anchor, text]: Edit): void {
   const count = [...files.values()].join('\0').split(anchor).length - 1;
@@ -49,7 +50,7 @@ export const bugsIn = (program: Program, bugs: readonly EditedBug[]): Bug[] =>
       files.set('dissent.yaml', read(program.adapter));
       for (const edit of [...design, ...(variant === 'bug' ? edits : twinEdits)])
         apply(files, edit);
-      if (program.part === 'stepped') files.set('dissent.ts', read(glue));
+      if (program.part === 'stepped') for (const name of glue) files.set(name, read(`sdk/typescript/${name}`));
       files.set('package.json', '{ "type": "module" }\n');
       for (const [name, source] of files) writeFileSync(join(folder, name), source);
       return { adapter: join(folder, 'dissent.yaml'), systemOptions: {} };

@@ -224,6 +224,7 @@ describe('the bodies and records of a stepped node', () => {
     [new Set([1]), /body\.votes is a Set/],
     [[new Map()], /body\.votes\.0 is a Map/],
     [-Infinity, /body\.votes is -Infinity/],
+    [Uint8Array.of(1), /body\.votes is a Uint8Array/],
     [1n, /body\.votes is a BigInt/],
   ] as const) {
     it(`name what JSON would change in a module: ${cause.source}`, async () => {

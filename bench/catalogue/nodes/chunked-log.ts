@@ -1,6 +1,6 @@
 /** The stored state of `chunked.ts`: its term, its vote, a snapshot and the entries after it. */
 
-import type { IO, Request, Start } from '../../../examples/libraries/typescript/dissent.ts';
+import type { IO, Request, Start } from 'dissent/node';
 
 export type Config = { index: number; members: readonly string[] };
 /** `id` is the request that asked for `members`. */

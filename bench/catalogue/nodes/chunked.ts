@@ -8,7 +8,7 @@ import {
   type Request,
   type Start,
   serve,
-} from '../../../examples/libraries/typescript/dissent.ts';
+} from 'dissent/node';
 import { type Config, type Entry, Log, type Snapshot, type Stored } from './chunked-log.ts';
 import type * as wire from './chunked-messages.ts';
 import { Machine } from './machine.ts';

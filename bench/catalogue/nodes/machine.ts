@@ -2,7 +2,7 @@
  * A key-value state machine. Unlike the glue's, it does not hide a request that is applied twice.
  */
 
-import type { Request } from '../../../examples/libraries/typescript/dissent.ts';
+import type { Request } from 'dissent/node';
 
 export class Machine {
   values = new Map<string, string>();

@@ -8,7 +8,7 @@ import {
   type Request,
   type Start,
   serve,
-} from '../../../examples/libraries/typescript/dissent.ts';
+} from 'dissent/node';
 import { Machine } from './machine.ts';
 
 /** `entries` replace the log after its first `from` entries. */

@@ -1,1 +1,1 @@
-../../../sdk/typescript/dissent-async.ts
+export * from 'dissent/async-node';

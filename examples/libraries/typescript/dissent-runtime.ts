@@ -1,1 +1,1 @@
-../../../sdk/typescript/dissent-runtime.ts
+import 'dissent/async-node';

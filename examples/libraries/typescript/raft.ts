@@ -1,6 +1,6 @@
 /** Figure 2 of the Raft paper as a stepped node. Reads go through the log. */
 
-import { type IO, type Request, type Start, Store, serve } from './dissent.ts';
+import { type IO, type Request, type Start, Store, serve } from 'dissent/node';
 
 type Entry = { term: number; request?: Request };
 type Append = { prevIndex: number; prevTerm: number; entries: Entry[]; commit: number };

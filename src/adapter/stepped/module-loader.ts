@@ -3,6 +3,7 @@
  * Node alone rejects enums, parameter properties and imports without an extension.
  */
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
 import Module from 'node:module';
 import { dirname, resolve } from 'node:path';
@@ -15,13 +16,17 @@ import { transformCached } from '../../sim/runtime/loader/transform-cache.ts';
 import { type TsxProject, tsxProject } from '../../sim/runtime/loader/tsconfig.ts';
 
 export function projectOf(module: string): TsxProject {
+  // The glue is that of the running Dissent, whether or not the project has installed one.
+  const provided = new Map(
+    ['dissent/node', 'dissent/async-node'].map((name) => [name, pathOf(import.meta.resolve(name))]),
+  );
   try {
     const project = tsxProject('tsx', resolve(module, '..'), undefined);
-    return { ...project, key: `stepped ${project.key}`, isLenient: true };
+    return { ...project, key: `stepped ${project.key}`, isLenient: true, provided };
   } catch (error) {
     if (!(error instanceof BadInput)) throw error;
     // Most modules need no setting, so a base that is not installed must not stop them.
-    return { key: 'stepped', compilerOptions: {}, isLenient: true };
+    return { key: 'stepped', compilerOptions: {}, isLenient: true, provided };
   }
 }
 
@@ -30,9 +35,12 @@ interface Compiled {
   readonly source: string;
 }
 
+/** A running node may load a module, and its glue would refuse the compiler's thread and cache. */
+const transformOutsideNodes = AsyncLocalStorage.bind(transformCached);
+
 function compile(file: string, { compilerOptions }: TsxProject): Compiled {
   const transform = (options: TransformOptions): string =>
-    transformCached(file, readFileSync(file, 'utf8'), {
+    transformOutsideNodes(file, readFileSync(file, 'utf8'), {
       loader: 'ts',
       platform: 'node',
       target: `node${process.versions.node}`,

@@ -1,6 +1,9 @@
-/** A stepped module as an ordinary program: `module-main.ts FILE`. It exits when stdin closes. */
+/**
+ * A stepped module as an ordinary program: `module-main.ts FILE`. It writes its effects to
+ * descriptor 3, and exits when stdin closes.
+ */
 
-import { writeSync } from 'node:fs';
+import fs from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 import { ContractError, problemField } from './contract-error.ts';
@@ -8,7 +11,9 @@ import { lineHandlerOf } from './module.ts';
 import { importModule } from './module-loader.ts';
 import { outputMark } from './output-marks.ts';
 
-const respond = process.stdout.write.bind(process.stdout);
+// The async glue replaces the module's functions.
+const { writeFileSync, writeSync } = fs;
+const respond = (line: string): void => writeFileSync(3, line);
 const print = process.stderr.write.bind(process.stderr);
 
 /** The node whose turn it is. */
@@ -30,9 +35,16 @@ for (const stream of [process.stdout, process.stderr]) {
   };
 }
 
+// No node gets a signal, and its handler would keep each crashed incarnation in memory.
+for (const name of ['on', 'addListener', 'prependListener'] as const) {
+  const add = process[name].bind(process);
+  process[name] = (event: string | symbol, listener: unknown) =>
+    String(event).startsWith('SIG') ? process : Reflect.apply(add, undefined, [event, listener]);
+}
+
 process.on('uncaughtException', (error) => {
   if (error instanceof ContractError)
-    writeSync(1, `${JSON.stringify({ [problemField]: error.parts })}\n`);
+    respond(`${JSON.stringify({ [problemField]: error.parts })}\n`);
   else writeSync(2, `${String(Object(error).stack ?? error)}\n`);
   process.exit(1);
 });

@@ -7,7 +7,7 @@ import { outside } from '../../sim/runtime/kernel/running.ts';
 import { fileOfFrame, programFrames } from '../../sim/runtime/loader/stacks.ts';
 
 /** A build moves the code that its entry points have in common to `shared`. */
-const ownFolders = ['.', '../../../shared/'].map((path) =>
+const ownFolders = ['.', '../../../sdk/', '../../../shared/'].map((path) =>
   fileURLToPath(new URL(path, import.meta.resolve('#src/adapter/stepped/module-main'))),
 );
 

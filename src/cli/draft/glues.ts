@@ -75,10 +75,6 @@ function pythonProgram(tree: Tree): string {
   return `command: env PYTHONPATH=${has(tree, 'src') ? '.:src' : '.'} ${python} ${folder}/node.py`;
 }
 
-/** With .mts, they are ES modules in a CommonJS project too. */
-const esModule = (path: string): string =>
-  example(path).replace(/'\.[./a-z]*\/(dissent[\w-]*)\.ts'/g, "'./$1.mts'");
-
 const stepped = { purpose: 'a stepped node', page: 'stepped-nodes.md' };
 const asyncPage = 'async-nodes.md';
 
@@ -186,10 +182,8 @@ export const glues: readonly Glue[] = [
     draft: () => ({
       program: `module: ${folder}/node.mts`,
       files: {
-        'dissent.mts': esModule('typescript/dissent.ts'),
-        'dissent-async.mts': esModule('typescript/dissent-async.ts'),
-        'dissent-runtime.mts': esModule('typescript/dissent-runtime.ts'),
-        'node.mts': esModule('starters/typescript-async/node.ts'),
+        // With .mts, it is an ES module in a CommonJS project too.
+        'node.mts': example('starters/typescript-async/node.ts'),
       },
     }),
   },
@@ -200,8 +194,7 @@ export const glues: readonly Glue[] = [
     draft: () => ({
       program: `module: ${folder}/node.mts`,
       files: {
-        'dissent.mts': esModule('typescript/dissent.ts'),
-        'node.mts': esModule('starters/typescript/node.ts'),
+        'node.mts': example('starters/typescript/node.ts'),
       },
     }),
   },

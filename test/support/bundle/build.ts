@@ -26,7 +26,7 @@ import {
 import { isSalted, salt, saltedModule } from '../salt.ts';
 
 const bundles = join(root, '.cache', 'bundles');
-const sourceFolders = 'src packages nemesis workloads checkers reports tools test/support'.split(
+const sourceFolders = 'src packages nemesis workloads checkers reports sdk/typescript tools test/support'.split(
   ' ',
 );
 const launcher = 'test/support/bundle/launch.ts';

@@ -1,6 +1,6 @@
 /** An async node without replication: n1 serves everything. See docs/async-nodes.md. */
 
-import { type Request, Store, serve } from '../../typescript/dissent-async.ts';
+import { type Request, Store, serve } from 'dissent/async-node';
 
 // TODO: delete this line once the node runs your algorithm. Until then, faults are refused.
 export default serve<unknown, Request>(async (io, start) => {

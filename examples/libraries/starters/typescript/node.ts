@@ -1,6 +1,6 @@
 /** A stepped node without replication: n1 serves everything. See docs/stepped-nodes.md. */
 
-import { type Request, Store, serve } from '../../typescript/dissent.ts';
+import { type Request, Store, serve } from 'dissent/node';
 
 // TODO: delete this line once the node runs your algorithm. Until then, faults are refused.
 export default serve<unknown, Request>((io, start) => {

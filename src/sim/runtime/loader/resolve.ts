@@ -43,8 +43,9 @@ function tsxFile(path: string): string | undefined {
 
 const isPath = (specifier: string): boolean => /^(\.\.?(\/|$)|\/)/.test(specifier);
 
-/** The file that a path or an alias names in the project's own sources. */
+/** The file that a path or an alias names in the project's own sources, or a provided one. */
 export function ownFile(specifier: string, parent: string, tsx: TsxProject): string | undefined {
+  if (tsx.provided?.has(specifier)) return tsx.provided.get(specifier);
   if (parent.includes('/node_modules/') || isBuiltin(specifier)) return undefined;
   const paths = isPath(specifier)
     ? [resolve(dirname(parent), specifier)]

@@ -14,6 +14,8 @@ export interface TsxProject {
   readonly compiler?: string;
   /** TypeScript keeps its default export and top-level `await` where it becomes CommonJS. */
   readonly isLenient?: true;
+  /** The files of modules that need not be installed, by their specifier. */
+  readonly provided?: ReadonlyMap<string, string>;
   /** Identifies it in caches. */
   readonly key: string;
   /** `baseUrl` is absolute. */

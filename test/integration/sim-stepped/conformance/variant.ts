@@ -26,6 +26,7 @@
  * - each key of `limits`: makes that call
  */
 
+// biome-ignore lint/suspicious/noExplicitAny: the cases read arbitrary JSON
 export type Fields = Record<string, any>;
 
 export interface Built {

@@ -1,12 +1,26 @@
 /**
- * The glue for a library with promises and timers: see docs/async-nodes.md. It needs no edits.
+ * `dissent/async-node`: the glue for a library with promises and timers. See docs/sdk-typescript.md.
  * Import it before the library, which may keep the timer functions that it finds.
  */
 
-import { type Request, type Start, IO as SteppedIO, serve as serveStepped } from './dissent.ts';
-import { Runtime } from './dissent-runtime.ts';
+import { syncBuiltinESMExports } from 'node:module';
+import { type Request, type Start, IO as SteppedIO, serve as serveStepped } from './node.ts';
+import { installClocks } from './runtime/clocks.ts';
+import { EventLoop, onUnhandledRejection } from './runtime/event-loop.ts';
+import { installGuards } from './runtime/guards.ts';
+import { installRandom } from './runtime/random.ts';
+import { installThreadPool } from './runtime/thread-pool.ts';
+import { installTimers } from './runtime/timers.ts';
 
-export { type Request, type Start, Store } from './dissent.ts';
+export { type Request, type Start, Store } from './node.ts';
+
+installTimers();
+installClocks();
+installRandom();
+installGuards();
+installThreadPool();
+syncBuiltinESMExports();
+process.on('unhandledRejection', onUnhandledRejection);
 
 /** One incarnation of a node. Its handlers run concurrently, and one that throws crashes it. */
 export interface Node<Message> {
@@ -17,6 +31,7 @@ export interface Node<Message> {
   flush?(): unknown;
 }
 
+/** The failure of a call that got no response in time. */
 export class TimeoutError extends Error {
   override readonly name = 'TimeoutError';
 }
@@ -29,6 +44,7 @@ interface Pending {
 }
 
 // oxlint-disable typescript/no-misused-promises -- the stepped glue never calls these writes
+/** A node's network and disk, with calls and with writes that can be awaited. */
 export class IO<Message = unknown, Stored = unknown> extends SteppedIO<Message, Stored> {
   readonly #pending: Pending;
 
@@ -85,7 +101,7 @@ export function serve<Message, Stored>(
     const pending: Pending = { calls: new Map(), writes: [], lastCall: given.seed * 100_000 };
     const io = new IO<Message, Stored>(stepped.name, pending);
     Object.defineProperty(io, 'now', { get: () => stepped.now });
-    const runtime = new Runtime(stepped);
+    const loop = new EventLoop(stepped, 'timers' in given && given.timers === true);
     let starting: ReturnType<typeof start>;
     let node: Node<Message> | undefined;
     async function receive(from: string, body: unknown): Promise<unknown> {
@@ -97,16 +113,17 @@ export function serve<Message, Stored>(
       const response = (await (await starting).receive(from, envelope.request)) ?? null;
       return stepped.send(from, { in_reply_to: envelope.msg_id, response });
     }
-    await runtime.step(async () => {
+    await loop.step(async () => {
       starting = start(io, given);
       node = await starting;
     });
     return {
-      tick: () => runtime.step(),
-      receive: (from, body) => runtime.step(() => receive(from, body)),
-      request: (request) => runtime.step(async () => (await starting).request(request)),
-      synced: () => runtime.step(pending.writes.shift()),
-      flush: () => runtime.step(node?.flush?.bind(node)),
+      tick: () => loop.step(),
+      wake: () => loop.wake(),
+      receive: (from, body) => loop.step(() => receive(from, body)),
+      request: (request) => loop.step(async () => (await starting).request(request)),
+      synced: () => loop.step(pending.writes.shift()),
+      flush: () => loop.flush(node?.flush?.bind(node)),
     };
   });
 }

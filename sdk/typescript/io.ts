@@ -1,0 +1,90 @@
+/** The effects of a node, which docs/stepped-nodes.md defines. */
+
+import { encode } from './values.ts';
+
+/** The effects of all nodes since the last line of inputs. */
+const effects: object[] = [];
+
+export function emit(effect: object): void {
+  effects.push(effect);
+}
+
+export const takeEffects = (): object[] => effects.splice(0);
+
+export type Unsupported = 'socket' | 'file' | 'thread' | 'call';
+
+/** A node's network, disk and clock. Messages and records are JSON values, and may hold bytes. */
+export class IO<Message = unknown, Stored = unknown> {
+  readonly name: string;
+  /** In milliseconds. */
+  now = 0;
+
+  constructor(name: string) {
+    this.name = name;
+  }
+
+  send(to: string, body: Message): void {
+    emit({ node: this.name, type: 'send', to, body: encode(body ?? null) });
+  }
+
+  /** Appends a record. Whatever the node does afterwards waits until that is durable. */
+  write(record: Stored): void {
+    emit({ node: this.name, type: 'write', record: encode(record ?? null) });
+  }
+
+  /** A write that also deletes all earlier records, atomically. */
+  replace(record: Stored): void {
+    emit({ node: this.name, type: 'write', record: encode(record ?? null), replace: true });
+  }
+
+  /** A write that delays nothing. */
+  writeAsync(record: Stored, replace = false): void {
+    emit({
+      node: this.name,
+      type: 'write',
+      record: encode(record ?? null),
+      async: true,
+      replace,
+    });
+  }
+
+  /** Does nothing unless this node has received the request. */
+  respond(id: number, value?: unknown): void {
+    emit({ node: this.name, type: 'respond', id, value });
+  }
+
+  /** Promises that the request will never take effect. */
+  refuse(id: number, leader?: string): void {
+    emit({ node: this.name, type: 'refuse', id, leader });
+  }
+
+  /** May be called whether or not the role has changed. */
+  role(role: 'leader' | 'candidate' | 'follower', term: number): void {
+    emit({ node: this.name, type: 'role', role, term });
+  }
+
+  /** All nodes must report the same value for an index. */
+  applied(index: number, value: string): void {
+    emit({ node: this.name, type: 'apply', index, value });
+  }
+
+  installedSnapshot(index: number): void {
+    emit({ node: this.name, type: 'snapshot', index });
+  }
+
+  members(members: readonly string[]): void {
+    emit({ node: this.name, type: 'members', members: [...members] });
+  }
+
+  log(text: string): void {
+    emit({ node: this.name, type: 'log', text });
+  }
+
+  /**
+   * Ends the test without a verdict, because the node does something that Dissent cannot control.
+   */
+  unsupported(what: Unsupported, text: string): void {
+    emit({ node: this.name, type: 'unsupported', what, text });
+  }
+}
+

@@ -1,0 +1,82 @@
+/** Idioms that must give the same results in Node and in the glue, whatever the machine's load. */
+
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { pbkdf2, subtle } from 'node:crypto';
+import { once } from 'node:events';
+import { Readable } from 'node:stream';
+import { setImmediate as immediate, setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { gunzip, gzip } from 'node:zlib';
+
+const idioms = {
+  async 'clearInterval(this)'() {
+    let count = 0;
+    await new Promise((resolve) => {
+      setInterval(function () {
+        clearInterval(this);
+        resolve(++count);
+      }, 1);
+    });
+    await sleep(5);
+    return count;
+  },
+  AsyncLocalStorage() {
+    const storage = new AsyncLocalStorage();
+    const read = (set) => new Promise((resolve) => set(() => resolve(storage.getStore())));
+    return storage.run('kept', () => Promise.all([read(setTimeout), read(setImmediate)]));
+  },
+  'delays out of range': () => Promise.all([2 ** 31, Infinity, -1].map((ms) => sleep(ms, 'fired'))),
+  async 'dispose, clear by number, and unref'() {
+    const fired = [];
+    const timers = [0, 1, 2].map((i) => setTimeout((value) => fired.push(value), 1, i));
+    timers[0][Symbol.dispose]();
+    clearTimeout(Number(timers[1]));
+    const refs = [timers[2].unref().hasRef(), timers[2].ref().hasRef()];
+    await sleep(1);
+    return [fired, refs];
+  },
+  'order within a timer': () =>
+    new Promise((resolve) => {
+      const order = [];
+      setTimeout(() => {
+        setImmediate(() => resolve([...order, 'immediate']));
+        void Promise.resolve().then(() => order.push('promise'));
+        process.nextTick(() => order.push('tick'));
+      });
+    }),
+  'no callback': () => setTimeout(undefined, 1),
+  Date() {
+    class Day extends Date {}
+    const isToday = Math.abs(Date.parse(Date()) - Date.now()) < 3_600_000;
+    return [new Date().constructor === Date, new Day().constructor === Day, isToday, new Date(0)];
+  },
+  timeOrigin: () => Math.abs(performance.timeOrigin + performance.now() - Date.now()) < 3_600_000,
+  async polling() {
+    for (const end = Date.now() + 3; Date.now() < end; ) await immediate();
+    return 'ended';
+  },
+  async 'AbortSignal.timeout'() {
+    const signal = AbortSignal.timeout(1);
+    const aborted = sleep(600_000, '', { signal }).catch(({ code }) => code);
+    await once(signal, 'abort');
+    return [String(signal.reason), await aborted];
+  },
+  streams: () => Readable.from([1, 2]).map((one) => sleep(1, one)).toArray(),
+  zlib: async () => String(await promisify(gunzip)(await promisify(gzip)('text'))),
+  'zlib error': () => promisify(gunzip)('text'),
+  pbkdf2: () => promisify(pbkdf2)('a', 'b', 1, 4, 'sha256'),
+  async digest() {
+    const first = await crypto.subtle.digest('SHA-256', Uint8Array.of(1));
+    return Buffer.from(await subtle.digest({ name: 'SHA-1' }, first)).toString('hex');
+  },
+};
+
+export async function runIdioms(print) {
+  for (const [name, idiom] of Object.entries(idioms)) {
+    const result = await Promise.try(idiom).catch((error) => error.code ?? String(error));
+    print(`${name}: ${JSON.stringify(result)}`);
+  }
+  print('done');
+}
+
+if (import.meta.main) await runIdioms(console.log);
