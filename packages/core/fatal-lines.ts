@@ -22,6 +22,8 @@ const beamProcessEnd =
 const pythonConnectionEnd = /client_connected_cb|callback StreamReaderProtocol\./;
 const pythonDisconnect =
   /^[\w.]*(?:Connection\w*|BrokenPipe|IncompleteRead|Timeout|Cancelled)Error\b/;
+/** The Python SDK prints this for a task that a timeout or an `OSError` has ended. */
+const asyncGlueDisconnect = 'was never retrieved (a network error)';
 const beamDisconnect =
   /\{:?error, ?:?(?:closed|timeout|econn\w+|enotconn|epipe|etimedout|e(?:host|net)unreach)\}|\{:?(?:nodedown|timeout|noproc), ?[{'a-z]|\bnoconnection\b|\(EXIT\) (?:time out|no connection|no process)/;
 
@@ -50,6 +52,7 @@ function isOldPythonHandler(report: string): boolean {
  * peer was unreachable. Both are meant to end that way.
  */
 export function isDisconnect([first = '', ...rest]: readonly string[]): boolean {
+  if (first.includes(asyncGlueDisconnect)) return true;
   if (pythonConnectionEnd.test(first) || isOldPythonHandler(rest.join('\n')))
     return pythonDisconnect.test(rest.findLast((line) => /^\S/.test(line)) ?? '');
   if (!beamProcessEnd.test(first)) return false;

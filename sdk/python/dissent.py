@@ -1,47 +1,120 @@
 """The glue between Dissent and a stepped node, for version 1 of docs/stepped-nodes.md.
 
-It needs no edits. A node has the methods tick(), receive(sender, body) and request(request), and
-with write_async also synced(). An optional flush() is called after each batch of its inputs.
+It needs no edits; see docs/sdk-python.md. Importing it redirects stdout to stderr.
 """
 
+from __future__ import annotations
+
+import binascii
 import json
+import os
 import random
 import sys
 import traceback
+from collections.abc import Callable, Iterable
+from io import TextIOWrapper
+from typing import Any, Protocol
 
-_effects = []
+__all__ = ["IO", "Node", "Request", "Start", "Store", "serve"]
+
+Request = dict[str, Any]
+Start = dict[str, Any]
+
+_BYTES_FIELD = "__bytes__"
+_effects: list[str] = []
+
+
+class Node(Protocol):
+    """One incarnation of a node. With write_async, it also needs synced().
+
+    An optional flush() is called after each batch of its inputs.
+    """
+
+    def tick(self) -> object: ...
+    def receive(self, sender: str, body: Any, /) -> object: ...
+    def request(self, request: Request, /) -> object: ...
+
+
+def _take_stdout() -> int:
+    """Returns a descriptor for the effects, so that a library may print to descriptor 1."""
+    descriptor = os.dup(1)
+    os.dup2(2, 1)
+    if isinstance(sys.stdout, TextIOWrapper):  # A logger may have kept it.
+        sys.stdout.reconfigure(line_buffering=True)
+    sys.stdout = sys.stderr
+    return descriptor
+
+
+def _encode_bytes(value: object) -> dict[str, str]:
+    if not isinstance(value, (bytes, bytearray, memoryview)):
+        raise TypeError(f"JSON cannot encode the type {type(value).__name__}")
+    return {_BYTES_FIELD: binascii.b2a_base64(bytes(value), newline=False).decode()}
+
+
+def _decode_bytes(fields: dict[str, Any]) -> object:
+    return binascii.a2b_base64(fields[_BYTES_FIELD]) if _BYTES_FIELD in fields else fields
+
+
+_output = _take_stdout()
+_encode = json.JSONEncoder(default=_encode_bytes).encode
+
+
+def _place_in(frames: Iterable[traceback.FrameSummary]) -> str:
+    """Describes the innermost frame outside the glue and the standard library."""
+    stem = os.path.splitext(__file__)[0]
+    glue = [f"{stem}{part}.py" for part in ("", "_async", "_clock", "_loop", "_patches")]
+    skipped = (os.path.dirname(traceback.__file__), "<", *glue)
+    for frame in reversed(list(frames)):
+        file = frame.filename
+        if not file.startswith(skipped) or ("-packages" in file and file not in glue):
+            return f" at {file}:{frame.lineno}"
+    return ""
 
 
 class IO:
-    """A node's network, disk and clock. Bodies and records are anything that JSON can encode."""
+    """A node's network, disk and clock. Bodies and records are JSON values, and may hold bytes."""
 
-    def __init__(self, name: str):
+    def __init__(self, name: str) -> None:
         self.name = name
         self.now = 0  # In milliseconds.
+        self._is_muted = False
+        self._effects = _effects
 
-    def _emit(self, kind: str, **fields) -> None:
-        _effects.append(json.dumps({"type": kind, "node": self.name, **fields}))
+    def _emit(self, kind: str, **fields: object) -> None:
+        if self._is_muted:
+            return
+        try:
+            self._effects.append(_encode({"type": kind, "node": self.name, **fields}))
+        except TypeError as error:
+            self._unsupported("call", f"io.{kind} ({error})")
+            raise
 
-    def send(self, to: str, body) -> None:
+    def _unsupported(self, what: str, call: str) -> None:
+        """Ends the test without a verdict. What the node does afterwards has no effects."""
+        self._effects = _effects
+        self._emit("unsupported", what=what, text=call + _place_in(traceback.extract_stack()))
+        self._is_muted = True
+
+    def send(self, to: str, body: object) -> None:
         self._emit("send", to=to, body=body)
 
-    def write(self, record) -> None:
+    def write(self, record: object) -> None:
         """Appends a record. Whatever the node does afterwards waits until that is durable."""
         self._emit("write", record=record)
 
-    def replace(self, record) -> None:
+    def replace(self, record: object) -> None:
         """A write that also deletes all earlier records, atomically."""
         self._emit("write", record=record, replace=True)
 
-    def write_async(self, record, replace: bool = False) -> None:
+    def write_async(self, record: object, replace: bool = False) -> None:
         """Delays nothing. synced() is called once for each such record, in order."""
         self._emit("write", record=record, replace=replace, **{"async": True})
 
-    def respond(self, request_id: int, value=None) -> None:
+    def respond(self, request_id: int, value: object = None) -> None:
         """Does nothing unless this node has received the request."""
         self._emit("respond", id=request_id, value=value)
 
-    def refuse(self, request_id: int, leader=None) -> None:
+    def refuse(self, request_id: int, leader: str | None = None) -> None:
         """Promises that the request will never take effect."""
         self._emit("refuse", id=request_id, leader=leader)
 
@@ -56,7 +129,7 @@ class IO:
     def installed_snapshot(self, index: int) -> None:
         self._emit("snapshot", index=index)
 
-    def members(self, names) -> None:
+    def members(self, names: Iterable[str]) -> None:
         self._emit("members", members=list(names))
 
     def log(self, text: str) -> None:
@@ -66,13 +139,13 @@ class IO:
 class Store:
     """A state machine for all key-value requests."""
 
-    def __init__(self, snapshot: str = "[{}, {}]"):
+    def __init__(self, snapshot: str = "[{}, {}]") -> None:
         self._values, self._last_ids = json.loads(snapshot)
 
     def snapshot(self) -> str:
         return json.dumps([self._values, self._last_ids])
 
-    def apply(self, io: IO, request: dict) -> None:
+    def apply(self, io: IO, request: Request) -> None:
         """Executes a request and responds to it. Reads may also be applied outside the log."""
         if request["f"] != "read":
             client = str(request["client"])
@@ -81,11 +154,11 @@ class Store:
             self._last_ids[client] = request["id"]
         io.respond(request["id"], self._execute(request))
 
-    def _execute(self, request: dict):
-        f, key, value = request["f"], request["key"], request.get("value")
+    def _execute(self, request: Request) -> object:
+        f, key, value = request["f"], request["key"], request.get("value", "")
         old = self._values.get(key)
         matches = old == request.get("from")
-        if f == "write" or (f == "cas" and matches):
+        if f == "write" or (f == "cas" and matches) or (f == "decide" and old is None):
             self._values[key] = value
         elif f == "delete":
             self._values.pop(key, None)
@@ -98,9 +171,11 @@ class Store:
         return None if f == "write" else self._values.get(key)
 
 
-def _step(running: dict, start, given: dict) -> None:
+def _step(
+    running: dict[str, tuple[IO, Node]], start: Callable[[IO, Start], Node], given: dict[str, Any]
+) -> None:
     name, kind = given["node"], given["type"]
-    io, node = running.get(name, (IO(name), None))
+    io, node = running[name] if name in running and kind != "start" else (IO(name), None)
     io.now = given["now"]
     try:
         if kind == "start":
@@ -120,13 +195,15 @@ def _step(running: dict, start, given: dict) -> None:
         io._emit("panic", text=traceback.format_exc())
 
 
-def serve(start) -> None:
+def serve(start: Callable[[IO, Start], Node]) -> None:
     """Runs all nodes. It calls start(io, input) for each of them, and again after every crash."""
-    output, sys.stdout = sys.stdout, sys.stderr
-    running, seeds = {}, {}
+    output = os.fdopen(_output, "w")
+    running: dict[str, tuple[IO, Node]] = {}
+    seeds: dict[str, int] = {}
     for line in sys.stdin.buffer:
-        batches = {}
-        for given in json.loads(line):
+        batches: dict[str, list[dict[str, Any]]] = {}
+        hook = _decode_bytes if _BYTES_FIELD.encode() in line else None
+        for given in json.loads(line, object_hook=hook):
             batches.setdefault(given["node"], []).append(given)
         for name, batch in batches.items():
             # The module random then follows each node's own seed.

@@ -1,7 +1,7 @@
 /** The starters that `init` writes for async nodes. */
 
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { useWarmWorker } from '#test/support/warm-worker';
@@ -87,6 +87,27 @@ describe('a library that init connects', () => {
       assert.match(await dissent(line, 1), /✗ .*Leader7.*raft\.ts:6/);
     edit('src/raft.ts', 'throw', "require('fs').appendFileSync('wal', ''); $&");
     assert.match(await dissent(`test ${size}`, 2), /its own file.*appendFileSync.*raft\.ts/);
+  });
+
+  it('may require the glue from CommonJS, and gets the same results in both simulators', async () => {
+    const { cwd, dissent } = create();
+    cpSync(join(import.meta.dirname, 'conformance/probes/idioms.mjs'), join(cwd, 'idioms.mjs'));
+    const node = `const { serve } = require('dissent/async-node');
+      const { runIdioms } = require('./idioms.mjs');
+      module.exports = serve(async (io) => {
+        await runIdioms((line) => io.log('idiom ' + line));
+        throw new Error('all idioms have run');
+      });`;
+    writeFileSync(join(cwd, 'node.cjs'), node);
+    writeFileSync(join(cwd, 'dissent.yaml'), 'name: idioms\nstepped: { module: node.cjs }\n');
+    const results = [];
+    for (const line of ['test --seed 1 --nodes 1', `test --seed 1 --nodes 1 ${inLoop}`]) {
+      assert.match(await dissent(line, 1), /all idioms have run.*node\.cjs:5/);
+      const log = readFileSync(join(cwd, 'store/latest/nodes/n1/log'), 'utf8');
+      results.push([...new Set(log.match(/idiom .*/g))]);
+    }
+    assert.equal(results[0].at(-1), 'idiom done');
+    assert.deepEqual(results[0], results[1]);
   });
 
   it('may have threads, and then keeps its records and is told of a socket', async function () {

@@ -72,8 +72,8 @@ export function conforms(variant: Variant, more?: (probe: () => Probe) => void):
     for (const [action, [what, text]] of Object.entries(variant.limits ?? {}))
       it(`names its limit "${action}", and reports no panic`, async () => {
         const { start, step, act } = probe();
-        await start();
-        const effects = await step(0, act(action));
+        await start(0, { timers: true });
+        const effects = (await step(0, act(action))).filter(({ type }) => type !== 'timer');
         if (!variant.survivesLimits) await close();
         assert.deepEqual(
           effects.map((one) => [one.type, one.what ?? one.text]),

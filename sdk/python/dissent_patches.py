@@ -1,0 +1,190 @@
+"""Gives an async node its own clocks and random numbers, and refuses what would bypass Dissent.
+
+It needs no edits. Code outside a node gets the original functions.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import copyreg
+import datetime
+import functools
+import os
+import random
+import signal
+import sys
+import threading
+import time
+from collections.abc import Callable
+from typing import Any
+
+import dissent_loop
+from dissent_clock import Clock
+from dissent_loop import Loop
+
+# A callback that reads the clock this often is waiting for it, but time passes only between turns.
+_CLOCK_READS_MAX = 200_000
+
+
+def _patch(owner: object, name: str, virtual: Callable[..., Any]) -> None:
+    """Within a node, the function becomes virtual(loop, *args)."""
+    real = getattr(owner, name)
+
+    def dispatch(*args: Any, **options: Any) -> Any:
+        loop = dissent_loop.running
+        return virtual(loop, *args, **options) if loop else real(*args, **options)
+
+    class Builtin:  # A function would become a method if a class of the library stored it.
+        __call__ = staticmethod(dispatch)
+
+    setattr(owner, name, functools.wraps(real)(dispatch if isinstance(owner, type) else Builtin()))
+
+
+def _patch_clock(name: str, read: Callable[[Clock], float]) -> None:
+    def seconds(loop: Loop) -> float:
+        loop.clock_reads += 1
+        if loop.clock_reads > _CLOCK_READS_MAX:
+            loop.refuse("call", f"time.{name} in a busy wait")
+        return read(loop.clock)
+
+    _patch(time, name, seconds)
+    _patch(time, f"{name}_ns", lambda loop: int(seconds(loop) * 1e9))
+
+
+def _patch_default(name: str, position: int, default: Callable[[], object]) -> None:
+    """For a function of `time` whose last argument is by default the real date."""
+    real = getattr(time, name)
+
+    def virtual(_: Loop, *args: object) -> object:
+        is_omitted = args[position:] in ((), (None,))
+        return real(*args[:position], default()) if is_omitted else real(*args)
+
+    _patch(time, name, virtual)
+
+
+def _install_time() -> None:
+    _patch_clock("time", Clock.read_date)
+    _patch_clock("monotonic", Clock.read_monotonic)
+    _patch_clock("perf_counter", Clock.read_monotonic)
+    _patch(time, "sleep", Loop.block)
+    for name in ("gmtime", "localtime", "ctime"):
+        _patch_default(name, 0, time.time)
+    _patch_default("asctime", 0, time.localtime)
+    _patch_default("strftime", 1, time.localtime)
+    wall = time.CLOCK_REALTIME
+    _patch(time, "clock_gettime", lambda _, kind: time.time() if kind == wall else time.monotonic())
+    _patch(time, "clock_gettime_ns", lambda _, kind: int(time.clock_gettime(kind) * 1e9))
+
+
+def _install_datetime() -> None:
+    """datetime.now does not call time.time, and its class cannot be changed."""
+    real = datetime.datetime
+
+    class AnyDatetime(type):
+        def __instancecheck__(cls, value: object) -> bool:
+            return issubclass(type(value), cls)
+
+        def __subclasscheck__(cls, other: type) -> bool:
+            return type.__subclasscheck__(real if cls is Datetime else cls, other)
+
+    class Datetime(datetime.datetime, metaclass=AnyDatetime):
+        __slots__ = ()
+        __module__, __qualname__ = "datetime", "datetime"  # For pickle.
+
+        def __repr__(self) -> str:
+            return ("datetime." if type(self) is Datetime else "") + super().__repr__()
+
+        @classmethod
+        def now(cls, tz: datetime.tzinfo | None = None) -> Any:
+            return cls.fromtimestamp(time.time(), tz)
+
+        @classmethod
+        def utcnow(cls) -> Any:
+            return cls.now(datetime.timezone.utc).replace(tzinfo=None)
+
+    Datetime.__name__ = "datetime"
+    # Values such as datetime.min have the original class, which pickle no longer finds by its name.
+    copyreg.pickle(real, lambda value: (Datetime, tuple(value.__reduce_ex__(4)[1])))
+    vars(datetime)["datetime"] = Datetime
+
+
+def _install_random() -> None:
+    """dissent.py seeds the module random."""
+    _patch(os, "urandom", lambda _, size: random.randbytes(size))
+    _patch(random, "_urandom", lambda _, size: random.randbytes(size))
+    real_seed, real_as_completed = random.Random.seed, asyncio.as_completed
+
+    def seed(_: Loop, generator: random.Random, a: Any = None, version: int = 2) -> None:
+        real_seed(generator, random.getrandbits(64) if a is None else a, version)
+
+    def as_completed(_: Loop, fs: Any, **options: Any) -> object:
+        """The original would start coroutines in the order of their addresses."""
+        return real_as_completed([asyncio.ensure_future(one) for one in fs], **options)
+
+    _patch(random.Random, "seed", seed)
+    _patch(
+        random,
+        "seed",
+        lambda loop, *args, **options: seed(loop, vars(random)["_inst"], *args, **options),
+    )
+    _patch(asyncio, "as_completed", as_completed)
+
+
+def _guard(owner: object, name: str, what: str, call: str) -> None:
+    _patch(owner, name, lambda loop, /, *_, **__: loop.refuse(what, call))
+
+
+def _install_loops() -> None:
+    for module in (asyncio, asyncio.events):
+        _patch(module, "new_event_loop", lambda loop: loop)
+    _guard(asyncio, "run", "call", "asyncio.run")
+    _guard(asyncio.SelectorEventLoop, "__init__", "call", "asyncio.SelectorEventLoop")
+    foreign = "an event loop that was created outside the node"
+    for name in ("call_soon", "call_soon_threadsafe", "call_at", "run_until_complete"):
+        _guard(asyncio.SelectorEventLoop, name, "thread", foreign)
+    methods = {
+        "call": ("run_forever", "run_until_complete", "connect_read_pipe", "connect_write_pipe"),
+        "socket": ("add_reader", "add_writer", "sock_", "create_unix_"),
+        "thread": ("subprocess_",),
+    }
+    for what, prefixes in methods.items():
+        for name in dir(Loop):
+            if name.startswith(prefixes):
+                _guard(Loop, name, what, f"loop.{name}")
+
+
+def install() -> None:
+    """Replaces the functions, before a library can import them by name."""
+    _install_time()
+    _install_datetime()
+    _install_random()
+    _install_loops()
+    _guard(threading.Thread, "start", "thread", "threading.Thread")
+    _guard(threading.Condition, "wait", "call", "a blocking wait for a thread")
+    for name in ("alarm", "setitimer"):
+        _guard(signal, name, "call", f"signal.{name}")
+
+
+_AUDITED = {
+    "socket.__new__": "socket",
+    "socket.getaddrinfo": "socket",
+    "subprocess.Popen": "thread",
+    "os.fork": "thread",
+}
+
+
+def _audit(event: str, args: tuple[Any, ...]) -> None:
+    loop = dissent_loop.running
+    if loop is None:
+        return
+    if event in _AUDITED:
+        loop.refuse(_AUDITED[event], event.replace("__new__", "socket"))
+    writes = event == "open" and args[2] & (os.O_WRONLY | os.O_RDWR)
+    if (writes or event == "sqlite3.connect") and args[0] not in (":memory:", os.devnull, 1, 2):
+        loop.refuse("file", f"{event}({args[0]!r})")
+
+
+def install_guards() -> None:
+    """Detects sockets, files and processes. The hook would slow down the library's import."""
+    sys.dont_write_bytecode = True  # A late import would look like a write of the library.
+    sys.addaudithook(_audit)

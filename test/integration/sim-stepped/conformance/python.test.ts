@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fatalKindOf, isDisconnect } from '#packages/core/fatal-lines';
+import { copyOf, withNeeded } from '#src/adapter/sdk/files';
+import { conforms } from './runner.ts';
+import type { Variant } from './variant.ts';
+
+const python = (file: string) => ['python3', '-B', join(import.meta.dirname, 'probes', file)];
+const at = (call: string) => new RegExp(`^${call} at .*async_probe\\.py:\\d+$`);
+const tick = { type: 'tick' };
+
+const variantOf = (kind: Variant['kind'], glue: string, limits?: Variant['limits']): Variant => ({
+  name: `python-${kind}`,
+  kind,
+  source: `${kind}_probe.py`,
+  survivesLimits: true,
+  limits: { set: ['call', /^io\.send .*the type set.* at .*actions\.py:\d+$/], ...limits },
+  build(cwd) {
+    for (const name of withNeeded(glue)) writeFileSync(join(cwd, name), copyOf(name));
+    const [command, idioms] = [`${kind}_probe.py`, 'idioms.py'].map(python);
+    return { cwd, command, idioms, env: { PYTHONPATH: cwd } };
+  },
+});
+
+conforms(variantOf('sync', 'dissent.py'));
+
+const asyncLimits: Variant['limits'] = {
+  socket: ['socket', at('socket.socket')],
+  file: ['file', at("open\\('wal'\\)")],
+  thread: ['thread', at('threading.Thread')],
+  process: ['thread', at('loop.subprocess_exec')],
+  run: ['call', at('loop.run_until_complete')],
+  wait: ['call', at('a blocking wait for a thread')],
+  executor: ['call', at('time.sleep in an executor')],
+  spin: ['call', at('time.monotonic in a busy wait')],
+};
+
+conforms(variantOf('async', 'dissent_async.py', asyncLimits), (probe) => {
+  it('holds effects and inputs back during time.sleep', async () => {
+    const { start, step, texts, act } = probe();
+    await start(0, { timers: true });
+    assert.deepEqual(await step(0, act('block')), [{ type: 'timer', node: 'n1', at: 30 }]);
+    assert.equal(await texts(29, act('send')), '');
+    assert.equal(await texts(30, { type: 'wake' }), 'slept,send');
+  });
+
+  for (const action of ['dropped', 'cycle', 'callback'])
+    it(`logs a fatal line for an exception that nothing can await: ${action}`, async () => {
+      const { start, texts, act } = probe();
+      await start();
+      const lines = ((await texts(0, act(action))) + (await texts(600, tick))).split('\n');
+      assert.deepEqual([fatalKindOf(lines[0]), isDisconnect(lines)], ['thread', false]);
+    });
+
+  it('only notes a failed task, until it can no longer be awaited', async () => {
+    const { start, texts, act, printed } = probe();
+    await start();
+    assert.equal((await texts(0, act('kept'))) + (await texts(600, tick)), '');
+    const [note] = /.*not awaited yet raised LookupError at .*idioms\.py.*/.exec(printed());
+    assert.equal(fatalKindOf(note), undefined);
+    await texts(600, act('kept'));
+    assert.match(await texts(1200, tick), /^Task exception was never retrieved\n/);
+  });
+
+  it('has a task that a network error ended excused', async () => {
+    const { start, texts, act, printed } = probe();
+    await start();
+    assert.equal(await texts(0, act('disconnected')), '');
+    const [line] = /.*ConnectionError at .*/.exec(printed());
+    assert.deepEqual([fatalKindOf(line), isDisconnect([line])], ['thread', true]);
+  });
+});
