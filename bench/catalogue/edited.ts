@@ -50,7 +50,8 @@ export const bugsIn = (program: Program, bugs: readonly EditedBug[]): Bug[] =>
       files.set('dissent.yaml', read(program.adapter));
       for (const edit of [...design, ...(variant === 'bug' ? edits : twinEdits)])
         apply(files, edit);
-      if (program.part === 'stepped') for (const name of glue) files.set(name, read(`sdk/typescript/${name}`));
+      if (program.part === 'stepped')
+        for (const name of glue) files.set(name, read(`sdk/typescript/${name}`));
       files.set('package.json', '{ "type": "module" }\n');
       for (const [name, source] of files) writeFileSync(join(folder, name), source);
       return { adapter: join(folder, 'dissent.yaml'), systemOptions: {} };

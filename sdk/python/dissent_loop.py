@@ -209,7 +209,7 @@ class Loop(asyncio.BaseEventLoop):
         if task._log_traceback:
             self._failed.release(task)
 
-    def run_in_executor(self, executor: Any, func: Any, *args: Any, **_: Any) -> Any:
+    def run_in_executor(self, executor: Any, func: Any, *args: Any) -> Any:  # type: ignore[override]
         async def inline() -> object:
             # to_thread passes a partial of Context.run.
             call: list[Any] = [func, *getattr(func, "args", []), *args]
@@ -265,7 +265,7 @@ class Loop(asyncio.BaseEventLoop):
             text = f"dissent: output of {self.io.name}\n{line}\ndissent: output of any node\n"
             os.write(2, text.encode(errors="replace"))
 
-    def add_signal_handler(self, sig: int, *_: Any, **__: Any) -> None:
+    def add_signal_handler(self, sig: int, callback: object, *args: object) -> None:
         self._signals[sig] = True
 
     def remove_signal_handler(self, sig: int) -> bool:

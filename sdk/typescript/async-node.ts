@@ -1,6 +1,7 @@
 /**
- * `dissent/async-node`: the glue for a library with promises and timers. See docs/sdk-typescript.md.
- * Import it before the library, which may keep the timer functions that it finds.
+ * `dissent/async-node`: the glue for a library with promises and timers. See
+ * docs/sdk-typescript.md. Import it before the library, which may keep the timer functions that it
+ * finds.
  */
 
 import { syncBuiltinESMExports } from 'node:module';

@@ -87,4 +87,3 @@ export class IO<Message = unknown, Stored = unknown> {
     emit({ node: this.name, type: 'unsupported', what, text });
   }
 }
-

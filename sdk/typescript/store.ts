@@ -50,4 +50,3 @@ export class Store {
     return f === 'write' ? null : values.get(key);
   }
 }
-

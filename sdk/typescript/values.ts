@@ -46,6 +46,7 @@ export function decode<T>(value: T): T {
     const asJson = { type: { value: type }, data: { value: data } };
     return Object.defineProperties(Buffer.from(data), asJson) as T;
   }
-  for (const name in fields) if (typeof fields[name] === 'object') fields[name] = decode(fields[name]);
+  for (const name in fields)
+    if (typeof fields[name] === 'object') fields[name] = decode(fields[name]);
   return value;
 }

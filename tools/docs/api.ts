@@ -19,7 +19,8 @@ const purposes: Readonly<Record<string, string>> = {
   '.': 'Runs tests, comparisons and campaigns, and checks history files.',
   './system': 'Defines [adapters](adapter-reference.md) and their [clients](clients.md).',
   './node': 'Is the [glue](sdk-typescript.md) of a stepped node.',
-  './async-node': 'Is the [glue](sdk-typescript.md#async-nodes) of a library with promises and timers.',
+  './async-node':
+    'Is the [glue](sdk-typescript.md#async-nodes) of a library with promises and timers.',
   './workloads': 'Holds the shipped workloads and registers [custom ones](write-a-workload.md).',
   './generator': [
     "Composes the operations of a [workload](write-a-workload.md), with Jepsen's names. A generator is an immutable value.",

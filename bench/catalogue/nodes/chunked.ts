@@ -3,12 +3,7 @@
  * followers that write asynchronously.
  */
 
-import {
-  type IO,
-  type Request,
-  type Start,
-  serve,
-} from 'dissent/node';
+import { type IO, type Request, type Start, serve } from 'dissent/node';
 import { type Config, type Entry, Log, type Snapshot, type Stored } from './chunked-log.ts';
 import type * as wire from './chunked-messages.ts';
 import { Machine } from './machine.ts';

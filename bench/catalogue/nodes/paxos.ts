@@ -3,12 +3,7 @@
  * follower once per ballot. Reads go through the log.
  */
 
-import {
-  type IO,
-  type Request,
-  type Start,
-  serve,
-} from 'dissent/node';
+import { type IO, type Request, type Start, serve } from 'dissent/node';
 import { Machine } from './machine.ts';
 
 /** `entries` replace the log after its first `from` entries. */

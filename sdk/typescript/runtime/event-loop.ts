@@ -17,11 +17,14 @@ const catchUpMs = 200;
  */
 const chainLimits = { first: 10_000, later: 100 };
 const pollsPerMs = 4;
-/** The simulated runtime slows down long chains of real immediates, so a timeout interrupts them. */
+/**
+ * The simulated runtime slows down long chains of real immediates, so a timeout interrupts them.
+ */
 const realChainMax = 500;
 /** A task that reads the clock this often is waiting for it, but time passes only between tasks. */
 const clockReadsMax = 500_000;
-const libraryFrame = /^ +at (?!.*(?:sdk\/typescript\/(?:runtime\/|async-node\.)|[ (]node:)).*:\d.*/m;
+const libraryFrame =
+  /^ +at (?!.*(?:sdk\/typescript\/(?:runtime\/|async-node\.)|[ (]node:)).*:\d.*/m;
 
 type Task = () => unknown;
 

@@ -27,7 +27,9 @@ const guarded: readonly (readonly [Unsupported, module: string, names: RegExp])[
 
 /** Virtual functions that refuse. A message shows each name after the prefix. */
 export const refusing = (what: Unsupported, prefix: string, names: readonly string[]): Virtuals =>
-  Object.fromEntries<Virtuals[string]>(names.map((name) => [name, (loop) => loop.refuse(what, prefix + name)]));
+  Object.fromEntries<Virtuals[string]>(
+    names.map((name) => [name, (loop) => loop.refuse(what, prefix + name)]),
+  );
 
 export function installGuards(): void {
   // Node creates these sockets at their first use.
@@ -41,7 +43,9 @@ export function installGuards(): void {
     ...refusing('socket', '', ['fetch']),
     ...refusing('call', '', ['MessageChannel', 'BroadcastChannel']),
   });
-  define(globalThis, { Atomics: overlay(Atomics, refusing('call', 'Atomics.', ['wait', 'waitAsync'])) });
+  define(globalThis, {
+    Atomics: overlay(Atomics, refusing('call', 'Atomics.', ['wait', 'waitAsync'])),
+  });
   const fs = builtin('node:fs');
   patch(fs, {
     openSync: (loop, _: unknown, flags: unknown) =>
@@ -49,6 +53,7 @@ export function installGuards(): void {
   });
   for (const name of ['writeFileSync', 'appendFileSync'])
     patch(fs, {
-      [name]: (loop, file: unknown) => file === 1 || file === 2 ? original : loop.refuse('file', `fs.${name}`),
+      [name]: (loop, file: unknown) =>
+        file === 1 || file === 2 ? original : loop.refuse('file', `fs.${name}`),
     });
 }

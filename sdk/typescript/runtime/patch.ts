@@ -52,4 +52,3 @@ export function overlay(object: object, virtuals: Virtuals, properties = {}): ob
     },
   });
 }
-

@@ -25,4 +25,3 @@ export function installRandom(): void {
   });
   define(globalThis, { crypto: overlay(crypto, { randomUUID, getRandomValues }) });
 }
-

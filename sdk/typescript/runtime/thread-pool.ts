@@ -25,22 +25,30 @@ function runInline(module: string, names: readonly string[]): void {
   }
 }
 
-async function digest(_: unknown, algorithm: string | { name: string }, data: ArrayBuffer | ArrayBufferView): Promise<ArrayBuffer> {
-  const hash = builtin('node:crypto').createHash(typeof algorithm === 'string' ? algorithm : algorithm.name);
+async function digest(
+  _: unknown,
+  algorithm: string | { name: string },
+  data: ArrayBuffer | ArrayBufferView,
+): Promise<ArrayBuffer> {
+  const hash = builtin('node:crypto').createHash(
+    typeof algorithm === 'string' ? algorithm : algorithm.name,
+  );
   hash.update(ArrayBuffer.isView(data) ? data : new Uint8Array(data));
   await new Promise((resolve) => setImmediate(resolve));
   return new Uint8Array(hash.digest()).buffer;
 }
 
 /** These have no synchronous version. */
-const subtleJobs = 'sign verify encrypt decrypt deriveBits deriveKey generateKey exportKey wrapKey unwrapKey';
+const subtleJobs =
+  'sign verify encrypt decrypt deriveBits deriveKey generateKey exportKey wrapKey unwrapKey';
 
 function installSubtle(): void {
   const virtuals = { digest, ...refusing('call', 'crypto.subtle.', subtleJobs.split(' ')) };
   const module = builtin('node:crypto');
   // Node's module cannot get another `subtle`. The simulated runtime's copy can, and must, because
   // that runtime shares the object with Dissent.
-  if (!Object.getOwnPropertyDescriptor(module, 'subtle')?.configurable) return patch(crypto.subtle, virtuals);
+  if (!Object.getOwnPropertyDescriptor(module, 'subtle')?.configurable)
+    return patch(crypto.subtle, virtuals);
   const subtle = overlay(crypto.subtle, virtuals);
   define(module, { subtle, webcrypto: overlay(module.webcrypto, {}, { subtle }) });
   define(globalThis, { crypto: overlay(crypto, {}, { subtle }) });
@@ -48,8 +56,19 @@ function installSubtle(): void {
 
 export function installThreadPool(): void {
   const zlib = builtin('node:zlib');
-  runInline('node:zlib', Object.keys(zlib).filter((name) => `${name}Sync` in zlib));
-  runInline('node:crypto', ['pbkdf2', 'scrypt', 'hkdf', 'randomFill', 'checkPrime', 'sign', 'verify']);
+  runInline(
+    'node:zlib',
+    Object.keys(zlib).filter((name) => `${name}Sync` in zlib),
+  );
+  runInline('node:crypto', [
+    'pbkdf2',
+    'scrypt',
+    'hkdf',
+    'randomFill',
+    'checkPrime',
+    'sign',
+    'verify',
+  ]);
   // Loggers use these on stdout.
   runInline('node:fs', ['write', 'writev']);
   installSubtle();

@@ -24,8 +24,13 @@ export class Timer {
   #isClosed = false;
   #hasRef = true;
 
-  constructor(owner: Owner, callback: (...args: unknown[]) => unknown, args: unknown[], timing: Timing) {
-    const context = new AsyncResource('Timeout');
+  constructor(
+    owner: Owner,
+    callback: (...args: unknown[]) => unknown,
+    args: unknown[],
+    timing: Timing,
+  ) {
+    const context = new AsyncResource('DissentTimer');
     this.timing = timing;
     this.#owner = owner;
     this.#id = ++owner.lastTimer;

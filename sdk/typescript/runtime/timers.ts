@@ -9,8 +9,12 @@ import { Timer } from './timer.ts';
 const delayOf = (ms: number): number => (ms >= 1 && ms < 2 ** 31 ? Math.trunc(ms) : 1);
 
 /** The original function throws Node's error for a callback that is no function. */
-const set = (repeats: boolean) => (loop: EventLoop, callback: Callback, ms: number, ...args: unknown[]) =>
-  typeof callback === 'function' ? new Timer(loop, callback, args, { delayMs: delayOf(ms), repeats }) : original;
+const set =
+  (repeats: boolean) =>
+  (loop: EventLoop, callback: Callback, ms: number, ...args: unknown[]) =>
+    typeof callback === 'function'
+      ? new Timer(loop, callback, args, { delayMs: delayOf(ms), repeats })
+      : original;
 
 function clear(loop: EventLoop, timer: unknown): unknown {
   if (timer instanceof Timer) return void timer.close();
@@ -48,7 +52,9 @@ export function installTimers(): void {
     setTimeout: set(false),
     setInterval: set(true),
     setImmediate: (loop, callback: Callback, ...args: unknown[]) =>
-typeof callback === 'function' ? new Timer(loop, callback, args, loop.nextImmediate()) : original,
+      typeof callback === 'function'
+        ? new Timer(loop, callback, args, loop.nextImmediate())
+        : original,
     clearTimeout: clear,
     clearInterval: clear,
     clearImmediate: clear,
@@ -71,4 +77,3 @@ typeof callback === 'function' ? new Timer(loop, callback, args, loop.nextImmedi
   define(timers, { ...functions, promises });
   define(globalThis, { ...functions, AbortSignal: overlay(AbortSignal, { timeout }) });
 }
-

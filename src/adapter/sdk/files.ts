@@ -17,7 +17,10 @@ const sdkFiles: Readonly<Record<string, SdkFile>> = {
   'dissent_async.go': { folder: go, needs: ['dissent.go'] },
   'dissent_lab.go': { folder: go, needs: ['dissent.go', 'dissent_async.go'] },
   'dissent.py': { folder: python },
-  'dissent_async.py': { folder: python, needs: ['dissent.py', 'dissent_clock.py', 'dissent_loop.py', 'dissent_patches.py'] },
+  'dissent_async.py': {
+    folder: python,
+    needs: ['dissent.py', 'dissent_clock.py', 'dissent_loop.py', 'dissent_patches.py'],
+  },
   'dissent_clock.py': { folder: python },
   'dissent_loop.py': { folder: python },
   'dissent_patches.py': { folder: python },

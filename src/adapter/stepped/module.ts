@@ -14,7 +14,8 @@ function unencodable(value: unknown): string | undefined {
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : ` is ${value}`;
   if (typeof value !== 'object' || value === null || 'toJSON' in value) return undefined;
   const tag = Object(value)[Symbol.toStringTag];
-  if (tag === 'Set' || tag === 'Map' || tag === 'ArrayBuffer' || ArrayBuffer.isView(value)) return ` is a ${tag}`;
+  if (tag === 'Set' || tag === 'Map' || tag === 'ArrayBuffer' || ArrayBuffer.isView(value))
+    return ` is a ${tag}`;
   for (const name in value) {
     const problem = unencodable(value[name as keyof object]);
     if (problem !== undefined) return `.${name}${problem}`;

@@ -26,9 +26,8 @@ import {
 import { isSalted, salt, saltedModule } from '../salt.ts';
 
 const bundles = join(root, '.cache', 'bundles');
-const sourceFolders = 'src packages nemesis workloads checkers reports sdk/typescript tools test/support'.split(
-  ' ',
-);
+const sourceFolders =
+  'src packages nemesis workloads checkers reports sdk/typescript tools test/support'.split(' ');
 const launcher = 'test/support/bundle/launch.ts';
 
 /** Longer than any suite that may still use the bundle. */

@@ -2,10 +2,10 @@
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
-import { fileURLToPath } from 'node:url';
 import { type Guardian, startGuardian } from '../../../cluster/guardian.ts';
 import { unreaped } from '../../../cluster/unreaped.ts';
 import { readBusySeconds } from '../../../sim/runtime/kernel/turns.ts';
+import { wordsOf } from '../module-command.ts';
 import { Preamble } from '../preamble.ts';
 import type { Program } from '../system.ts';
 import { StderrFile } from './stderr-file.ts';
@@ -36,16 +36,6 @@ const running = new Set<OrdinaryProcess>();
 function closeAll(): void {
   for (const one of running) one.close();
 }
-
-const wordsOf = (program: Program): readonly string[] =>
-  'module' in program
-    ? [
-        process.execPath,
-        ...process.execArgv.filter((one) => one.startsWith('--conditions')),
-        fileURLToPath(import.meta.resolve('#src/adapter/stepped/module-main')),
-        program.module,
-      ]
-    : program.words;
 
 export class OrdinaryProcess {
   /** Undefined between two tests. */

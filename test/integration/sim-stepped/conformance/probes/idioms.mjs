@@ -61,7 +61,10 @@ const idioms = {
     await once(signal, 'abort');
     return [String(signal.reason), await aborted];
   },
-  streams: () => Readable.from([1, 2]).map((one) => sleep(1, one)).toArray(),
+  streams: () =>
+    Readable.from([1, 2])
+      .map((one) => sleep(1, one))
+      .toArray(),
   zlib: async () => String(await promisify(gunzip)(await promisify(gzip)('text'))),
   'zlib error': () => promisify(gunzip)('text'),
   pbkdf2: () => promisify(pbkdf2)('a', 'b', 1, 4, 'sha256'),
@@ -79,4 +82,4 @@ export async function runIdioms(print) {
   print('done');
 }
 
-if (import.meta.main) await runIdioms(console.log);
+if (import.meta.main) void runIdioms(console.log);
