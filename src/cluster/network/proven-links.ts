@@ -1,12 +1,12 @@
 /**
  * Links of programs that may bypass them. Partitioning an unused link does nothing, and such a run
- * would pass without testing anything. So a link fault fails if its links have carried no traffic,
+ * would pass without testing anything. So a link fault fails if its nodes have had no traffic,
  * if that cannot be established, or if nodes are seen to bypass the proxies.
  */
 
 import { Bypassed } from '#nemesis/world/meters';
 import { regionsOwner } from '#nemesis/world/regions';
-import type { Link, Node, World } from '#nemesis/world/world';
+import { type Link, type Node, Unavailable, type World } from '#nemesis/world/world';
 import type { DirectConnection } from './direct-connections.ts';
 import { linkName } from './links.ts';
 
@@ -77,6 +77,29 @@ class BypassWatch {
   }
 }
 
+const areUnused = (links: readonly Link[], carried: ReadonlyMap<string, number>): boolean =>
+  links.every((link) => (carried.get(linkName(link)) ?? 0) === 0);
+
+const noTraffic = (links: readonly Link[]): string =>
+  `no traffic has passed ${links.slice(0, 4).map(linkName).join(', ')}${links.length > 4 ? ', ...' : ''}`;
+
+/**
+ * Whether the links are unused although the set-up is right, as between two followers: their nodes
+ * use other links, and none bypasses them. A fault on them is skipped, and is no evidence.
+ */
+async function areIdle(
+  links: readonly Link[],
+  carried: ReadonlyMap<string, number>,
+  evidence: Evidence,
+): Promise<boolean> {
+  const nodes = links.flatMap(({ from, to }) => [from, to]);
+  return (
+    areUnused(links, carried) &&
+    silentAmong(nodes, carried, []).length === 0 &&
+    (await evidence.direct()).length === 0
+  );
+}
+
 /** Wraps links so that each fault proves that it took effect. */
 export function provenLinks(links: World['links'], evidence: Evidence): World['links'] {
   const watches = new Map<string, BypassWatch>();
@@ -86,12 +109,14 @@ export function provenLinks(links: World['links'], evidence: Evidence): World['l
     act: () => Promise<T>,
   ): Promise<T> => {
     const carried = await evidence.carried();
+    if (carried !== undefined && (await areIdle(on, carried, evidence))) {
+      throw new Unavailable(`${noTraffic(on)}: the nodes do not use these links, only others`);
+    }
     const result = await act();
     if (carried === undefined) throw new Error(unproven);
-    if (on.every((link) => (carried.get(linkName(link)) ?? 0) === 0)) {
-      const names = on.slice(0, 4).map(linkName).join(', ');
+    if (areUnused(on, carried)) {
       throw new Error(
-        `no traffic has passed ${names}${on.length > 4 ? ', ...' : ''}: the nodes do not use these links. ${evidence.hint ?? unusedHint}`,
+        `${noTraffic(on)}: the nodes do not use these links. ${evidence.hint ?? unusedHint}`,
       );
     }
     watches.get(owner)?.stop();

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { Link, World } from '#nemesis/world/world';
+import { type Link, Unavailable, type World } from '#nemesis/world/world';
 import {
   type DirectConnection,
   directConnections,
@@ -52,6 +52,19 @@ describe('links with traffic evidence', () => {
   it('reject a fault if traffic cannot be measured', async () => {
     const proven = provenLinks(links().world, evidence(undefined));
     await assert.rejects(proven.cut('a', [link], 'hold'), /no evidence that the nodes use/);
+  });
+
+  it('skip a fault between followers that talk only to their leader', async () => {
+    const { world, done } = links();
+    const cut = (used: string[], direct = []) => {
+      const carried = async () => new Map(used.map((name) => [name, 1]));
+      return provenLinks(world, { carried, direct: async () => direct }).cut('a', [link], 'hold');
+    };
+    await assert.rejects(cut(['n3->n1', 'n3->n2']), Unavailable);
+    assert.deepEqual(done, []);
+    const isFailure = (error) => !(error instanceof Unavailable);
+    await assert.rejects(cut(['n3->n1']), isFailure);
+    await assert.rejects(cut(['n3->n1', 'n3->n2'], [{ ...link, port: 1 }]), isFailure);
   });
 
   it('reject a fault if they never carried traffic', async () => {
