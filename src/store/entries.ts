@@ -10,6 +10,7 @@ import type { IsolationTable } from '#reports/isolation/types';
 import type { StoredKind } from '#reports/store/types';
 import { campaignFile, isolationFile, resultsFile } from '../batch/file-names.ts';
 import { pageOf } from '../batch/hunt/repro/repro-page.ts';
+import { exitCodeOfFailures, worstExitCode } from '../run/analyze/verdict.ts';
 import { runFiles } from '../run/folder/run-files.ts';
 import { resultKinds } from './kinds.ts';
 import {
@@ -156,12 +157,10 @@ function verdictOf(kind: FolderKind, folder: string): StoredVerdict {
 /** The most severe verdict of its runs and hunts. */
 function campaignVerdict(file: string): StoredVerdict {
   const text = readFileSync(file, 'utf8');
-  const codes = new Set([...text.matchAll(/"exitCode": (\d+)/g)].map(([, code]) => Number(code)));
-  const found = new Set([...text.matchAll(/^ *"by": "(\w+)"/gm)].map(([, by]) => by));
-  const byLiveness = found.delete('liveness');
-  if (codes.has(exitCodes.violation) || found.size > 0) return 'violation';
-  if (codes.has(exitCodes.notRecovered) || byLiveness) return 'not-recovered';
-  return [...codes].every((code) => code === exitCodes.valid) ? 'valid' : 'unknown';
+  const codes = [...text.matchAll(/"exitCode": (\d+)/g)].map(([, code]) => Number(code));
+  const found = [...text.matchAll(/^ *"by": "(\w+)"/gm)].map(([, by = '']) => by);
+  const ofHunts = found.length > 0 ? exitCodeOfFailures(found, 'batch') : exitCodes.valid;
+  return verdictOfCode(worstExitCode([...codes, ofHunts]));
 }
 
 /** The worst verdict of its levels. Witnesses lie between them, so the whole file is read. */

@@ -3,7 +3,7 @@
 import { isMissed, sumOfClaims } from '#packages/core/claim';
 import { exitCodes } from '#packages/core/errors';
 import type { Outcome } from '#reports/campaign/types';
-import { worstExitCode } from '../../run/analyze/verdict.ts';
+import { exitCodesBySeverity, worstExitCode } from '../../run/analyze/verdict.ts';
 import type { Campaign, CampaignHunt, CampaignRun } from './campaign.ts';
 import { presentAndMissing } from './campaign-shards.ts';
 import { huntExitCode } from './hunt-result.ts';
@@ -18,15 +18,6 @@ const outcomes = new Map<number, Outcome>([
 export const outcomeOf = ({ exitCode }: Pick<CampaignRun, 'exitCode'>): Outcome =>
   outcomes.get(exitCode) ?? 'harness';
 
-/** Most severe first. */
-export const gravity: readonly Outcome[] = [
-  'violation',
-  'not-recovered',
-  'harness',
-  'unknown',
-  'valid',
-];
-
 const codes: Readonly<Record<Outcome, number>> = {
   violation: exitCodes.violation,
   'not-recovered': exitCodes.notRecovered,
@@ -34,6 +25,9 @@ const codes: Readonly<Record<Outcome, number>> = {
   unknown: exitCodes.unknown,
   valid: exitCodes.valid,
 };
+
+/** For sorting: the most severe outcome has the lowest rank. */
+export const rankOf = (outcome: Outcome): number => exitCodesBySeverity.indexOf(codes[outcome]);
 
 export const huntOutcome = ({ result }: CampaignHunt): Outcome =>
   outcomeOf({ exitCode: huntExitCode(result) });
@@ -76,10 +70,11 @@ export function exitCodeOf(campaign: Campaign): number {
     ...counted.map((run) => (run.known ? 'valid' : outcomeOf(run))),
     ...hunts.map(huntOutcome),
   ];
-  const worst = worstExitCode(all.map((outcome) => codes[outcome]));
-  if (worst !== exitCodes.valid && worst !== exitCodes.unknown) return worst;
-  if (interrupted) return exitCodes.interrupted;
-  return isWhole(campaign) ? worst : exitCodes.unknown;
+  return worstExitCode([
+    ...all.map((outcome) => codes[outcome]),
+    ...(interrupted ? [exitCodes.interrupted] : []),
+    ...(isWhole(campaign) ? [] : [exitCodes.unknown]),
+  ]);
 }
 
 function isWhole({ shards, merged, notRun, expectedGroups }: Campaign): boolean {

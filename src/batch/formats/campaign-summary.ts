@@ -25,7 +25,7 @@ import type { Campaign, CampaignFault, CampaignHunt, CampaignRun } from './campa
 import { trendOf } from './campaign-changes.ts';
 import { distinctDoubts } from './campaign-doubts.ts';
 import { downtimeRows } from './campaign-downtime.ts';
-import { exitCodeOf, gravity, madeUpFor, outcomeOf } from './campaign-outcome.ts';
+import { exitCodeOf, madeUpFor, outcomeOf, rankOf } from './campaign-outcome.ts';
 import { leftOut, presentAndMissing } from './campaign-shards.ts';
 import { atCommonThreshold } from './campaign-threshold.ts';
 import { type HuntCoverage, sumOfCoverage } from './hunt-coverage.ts';
@@ -246,7 +246,7 @@ function failuresOf(campaign: Campaign, prefix: string): CampaignFailure[] {
     ...runs.flatMap((one) => realFailure(one, prefix)),
     ...distinctDoubts(hunts),
   ];
-  return all.toSorted((a, b) => gravity.indexOf(a.outcome) - gravity.indexOf(b.outcome));
+  return all.toSorted((a, b) => rankOf(a.outcome) - rankOf(b.outcome));
 }
 
 const signatureRows = ({ runs, hunts }: Campaign): CampaignReportData['signatures'] =>

@@ -12,7 +12,7 @@ import { type FailureIdentity, parseSignature } from '#packages/core/failure-ide
 import { formatFields, modelList } from '#packages/core/format-fields';
 import { activeTestsNeeded, missingEvidence } from '#reports/hunt/coverage';
 import { simplestFirst } from '#reports/hunt/entries';
-import { exitCodeOf, validityOf } from '../../run/analyze/verdict.ts';
+import { exitCodeOf, exitCodeOfFailures, validityOf } from '../../run/analyze/verdict.ts';
 import { bugOf, familiesOf, isVague } from '../hunt/grouping.ts';
 import type { HuntSubject } from '../hunt/subject.ts';
 import { coverageFields, type HuntCoverage, sumOfCoverage } from './hunt-coverage.ts';
@@ -272,10 +272,8 @@ export function resultOf(
 export function huntExitCode({ valid, failures, signatures, harnessErrors }: HuntResult): number {
   if (valid === true) return exitCodes.valid;
   if (valid === 'unknown') return harnessErrors ? exitCodes.harnessFailure : exitCodes.unknown;
-  const isStall =
-    failures.every(({ by }) => by === 'liveness') &&
-    newIdentities({ signatures }).every(({ detector }) => detector === 'liveness');
-  return exitCodeOf({ kind: 'failed', by: isStall ? 'liveness' : 'checker' });
+  const detectors = newIdentities({ signatures }).map(({ detector }) => detector);
+  return exitCodeOfFailures([...failures.map(({ by }) => by), ...detectors], 'batch');
 }
 
 export interface HuntEnd {

@@ -89,10 +89,7 @@ function rowOf(one: ReproRuns, folder: string): ReplayedRepro {
 /** A damaged repro hides no failure of the system. */
 function exitCodeOfSuite(rows: readonly ReplayedRepro[], isInterrupted: boolean): number {
   const codes = rows.map(({ exitCode }) => exitCode);
-  const worst = worstExitCode(isInterrupted ? [...codes, exitCodes.unknown] : codes);
-  return worst === exitCodes.unknown && codes.includes(exitCodes.badInput)
-    ? exitCodes.badInput
-    : worst;
+  return worstExitCode(isInterrupted ? [...codes, exitCodes.unknown] : codes);
 }
 
 const distinct = (texts: readonly (string | undefined)[]): string[] =>

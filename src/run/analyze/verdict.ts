@@ -248,24 +248,50 @@ export function outcomeOf(run: Checked, stopsAtAnomaly = false) {
  * A single run must also show what one test among many may lack: every kind of operation and fault.
  */
 function exitCodeOfRun({ verdict, checkers, findings }: Checked, valid: Valid): number {
-  // A crash from which the cluster did not recover has the code of the stall.
-  const hasStalled = findings.some(({ rule }) => rule !== undefined);
-  if (hasStalled && failedChecker(checkers) === undefined) return exitCodes.notRecovered;
+  const failures = [
+    ...(verdict.kind === 'failed' ? [verdict.by] : []),
+    // A fatal log line counts as the violation of its checker.
+    ...(failedChecker(checkers) === undefined ? [] : ['checker']),
+    ...(findings.some(({ rule }) => rule !== undefined) ? ['liveness'] : []),
+  ];
+  if (failures.length > 0) return exitCodeOfFailures(failures, 'run');
   return worstExitCode([exitCodeOf(verdict), valid === true ? exitCodes.valid : exitCodes.unknown]);
+}
+
+/**
+ * The exit code of the failures that these detectors found. A crash outranks a stall in a batch of
+ * tests. In a single run, a crash from which the cluster did not recover has the code of the stall.
+ */
+export function exitCodeOfFailures(detectors: readonly string[], scope: 'run' | 'batch'): number {
+  const yieldsToStall = scope === 'run' && detectors.includes('liveness');
+  const isStall = detectors.every((by) => by === 'liveness' || (by === 'crash' && yieldsToStall));
+  return isStall ? exitCodes.notRecovered : exitCodes.violation;
 }
 
 type Ruling = { readonly kind: Verdict['kind']; readonly by?: FoundBy };
 
-export function exitCodeOf({ kind, by }: Ruling): number {
-  if (kind === 'failed') return by === 'liveness' ? exitCodes.notRecovered : exitCodes.violation;
+export function exitCodeOf({ kind, by = 'checker' }: Ruling): number {
+  if (kind === 'failed') return exitCodeOfFailures([by], 'batch');
   return kind === 'passed' ? exitCodes.valid : exitCodes.unknown;
 }
 
-/** The most severe code. A harness failure hides no failure of a system, and no run is no pass. */
+/** Most severe first. No problem of the harness or the input hides a failure of a system. */
+export const exitCodesBySeverity: readonly number[] = [
+  exitCodes.violation,
+  exitCodes.notRecovered,
+  exitCodes.harnessFailure,
+  exitCodes.badInput,
+  exitCodes.interrupted,
+  exitCodes.unknown,
+  exitCodes.valid,
+];
+
+/** The most severe code. An unknown code is inconclusive, and so is an empty list. */
 export function worstExitCode(codes: readonly number[]): number {
-  const { violation, notRecovered, harnessFailure, unknown, valid } = exitCodes;
-  const failure = [violation, notRecovered, harnessFailure].find((code) => codes.includes(code));
-  return failure ?? (codes.length > 0 && codes.every((code) => code === valid) ? valid : unknown);
+  const listed = codes.map((code) =>
+    exitCodesBySeverity.includes(code) ? code : exitCodes.unknown,
+  );
+  return exitCodesBySeverity.find((code) => listed.includes(code)) ?? exitCodes.unknown;
 }
 
 /** Of many tests. Idle ones are skipped, but prove nothing by themselves. */
