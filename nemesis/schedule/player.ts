@@ -126,6 +126,8 @@ export interface PlayOptions {
    * entries ignore such nodes.
    */
   readonly rejoinWaitMs?: number;
+  /** Called with the index of an entry that is skipped after that wait. */
+  readonly onNotRejoined?: (index: number) => void;
   /** Needed for entries with a trigger. */
   readonly watchEvents?: WatchEvents | undefined;
 }
@@ -282,7 +284,10 @@ async function resolveWithLeader(
   const { on, withLeader } = planned.entry;
   if (on === undefined && options.rejoinWaitMs !== undefined && world.notJoined !== undefined) {
     const reason = await whyRecovering(options, options.rejoinWaitMs);
-    if (reason !== undefined) return { kind: 'skipped', reason };
+    if (reason !== undefined) {
+      options.onNotRejoined?.(index);
+      return { kind: 'skipped', reason };
+    }
   }
   const deadlineNs = clock.nowNs() + leaderWaitMs * 1e6;
   if (!isNeeded && withLeader === undefined && world.lastLeaders) {
@@ -313,8 +318,6 @@ async function resolveWithLeader(
   }
 }
 
-export const notRejoined = 'has not rejoined the cluster since its restart';
-
 /**
  * Why the cluster is not ready for another fault. During a fault, nodes cannot be expected to
  * rejoin.
@@ -324,7 +327,8 @@ async function whyRecovering(options: Play, waitMs: number): Promise<string | un
   for (const deadlineNs = clock.nowNs() + waitMs * 1e6; active.size === 0; ) {
     const [node] = (await world.notJoined?.()) ?? [];
     if (node === undefined) break;
-    if (clock.nowNs() >= deadlineNs || signal.aborted) return `${node} ${notRejoined}`;
+    if (clock.nowNs() >= deadlineNs || signal.aborted)
+      return `${node} has not rejoined the cluster since its restart`;
     await clock.sleepUntil(clock.nowNs() + leaderPollMs * 1e6, signal);
   }
   return undefined;

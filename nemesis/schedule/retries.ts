@@ -4,13 +4,7 @@
  * follow the schedule one at a time, so they neither shift it nor block each other.
  */
 
-import {
-  type FaultEvent,
-  type FaultRecord,
-  notRejoined,
-  type PlayOptions,
-  play,
-} from './player.ts';
+import { type FaultEvent, type FaultRecord, type PlayOptions, play } from './player.ts';
 import { paces, tailMs } from './slots.ts';
 import { cellOf, needsLeader } from './targets.ts';
 import type { PlannedFault } from './validate.ts';
@@ -45,7 +39,6 @@ function blockedAmong(records: readonly FaultRecord[]): (skipped: FaultRecord) =
     return latestNs;
   });
   return (skipped) => {
-    if ('reason' in skipped.outcome && skipped.outcome.reason.endsWith(notRejoined)) return true;
     // Binary search for the number of faults that were due before the skip.
     let [due, high] = [0, installed.length];
     while (due < high) {
@@ -122,6 +115,7 @@ export function playWithRetries(options: PlayOptions, required: readonly string[
       ...options,
       // Waiting would make this entry overlap the next.
       rejoinWaitMs: 0,
+      onNotRejoined: (index) => unlucky.add(index),
       report: (event) => report(schedule[event.value.index], event),
     });
     const wasBlocked = blockedAmong(first);

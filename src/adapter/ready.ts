@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Unavailable, type World } from '#nemesis/world/world';
 import type { Connection } from '#packages/core/client/connection';
+import { withCode } from '#packages/core/error-code';
 import { Undecided } from '#packages/core/errors';
 import { limits } from '../cluster/limits.ts';
 import { unusedLinks } from '../cluster/network/proven-links.ts';
@@ -180,13 +181,14 @@ export async function untilLinksAreUsed(
       );
       const why = await unusedLinks(cluster.nodes, evidence, filtering === true);
       if (why === undefined) return;
-      const isBypassed = cutPackets !== undefined && (await evidence.direct()).length > 0;
-      if (isBypassed && filtering === false)
+      const isBypassed: boolean = filtering !== true && (await evidence.direct()).length > 0;
+      if (isBypassed && cutPackets !== undefined && filtering === false)
         filtering = (await tryPacketFilters(cutPackets)) ?? true;
       else if (performance.now() > deadlineMs) {
         const also =
           typeof filtering === 'string' ? `\nPackets cannot be filtered: ${filtering}.` : '';
-        throw new Undecided(`${file}: ${why}${also}`);
+        const code = isBypassed ? 'proxies-bypassed' : undefined;
+        throw withCode(code, new Undecided(`${file}: ${why}${also}`));
       }
       await delay(pollMs);
     }

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { logsInFolder } from '#checkers/log-pattern';
+import { codeOf } from '#packages/core/error-code';
 import { BadInput, exitCodes, HarnessFailure, Undecided } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
 import { namespacesAdvice } from '../adapter/user-system.ts';
@@ -51,12 +52,12 @@ type Checked = Outcome & {
   readonly result: { readonly checks: readonly AdapterCheck[]; readonly [field: string]: unknown };
 };
 
-async function linkProblem(system: RunningSystem): Promise<string | undefined> {
+async function linkProblem(system: RunningSystem): Promise<Undecided | undefined> {
   try {
     await system.verifyLinks?.();
     return undefined;
   } catch (error) {
-    if (error instanceof Undecided) return error.message;
+    if (error instanceof Undecided) return error;
     throw error;
   }
 }
@@ -76,7 +77,7 @@ async function reportStart(
   system: RunningSystem,
   shell: Shell,
   printException: () => Promise<void>,
-): Promise<string | undefined> {
+): Promise<Undecided | undefined> {
   const { nodes } = system.world;
   shell.line(
     system.external
@@ -86,7 +87,9 @@ async function reportStart(
   const links = await linkProblem(system);
   await printException();
   if (system.verifyLinks !== undefined) {
-    shell.line(links === undefined ? '✓ peer traffic goes through the links' : `? ${links}`);
+    shell.line(
+      links === undefined ? '✓ peer traffic goes through the links' : `? ${links.message}`,
+    );
   }
   if (system.marker !== undefined) {
     shell.line(
@@ -107,7 +110,9 @@ async function tryNamespaces(start: Start, shell: Shell): Promise<string> {
     await using system = (await start('namespaces')).system;
     const problem = await linkProblem(system);
     const links =
-      problem === undefined ? 'and its peer traffic goes through the links.' : `but ${problem}`;
+      problem === undefined
+        ? 'and its peer traffic goes through the links.'
+        : `but ${problem.message}`;
     return `In network namespaces, the cluster forms, ${links}\nnext: add \`network: namespaces\` to the adapter`;
   } catch (error) {
     if (!(error instanceof BadInput || error instanceof HarnessFailure)) throw error;
@@ -307,9 +312,10 @@ async function checkReal(
   if (valid && links !== undefined) {
     shell.line('Network faults would have no effect on it; the other faults work.');
     const hasChoice = flags.network === undefined && (kind.networks?.length ?? 0) > 1;
-    if (hasChoice && links.includes('bypasses')) shell.line(await tryNamespaces(start, shell));
+    if (hasChoice && codeOf(links) === 'proxies-bypassed')
+      shell.line(await tryNamespaces(start, shell));
     return {
-      result: { valid: 'unknown', reasons: [links], checks, workloads },
+      result: { valid: 'unknown', reasons: [links.message], checks, workloads },
       exitCode: exitCodes.unknown,
     };
   }

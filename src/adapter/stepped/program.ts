@@ -1,5 +1,6 @@
 /** The harness's end of the pipes to a stepped program, whatever runs its process. */
 
+import { codeOf, withCode } from '#packages/core/error-code';
 import { GlueFailure, Untestable } from '#packages/core/errors';
 import { causeIn } from '../../sim/runtime/exit-reason.ts';
 import { crashIn } from '../../sim/runtime/go/traces.ts';
@@ -22,7 +23,10 @@ export interface ProgramHooks extends Omit<ExchangeParts, 'write' | 'onEffects'>
 
 /** The error that ends the test. `file` is the adapter. */
 export const testErrorOf = (file: string, error: ContractError): Error =>
-  new (error instanceof UnsupportedUse ? Untestable : GlueFailure)(`${file}: ${error.message}`);
+  withCode(
+    codeOf(error),
+    new (error instanceof UnsupportedUse ? Untestable : GlueFailure)(`${file}: ${error.message}`),
+  );
 
 export interface RunningProgram {
   readonly exchange: Exchange;
@@ -110,6 +114,7 @@ export class ProgramEnd {
     const reason = causeIn(recent) ?? describe(recent);
     if (output.hasResponded) return this.exchange.crash(`${reason}\n${recent}`.trim());
     const tail = output.text.slice(-tailCharacters / 4).trimEnd();
-    onError(new ContractError(`exited at its start: ${reason}${tail && `\n${tail}`}`));
+    const error = new ContractError(`exited at its start: ${reason}${tail && `\n${tail}`}`);
+    onError(withCode('exited-at-start', error));
   }
 }

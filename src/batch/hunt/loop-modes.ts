@@ -5,7 +5,7 @@
  */
 
 import { perCommand } from '#packages/core/command-scope';
-import { SeedFailure } from '#packages/core/errors';
+import { codeOf } from '#packages/core/error-code';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -90,12 +90,7 @@ class LoopModes {
   async #plain(run: (mode: Mode) => Promise<LoopRun>): Promise<LoopRun | undefined> {
     const shared = await run({}).catch((error: unknown) => {
       // The simulated runtime has its own loader, in which a module may still start.
-      if (
-        this.#tests === 1 &&
-        error instanceof SeedFailure &&
-        /exited at its start/.test(error.message)
-      )
-        return undefined;
+      if (this.#tests === 1 && codeOf(error) === 'exited-at-start') return undefined;
       throw error;
     });
     if (shared === undefined || !this.#needsComparison(shared.outcome)) return shared;

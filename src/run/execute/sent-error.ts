@@ -1,5 +1,6 @@
 /** Errors that cross a thread or process boundary and still decide the exit code. */
 
+import { codeOf, type ErrorCode, withCode } from '#packages/core/error-code';
 import {
   BadInput,
   GlueFailure,
@@ -13,10 +14,16 @@ import {
 export interface SentError {
   readonly kind: keyof typeof classes;
   readonly message: string;
+  readonly code?: ErrorCode;
 }
 
 /** `context` goes before the stack of an unexpected error. */
 export function toSentError(error: unknown, context: string): SentError {
+  const code = codeOf(error);
+  return { ...classified(error, context), ...(code && { code }) };
+}
+
+function classified(error: unknown, context: string): SentError {
   if (error instanceof GlueFailure) return { kind: 'glue', message: error.message };
   if (error instanceof Untestable) return { kind: 'untestable', message: error.message };
   if (error instanceof SeedFailure) return { kind: 'seed', message: error.message };
@@ -37,4 +44,5 @@ const classes = {
   harness: HarnessFailure,
 };
 
-export const fromSentError = ({ kind, message }: SentError): Error => new classes[kind](message);
+export const fromSentError = ({ kind, message, code }: SentError): Error =>
+  withCode(code, new classes[kind](message));

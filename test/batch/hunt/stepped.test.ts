@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { enterCommandScope } from '#packages/core/command-scope';
+import { withCode } from '#packages/core/error-code';
 import { SeedFailure } from '#packages/core/errors';
 import { huntNotes } from '#reports/hunt/console';
 import { sumOfCoverage } from '#src/batch/formats/hunt-coverage';
@@ -267,7 +268,7 @@ describe('the mode of the step loop', () => {
 
   it('is the simulated runtime for a module that only it can load', async () => {
     const { modes, notes } = await hunt(({ shim }) => {
-      if (!shim) throw new SeedFailure('the stepped program exited at its start: enum');
+      if (!shim) throw withCode('exited-at-start', new SeedFailure('enum'));
     }, 2);
     assert.ok(modes.every(({ shim }) => shim));
     assert.match(notes, /does not start as an ordinary process/);
