@@ -8,6 +8,7 @@ import type { AnomalyCycle, Valid } from '#checkers/checker';
 import type { Throughput } from '#packages/core/metrics/throughput';
 import type { Leadership } from '#packages/core/metrics/types';
 import type { TraceEvent } from '#packages/core/trace';
+import type { SourceEvidence } from '../source/types.ts';
 import type { NodeStates } from '../state/types.ts';
 import type { ThreadDump } from '../threads/types.ts';
 import type { Results } from './results.ts';
@@ -281,4 +282,6 @@ export interface ReportData {
   readonly operations: OperationColumns;
   /** What the nodes did; omitted for a history that comes without a run folder. */
   readonly events?: RunEvents;
+  /** Only for a repro of stepped nodes. */
+  readonly source?: SourceEvidence;
 }

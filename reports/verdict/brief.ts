@@ -8,6 +8,8 @@ import { explanationSummary } from './evidence.ts';
 import { stepText } from './steps.ts';
 
 const stepsMax = 6;
+/** With those of the source. */
+const linesMax = 10;
 const lineMax = 200;
 
 /** The steps that prove the failure come first, and then those that led to it. */
@@ -55,7 +57,13 @@ function explanationLines(explanation: string, harm: Harm, isCycle: boolean): st
   return isCycle && lines.length <= stepsMax + 1 ? lines : [explanationSummary(explanation)];
 }
 
-export function briefEvidence({ results, anomalies }: ReportData): string[] | undefined {
+function sourceText(source: ReportData['source']): string[] {
+  if (source?.kind === 'unavailable')
+    return [shorten(`No source lines: ${source.reason}`, lineMax)];
+  return source?.lines.map(stepText) ?? [];
+}
+
+export function briefEvidence({ results, anomalies, source }: ReportData): string[] | undefined {
   const { evidence, failure } = results;
   if (evidence === undefined || failure === undefined) return undefined;
   const { harm, steps } = evidence;
@@ -68,10 +76,9 @@ export function briefEvidence({ results, anomalies }: ReportData): string[] | un
       !harm.crash ||
       (kind !== 'log' && (kind !== 'process' || node !== harm.crash.node)),
   );
-  return [
-    ...lines,
-    ...keySteps(others, lines.length > 1 ? 2 : stepsMax + 1 - lines.length).map(stepText),
-  ];
+  const inSource = sourceText(source);
+  const room = Math.min(stepsMax + 1, linesMax - inSource.length) - lines.length;
+  return [...lines, ...keySteps(others, lines.length > 1 ? 2 : room).map(stepText), ...inSource];
 }
 
 /** How a correct system could have failed in this way. */

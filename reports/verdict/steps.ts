@@ -369,5 +369,5 @@ export function stepsOf(harm: Harm, facts: RecordedFacts): EvidenceStep[] {
 }
 
 /** `2.013 s  n2 acknowledged “write k1 5”.` */
-export const stepText = ({ timeMs, text }: EvidenceStep): string =>
+export const stepText = ({ timeMs, text }: Pick<EvidenceStep, 'timeMs' | 'text'>): string =>
   `${seconds(timeMs).padStart(9)}  ${plain(text)}`;

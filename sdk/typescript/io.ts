@@ -5,7 +5,11 @@ import { encode } from './values.ts';
 /** The effects of all nodes since the last line of inputs. */
 const effects: object[] = [];
 
+/** Defined in a traced replay, where it records the place of each effect. */
+const tracer: { emitted(effect: object): void } | undefined = Reflect.get(globalThis, '__dissent');
+
 export function emit(effect: object): void {
+  tracer?.emitted(effect);
   effects.push(effect);
 }
 

@@ -1,6 +1,7 @@
 /** What the harness passes to a simulated cluster of a user's program, and what it gets back. */
 
 import type { LogEvent } from '#checkers/invariants/log-event';
+import type { SourceStep } from '#reports/source/types';
 import type { NodeThreads } from '#reports/threads/types';
 import type { NodeEnd } from '../sim/process.ts';
 import type { Simulation } from '../sim/runtime/kernel/simulation.ts';
@@ -77,6 +78,8 @@ export type SimulatedNode = Readonly<
 >;
 
 export interface SimulatedSystem extends Omit<RunningSystem, 'proxy'> {
+  /** Of traced stepped nodes, on the clock of the simulation. */
+  readonly sourceSteps?: readonly SourceStep[] | undefined;
   /** Of nodes that report their stacks themselves. */
   threads?(): readonly NodeThreads[];
   /** What a process of several nodes has printed, where the node is unknown. */

@@ -10,6 +10,7 @@ import type { NodeEnd } from '../sim/process.ts';
 import type { SimTimeline } from '../sim/timeline.ts';
 import type { MessageFormat } from './message-format.ts';
 import type { SimulatedContext, SimulatedSystem } from './simulated-system.ts';
+import type { PrepareTrace } from './source-trace.ts';
 import type { TestSpec } from './spec.ts';
 import type { Control, Stage } from './stage.ts';
 import type { StepLoop } from './step-loop.ts';
@@ -35,6 +36,8 @@ export interface ProgramSimulator {
   readonly abilities?: Pick<RunningSystem, 'serves' | 'emulation'>;
   /** For tests with the simulator option `stepLoop`, which need no worker process. */
   readonly loop?: StepLoop;
+  /** Defined if a replay can name the source lines of a failure. */
+  readonly prepareTrace?: PrepareTrace | undefined;
   messageFormat?(): Promise<MessageFormat>;
   /**
    * Called in the worker before each run. Its result starts the cluster within the run. `print`

@@ -5,6 +5,7 @@ import { isRecord, parseJson } from '#reports/trace/message-text';
 import { ContractError, problemField } from './contract-error.ts';
 import type { StackCounts } from './go/stacks.ts';
 import { Payload, payloadTexts, textOf } from './payload.ts';
+import { areChanges, arePlaces, type TraceEffect } from './trace/effects.ts';
 import { UnsupportedUse, unsupportedUses } from './unsupported.ts';
 
 export const contractVersion = 1;
@@ -96,6 +97,8 @@ const fieldsByType = new Map(
         (value) => isRecord(value) && Object.values(value).every(Number.isInteger),
       ],
     },
+    state: { changes: ['an object of strings and nulls', areChanges] },
+    blocks: { blocks: ['a list of places with `file` and `line`', arePlaces] },
     log: { text },
     panic: { text },
     unsupported: {
@@ -137,7 +140,10 @@ function malformed(line: string): ContractError {
 }
 
 /** `nodes` includes those that may join. Throws ContractError. */
-export function effectsIn(line: string, nodes: readonly string[]): readonly Effect[] {
+export function effectsIn(
+  line: string,
+  nodes: readonly string[],
+): readonly (Effect | TraceEffect)[] {
   const effects = parseJson(line);
   const { [problemField]: reported } = Object(effects);
   if (Array.isArray(reported)) throw new ContractError(String(reported[0]), String(reported[1]));

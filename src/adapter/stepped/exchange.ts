@@ -13,6 +13,7 @@ import {
   strayOutput,
 } from './contract.ts';
 import { ContractError } from './contract-error.ts';
+import { isTraceEffect, type TraceEffect } from './trace/effects.ts';
 
 /** One incarnation of a node. */
 export interface Receiver {
@@ -29,6 +30,10 @@ export interface ExchangeParts {
   write(line: string): void;
   /** Called with each line that the program returns, before its effects. */
   readonly onEffects?: (effects: readonly Effect[], inputs: readonly Input[]) => void;
+  /** Like `onEffects`, with those of a traced program. */
+  readonly onTrace?:
+    | ((effects: readonly (Effect | TraceEffect)[], inputs: readonly Input[]) => void)
+    | undefined;
   /** Called after the effects of each line. */
   readonly onResponse?: (() => void) | undefined;
 }
@@ -97,7 +102,9 @@ export class Exchange {
       if (end < 0) return;
       from = end + 1;
       if (this.#sent === undefined) throw strayOutput(line);
-      const effects = effectsIn(line, this.#parts.nodes);
+      const all = effectsIn(line, this.#parts.nodes);
+      const effects = all.filter((effect) => !isTraceEffect(effect));
+      this.#parts.onTrace?.(all, this.#sent.inputs);
       this.#parts.onEffects?.(effects, this.#sent.inputs);
       this.#dispatch(effects);
     }

@@ -91,8 +91,22 @@ const facadeOf = (file: string, names: readonly string[]): string =>
 
 const pathOf = (url = ''): string => (url.startsWith('file:') ? fileURLToPath(url) : '');
 
-/** The hooks stay for the life of the process. */
-export function importModule(module: string): Promise<unknown> {
+type Rewrite = (code: string, file: string, format: string | null | undefined) => string;
+
+function rewriteSources(rewrite: Rewrite): void {
+  Module.registerHooks({
+    load(url, context, next) {
+      const loaded = next(url, context);
+      const { source, format } = loaded;
+      if (!/\.[cm]?[jt]s$/.test(url) || !source) return loaded;
+      const code = typeof source === 'string' ? source : new TextDecoder().decode(source);
+      return { ...loaded, source: rewrite(code, pathOf(url), format) };
+    },
+  });
+}
+
+/** `rewrite` gets the JavaScript of each file. The hooks stay for the life of the process. */
+export function importModule(module: string, rewrite?: Rewrite): Promise<unknown> {
   const project = projectOf(module);
   process.setSourceMapsEnabled(true);
   Module.registerHooks({
@@ -115,5 +129,6 @@ export function importModule(module: string): Promise<unknown> {
       return { format: 'module', source, shortCircuit: true };
     },
   });
+  if (rewrite) rewriteSources(rewrite);
   return import(pathToFileURL(module).href);
 }

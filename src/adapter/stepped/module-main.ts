@@ -6,8 +6,9 @@
 import fs from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
+import { traceVariable } from '../../system-kind/source-trace.ts';
 import { ContractError, problemField } from './contract-error.ts';
-import { lineHandlerOf } from './module.ts';
+import { lineHandlerOf, stepOf } from './module.ts';
 import { importModule } from './module-loader.ts';
 import { outputMark } from './output-marks.ts';
 
@@ -49,7 +50,17 @@ process.on('uncaughtException', (error) => {
   process.exit(1);
 });
 
-const handle = lineHandlerOf(await importModule(process.argv[2] ?? ''), true, onTurn);
+async function load(file: string): Promise<unknown> {
+  const level = process.env[traceVariable];
+  if (level === undefined) return importModule(file);
+  const { ModuleTracer } = await import('./trace/module/tracer.ts');
+  const tracer = new ModuleTracer(level === 'all', globalThis);
+  return {
+    default: tracer.traced(stepOf(await importModule(file, tracer.instrument.bind(tracer)))),
+  };
+}
+
+const handle = lineHandlerOf(await load(process.argv[2] ?? ''), true, onTurn);
 // The cache is otherwise written at exit, and this process is killed.
 flushCompileCache();
 for await (const line of createInterface({ input: process.stdin })) respond(await handle(line));

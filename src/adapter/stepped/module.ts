@@ -4,7 +4,7 @@ import { mix, unit } from '../../sim/mix.ts';
 import type { Input } from './contract.ts';
 import { ContractError } from './contract-error.ts';
 
-type Step = (inputs: readonly Input[]) => unknown;
+export type Step = (inputs: readonly Input[]) => unknown;
 /** Called before the module handles the inputs of a node. */
 type OnTurn = (node: string) => void;
 
@@ -58,17 +58,22 @@ function withSeededRandom(step: Step, onTurn?: OnTurn): Step {
   };
 }
 
+/** The default export of a module. Throws ContractError. */
+export function stepOf(exports: unknown): Step {
+  const exported = Object(exports).default;
+  // CommonJS that was compiled from an ES module has one more level.
+  const own: unknown = Object(exported).default ?? exported;
+  if (typeof own === 'function') return own as Step;
+  throw new ContractError('is a module whose default export is no function');
+}
+
 /** It gets JSON like any other program, so that nodes share no objects. Throws ContractError. */
 export function lineHandlerOf(
   exports: unknown,
   seedsRandom = false,
   onTurn?: OnTurn,
 ): (line: string) => Promise<string> {
-  const exported = Object(exports).default;
-  // CommonJS that was compiled from an ES module has one more level.
-  const own: unknown = Object(exported).default ?? exported;
-  if (typeof own !== 'function')
-    throw new ContractError('is a module whose default export is no function');
-  const step = seedsRandom ? withSeededRandom(own as Step, onTurn) : (own as Step);
+  const own = stepOf(exports);
+  const step = seedsRandom ? withSeededRandom(own, onTurn) : own;
   return async (line) => lineOf(await step(JSON.parse(line)));
 }

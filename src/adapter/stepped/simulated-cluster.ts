@@ -18,6 +18,7 @@ import { testErrorOf } from './program.ts';
 import { SteppedReplica } from './replica.ts';
 import { SimulatedProgram } from './simulated-program.ts';
 import type { SteppedSystem } from './system.ts';
+import { type TraceRecorder, traceRecorder } from './trace/recorder.ts';
 
 /** So that time passes while a node keeps sending messages to itself. */
 const shortestStepNs = 1000;
@@ -29,6 +30,7 @@ export class SteppedCluster {
     logOf: (node) => this.observer.logOf(node),
     nowNs: () => this.#context.simulation.timeline.nowNs(),
   });
+  readonly trace: TraceRecorder | undefined;
   readonly events: SimulatedEvents;
   readonly observer: NodeObserver;
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
@@ -54,6 +56,7 @@ export class SteppedCluster {
       onNodeEvent: (event) => simulation.onNodeEvent?.(event),
       onActivity: context.onActivity,
     });
+    this.trace = traceRecorder(simulation.nodeEnv, () => simulation.timeline.nowNs());
     this.program = this.#startProgram(stepped, all, options.stepMs);
     this.cluster = new PortableCluster(
       {
@@ -95,6 +98,7 @@ export class SteppedCluster {
     return new SimulatedProgram(stepped, simulation, {
       nodes,
       output: this.output,
+      onTrace: this.trace?.record,
       schedule: () => timeline.push(nextStepNs(timeline.nowNs()), flush),
       onError: (error) => simulation.abort(testErrorOf(stepped.file, error)),
     });

@@ -111,6 +111,7 @@ export async function startStepped(
     hasLog: false,
     statuses: () => statusesOf(stepped),
     sharedLog: () => output.sharedLog,
+    sourceSteps: stepped.trace?.steps,
     threads: () => observer.threads(),
     appliedIndices: () => observer.applied,
     isCaughtUp: (node) => events.recorder.isCaughtUp(node),

@@ -25,6 +25,7 @@ export interface Stepped {
   readonly module?: string;
   readonly tickMs?: number;
   readonly fifo?: boolean;
+  readonly source?: boolean;
   readonly operations?: readonly (typeof operations)[number][];
 }
 
@@ -70,6 +71,7 @@ export const steppedSchema = fieldsOf(
       module: allowed(z.string().regex(/\.[cm]?[jt]s$/), 'a TypeScript or JavaScript file'),
       tickMs: allowed(z.number().min(10).max(60_000), 'a number from 10 to 60000'),
       fifo: allowed(z.boolean(), 'true or false'),
+      source: allowed(z.boolean(), 'true or false'),
       operations: allowed(z.array(z.enum(operations)), `a list out of ${operations.join(', ')}`),
     })
       .refine(

@@ -4,6 +4,7 @@ import type { CheckResult } from '#checkers/checker';
 import type { FaultRecord } from '#nemesis/schedule/player';
 import type { History } from '#packages/core/history/operation';
 import type { SourceCoverage } from '#packages/core/source-coverage';
+import type { SourceStep } from '#reports/source/types';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import type { Feature } from '../../sim/feature.ts';
 import type { Removal } from '../../sim/runtime/fs/removals.ts';
@@ -98,6 +99,8 @@ export interface ProgramFields extends DebugResults {
   readonly features?: readonly Feature[];
   /** With `coversLines`: what this test and the worker's earlier ones have reached. */
   readonly source?: SourceCoverage;
+  /** What traced stepped nodes did, on the clock of the history. */
+  readonly sourceSteps?: readonly SourceStep[];
   /** With `values`. */
   readonly supported?: Supported;
 }

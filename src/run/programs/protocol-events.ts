@@ -38,10 +38,14 @@ export function violationWatch(spec: TestSpec): (event: LogEvent) => boolean {
 }
 
 export function eventSummary(
-  system: Pick<SimulatedSystem, 'protocolEvents' | 'patternMatches'>,
+  system: Pick<SimulatedSystem, 'protocolEvents' | 'patternMatches' | 'sourceSteps'>,
   history: History,
   originNs: number,
-): Pick<ProgramRun, 'electedNs' | 'snapshots' | 'invariants' | 'matches'> {
+): Pick<ProgramRun, 'electedNs' | 'snapshots' | 'invariants' | 'matches' | 'sourceSteps'> {
+  const sourceSteps = system.sourceSteps?.map((step) => ({
+    ...step,
+    timeMs: step.timeMs - originNs / 1e6,
+  }));
   const events = system.protocolEvents();
   return {
     electedNs: events.flatMap(({ ev, timeNs, isSecondary }) =>
@@ -52,5 +56,6 @@ export function eventSummary(
     ),
     invariants: checkEvents(events, logMonitor(history, originNs, storageEffectOf), Infinity),
     matches: system.patternMatches?.(),
+    ...(sourceSteps && { sourceSteps }),
   };
 }

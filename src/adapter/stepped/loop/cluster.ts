@@ -374,6 +374,7 @@ export class StepLoopCluster implements LoopCluster {
           return status ? { node, role: status.role, term: status.term } : [];
         }),
       sharedLog: () => output.sharedLog,
+      sourceSteps: this.#steps.trace?.steps,
       threads: () => this.#observer.threads(),
       appliedIndices: () => this.#observer.applied,
       isCaughtUp: (node) => recorder.isCaughtUp(node),

@@ -16,6 +16,8 @@ const idleMs = 5000;
 
 interface Spare {
   readonly process: OrdinaryProcess;
+  /** The JSON of the variables that were added to its environment. */
+  readonly env: string;
   readonly tests: number;
   readonly timer?: NodeJS.Timeout;
 }
@@ -28,21 +30,22 @@ const spares = perCommand(() => {
   return idle;
 });
 
-function take(program: Program): Spare | undefined {
+/** Closes the spare process, unless it is usable with the variables `env`. */
+function take(program: Program, env?: string): Spare | undefined {
   const spare = spares().get(program);
   spares().delete(program);
   clearTimeout(spare?.timer);
-  if (spare?.process.isUsable) return spare;
+  if (spare?.process.isUsable && spare.env === env) return spare;
   spare?.process.close();
   return undefined;
 }
 
-function keep(program: Program, process: OrdinaryProcess, tests: number): void {
+function keep(program: Program, { process, env, tests }: Spare): void {
   if (!process.isUsable || tests >= testsPerProcess) return process.close();
-  take(program)?.process.close();
+  take(program);
   process.listen(undefined);
-  const timer = setTimeout(() => take(program)?.process.close(), idleMs).unref();
-  spares().set(program, { process, tests, timer });
+  const timer = setTimeout(() => take(program), idleMs).unref();
+  spares().set(program, { process, env, tests, timer });
 }
 
 function ordinaryProgram(
@@ -51,7 +54,8 @@ function ordinaryProgram(
   hooks: ProgramHooks,
   isShared: boolean,
 ): RunningProgram {
-  const { process, tests } = (isShared ? take(program) : undefined) ?? {
+  const variables = JSON.stringify(env ?? {});
+  const { process, tests } = (isShared ? take(program, variables) : undefined) ?? {
     process: new OrdinaryProcess(program, env),
     tests: 0,
   };
@@ -66,7 +70,7 @@ function ordinaryProgram(
   return {
     exchange: end.exchange,
     close(isSound) {
-      if (isShared && isSound) keep(program, process, tests + 1);
+      if (isShared && isSound) keep(program, { process, env: variables, tests: tests + 1 });
       else process.close();
     },
   };
@@ -79,8 +83,8 @@ export function startProgram(
   hooks: ProgramHooks,
   name?: string,
 ): RunningProgram {
-  const { simulation, reusesProcess, spec } = context;
+  const { simulation, reusesProcess } = context;
   if (simulation !== undefined)
     return new SimulatedProgram(stepped, simulation, hooks, { name, seedsRandom: true });
-  return ordinaryProgram(stepped, context, hooks, reusesProcess && !name && !spec.env);
+  return ordinaryProgram(stepped, context, hooks, reusesProcess && !name);
 }

@@ -9,6 +9,7 @@ import type { Exchange } from '../exchange.ts';
 import type { ProgramOutput } from '../output.ts';
 import { type ProgramHooks, type RunningProgram, testErrorOf } from '../program.ts';
 import type { SteppedSystem } from '../system.ts';
+import { type TraceRecorder, traceRecorder } from '../trace/recorder.ts';
 import { startProgram } from './programs.ts';
 
 export interface StepParts {
@@ -34,6 +35,7 @@ const syncStep = 1 / 4;
 
 export class Steps {
   readonly output: ProgramOutput;
+  readonly trace: TraceRecorder | undefined;
   stepMs = 1;
   readonly #stepped: SteppedSystem;
   readonly #context: LoopContext;
@@ -53,7 +55,9 @@ export class Steps {
     this.#parts = parts;
     this.output = parts.output;
     this.#isIsolated = context.spec.sim?.stepLoop?.isolated === true;
+    this.trace = traceRecorder(context.spec.env, () => context.timeline.nowNs());
     this.#hooks = {
+      onTrace: this.trace?.record,
       nodes: [...context.nodes, ...(context.spares ?? [])],
       output: this.output,
       schedule: () => undefined,

@@ -19,6 +19,7 @@ import { simulateIntoFolder } from '../../../run/run-test.ts';
 import { factsOf } from './explain-facts.ts';
 import { type Replayed, replayRepro } from './replay.ts';
 import type { Repro } from './repro.ts';
+import { sourceEvidence } from './source-evidence.ts';
 import { stallSitesIn } from './stall-sites.ts';
 
 export interface FailurePage {
@@ -140,7 +141,8 @@ export async function simulatedReport(
 ): Promise<ReportData> {
   const data = await reproReport(folder, repro, command, read);
   const { startedAt: _, ...test } = data.test;
-  return { ...data, test: { ...test, ...(warning && { warning }) } };
+  const source = await sourceEvidence(folder, repro, data);
+  return { ...data, test: { ...test, ...(warning && { warning }) }, ...(source && { source }) };
 }
 
 const differenceFrom = async (repro: Repro): Promise<string | undefined> =>

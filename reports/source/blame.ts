@@ -1,0 +1,77 @@
+/** Finds the steps of a traced replay in which a failure became visible. */
+
+import type { LogEvent } from '#checkers/invariants/log-event';
+import type { ReportData } from '../run/types.ts';
+import type { SourceRecord, SourceStep } from './types.ts';
+
+/** Something that the ordinary evidence of a failure cites. */
+export interface Moment {
+  readonly node: string;
+  readonly timeMs: number;
+  /** The types of effect that can have caused it. Empty: the node's last step did. */
+  readonly effects: readonly string[];
+  readonly to?: string | undefined;
+}
+
+/** In the order of time. The last one is the violation, and its node is blamed. */
+export function momentsOf({
+  anomalies,
+  results,
+}: Pick<ReportData, 'anomalies' | 'results'>): Moment[] {
+  const { harm, steps = [] } = results.evidence ?? {};
+  const { crash, before, observed } = harm ?? {};
+  if (crash) return [{ node: crash.node, timeMs: crash.timeMs ?? Infinity, effects: [] }];
+  const cited = (anomalies[0]?.events ?? []).map(({ node, timeNs, message }: LogEvent) => ({
+    node,
+    timeMs: timeNs / 1e6,
+    effects: message ? ['send'] : ['role', 'apply', 'snapshot'],
+    to: message?.to,
+  }));
+  if (cited.length > 0) return cited.toSorted((a, b) => a.timeMs - b.timeMs);
+  if (observed && results.failure?.by === 'checker') {
+    return [...(before ? [before] : []), observed].map(({ node, endMs }) => ({
+      node,
+      timeMs: endMs ?? Infinity,
+      effects: ['respond', 'refuse'],
+    }));
+  }
+  const last = steps.findLast(({ node }) => node !== undefined);
+  return last?.node === undefined ? [] : [{ node: last.node, timeMs: Infinity, effects: [] }];
+}
+
+export interface CitedStep {
+  readonly step: SourceStep;
+  readonly record: SourceRecord | undefined;
+}
+
+/** Traces round their times to a microsecond. */
+const roundingMs = 0.001;
+
+/** An effect may wait for a write, so its step is the latest that fits, and may be earlier. */
+export function citedStep(steps: readonly SourceStep[], moment: Moment): CitedStep | undefined {
+  const fits = ({ effect }: SourceRecord): boolean =>
+    effect !== undefined && moment.effects.includes(effect.type) && effect.to === moment.to;
+  const own = steps.filter(
+    ({ node, timeMs }) => node === moment.node && timeMs <= moment.timeMs + roundingMs,
+  );
+  const step = own.findLast(({ records }) => records.some(fits)) ?? own.at(-1);
+  return step && { step, record: step.records.findLast(fits) };
+}
+
+/**
+ * Returns how likely a step is to hold the cause, from 0 to 1. Most bugs are in the violating step,
+ * or between it and the earlier step of the same node that it contradicts.
+ */
+export function proximityTo(
+  cited: readonly SourceStep[],
+  last: SourceStep,
+): (step: SourceStep) => number {
+  const sinceMs = cited.find(({ node }) => node === last.node)?.timeMs ?? last.timeMs;
+  return (step) => {
+    if (step.timeMs > last.timeMs) return 0;
+    if (step === last) return 1;
+    if (step.node === last.node && step.timeMs > sinceMs) return 0.8;
+    if (cited.includes(step)) return 0.4;
+    return cited.some(({ node }) => node === step.node) ? 0.15 : 0.05;
+  };
+}

@@ -1,0 +1,135 @@
+/** Selects the few places of a traced replay that best explain its failure. */
+
+import { shorten } from '../kit/text.ts';
+import { type CitedStep, citedStep, type Moment, proximityTo } from './blame.ts';
+import { type FieldChange, fieldChanges } from './changes.ts';
+import { placeKey, stackText } from './places.ts';
+import type { SourceLine, SourceStep } from './types.ts';
+
+const changesShown = 2;
+/** A change is shown only if it has this fraction of the best score. */
+const minRelativeScore = 0.25;
+
+/**
+ * By the name of a failure: the usual names of the fields that it concerns. The first that fits.
+ */
+const topics: readonly (readonly [failure: RegExp, field: RegExp])[] = [
+  [/vote/, /voted|vote_?for|vote$/i],
+  [/election/, /vot|role|state$|status$/i],
+  [/commit/, /commit|match/i],
+  [/promise|ballot|highest|proposal|decision/, /promis|ballot|accept/i],
+  [/term/, /term$/i],
+  [/./, /log|entries|commit|appl|snapshot/i],
+];
+
+const isEmpty = (value: string): boolean => /^(""|''|null|nil|None|undefined)$/.test(value);
+
+/** Terms, indices and logs normally only grow. */
+const isRegression = ({ from, to }: FieldChange): boolean =>
+  Number(to) < Number(from) || isEmpty(to);
+
+const kindOf = (change: FieldChange): string =>
+  [
+    change.field.replace(/\[.*?\]/g, '[]'),
+    change.step.isStart,
+    isRegression(change),
+    stackText(change.stack),
+  ].join();
+
+type Proximity = (step: SourceStep) => number;
+
+function changeLine({ step, field, from, to, stack }: FieldChange): SourceLine {
+  const { node, timeMs, isStart } = step;
+  const change = `${node}: ${shorten(field, 60)} ${shorten(from, 30)} → ${shorten(to, 30)}`;
+  const place = stack.length === 0 ? '' : `${isStart ? '; it was set' : ''} at ${stackText(stack)}`;
+  return {
+    kind: 'change',
+    node,
+    timeMs,
+    stack,
+    text: `${change}${isStart ? ' in a restart' : ''}${place}`,
+  };
+}
+
+/** Prefers a rare change, near the violation, that sets back a field which the failure concerns. */
+function changeLines(
+  steps: readonly SourceStep[],
+  failure: string,
+  proximity: Proximity,
+): SourceLine[] {
+  const [, topic] = topics.find(([names]) => names.test(failure)) ?? [];
+  const scored = [...Map.groupBy(fieldChanges(steps), kindOf).values()]
+    .map((alike) => {
+      const change = alike.reduce((a, b) => (proximity(b.step) >= proximity(a.step) ? b : a));
+      const weight = (topic?.test(change.field) ? 6 : 1) * (isRegression(change) ? 3 : 1);
+      return { change, score: (proximity(change.step) * weight) / Math.sqrt(alike.length) };
+    })
+    .sort((a, b) => b.score - a.score);
+  const best = scored.filter(({ score }) => score > minRelativeScore * (scored[0]?.score ?? 0));
+  // One statement may change several fields.
+  const byPlace = Map.groupBy(best, ({ change }) => stackText(change.stack) || change.field);
+  return [...byPlace.values()]
+    .slice(0, changesShown)
+    .flatMap(([one]) => (one ? changeLine(one.change) : []));
+}
+
+function effectLines({ step: { node, timeMs }, record }: CitedStep): SourceLine[] {
+  const { effect, stack = [] } = record ?? {};
+  if (effect === undefined || stack.length === 0) return [];
+  return [
+    { kind: 'effect', node, timeMs, stack, text: `${node} ${effect.text} at ${stackText(stack)}` },
+  ];
+}
+
+/** The block near the violation that the fewest steps have run, here and in the `baseline`. */
+function suspectLines(
+  steps: readonly SourceStep[],
+  baseline: readonly SourceStep[],
+  proximity: Proximity,
+): SourceLine[] {
+  const all = [...steps, ...baseline];
+  const counts = Map.groupBy(
+    all.flatMap(({ blocks }) => blocks),
+    placeKey,
+  );
+  const [rarest] = steps
+    // Every block of a start is rare.
+    .filter((step) => proximity(step) > 0 && (!step.isStart || proximity(step) === 1))
+    .flatMap((step) =>
+      step.blocks.map((block) => {
+        const count = counts.get(placeKey(block))?.length ?? 1;
+        return { step, block, count, score: proximity(step) / Math.sqrt(count) };
+      }),
+    )
+    .sort((a, b) => b.score - a.score);
+  if (rarest === undefined) return [];
+  const { step, block, count } = rarest;
+  const place = stackText([block]) + (block.function ? ` in ${shorten(block.function, 60)}` : '');
+  const text = `Suspect: ${step.node} ran ${place}, as did ${count} of ${all.length} steps`;
+  return [{ kind: 'suspect', node: step.node, timeMs: step.timeMs, stack: [block], text }];
+}
+
+export interface TracedFailure {
+  /** The name of the violated rule or invariant. */
+  readonly name: string;
+  readonly moments: readonly Moment[];
+  readonly steps: readonly SourceStep[];
+  /** The steps of passing tests. */
+  readonly baseline: readonly SourceStep[];
+}
+
+/** In the order of time, except that the suspect is last. */
+export function sourceLines({ name, moments, steps, baseline }: TracedFailure): SourceLine[] {
+  const cited = moments.flatMap((moment) => citedStep(steps, moment) ?? []);
+  const last = cited.at(-1);
+  if (last === undefined) return [];
+  const proximity = proximityTo(
+    cited.map(({ step }) => step),
+    last.step,
+  );
+  const facts = [...changeLines(steps, name, proximity), ...effectLines(last)];
+  return [
+    ...facts.sort((a, b) => a.timeMs - b.timeMs),
+    ...suspectLines(steps, baseline, proximity),
+  ];
+}

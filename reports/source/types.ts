@@ -1,0 +1,50 @@
+/** What a traced replay records inside stepped nodes, and what a report keeps of it. */
+
+export interface Place {
+  readonly file: string;
+  readonly line: number;
+  readonly function?: string;
+}
+
+/** New values as text, by the path of their field. Null: the field no longer exists. */
+export type StateChanges = Readonly<Record<string, string | null>>;
+
+/** A change of a node's state, or one of its effects. */
+export interface SourceRecord {
+  /** The frames of the tested code, innermost first. Empty if the place is unknown. */
+  readonly stack: readonly Place[];
+  readonly changes?: StateChanges;
+  readonly effect?: {
+    readonly type: string;
+    /** The recipient of a message. */
+    readonly to?: string;
+    /** Follows the node's name, such as "sent Vote to n2". */
+    readonly text: string;
+  };
+}
+
+/** What one node did for one batch of inputs. */
+export interface SourceStep {
+  readonly node: string;
+  /** Since the start of the run. */
+  readonly timeMs: number;
+  /** The step begins an incarnation, whose state is empty. */
+  readonly isStart: boolean;
+  readonly records: readonly SourceRecord[];
+  /** The first line of each block that ran. */
+  readonly blocks: readonly Place[];
+}
+
+/** A place that may explain a failure. */
+export interface SourceLine {
+  readonly kind: 'change' | 'effect' | 'suspect';
+  readonly node: string;
+  readonly timeMs: number;
+  /** A sentence that names the place. */
+  readonly text: string;
+  readonly stack: readonly Place[];
+}
+
+export type SourceEvidence =
+  | { readonly kind: 'traced'; readonly lines: readonly SourceLine[] }
+  | { readonly kind: 'unavailable'; readonly reason: string };

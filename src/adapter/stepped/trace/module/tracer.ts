@@ -1,0 +1,145 @@
+/**
+ * Traces a stepped module. A node's state is what the tested code constructs during its start, and
+ * the variables of closures that it declares then.
+ */
+
+import { basename } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Place, StateChanges } from '#reports/source/types';
+import type { Step } from '../../module.ts';
+import { instrument, type Probes, probesName } from './instrument.ts';
+import { type Getters, type Instances, stateOf } from './state.ts';
+
+const limits = { roots: 100, frames: 6 };
+
+interface TracedNode {
+  readonly roots: Map<string, () => unknown>;
+  state: ReadonlyMap<string, string>;
+}
+
+/** One node's batch of inputs. */
+interface Turn {
+  readonly node: TracedNode;
+  readonly isStart: boolean;
+  readonly blocks: Set<number>;
+  /** The `state` effects since the node's last effect. */
+  readonly changes: object[];
+  /** By effect: the changes before it, and itself with its stack. */
+  readonly located: Map<unknown, readonly object[]>;
+}
+
+function changesBetween(
+  before: TracedNode['state'],
+  after: TracedNode['state'],
+): StateChanges | undefined {
+  const changes: [string, string | null][] = [];
+  for (const [path, value] of after) if (before.get(path) !== value) changes.push([path, value]);
+  for (const path of before.keys()) if (!after.has(path)) changes.push([path, null]);
+  return changes.length > 0 ? Object.fromEntries(changes) : undefined;
+}
+
+const ownFolders = ['sdk', 'dist', '.cache'].map((name) =>
+  fileURLToPath(new URL(`${name}/`, import.meta.resolve('dissent/package.json'))),
+);
+
+const isTested = (file: string): boolean =>
+  !file.includes('/node_modules/') &&
+  !/^dissent(-\w+)?\.m?ts$/.test(basename(file)) &&
+  !ownFolders.some((folder) => file.startsWith(folder));
+
+export class ModuleTracer implements Probes {
+  readonly #readsState: boolean;
+  readonly #sites: Place[] = [];
+  readonly #files = new Set<string>();
+  readonly #instances: Instances = new WeakMap();
+  readonly #nodes = new Map<string, TracedNode>();
+  #turn: Turn | undefined;
+
+  /** Installs itself in `global`, where the instrumented code and the glue find it. */
+  constructor(readsState: boolean, global: object) {
+    this.#readsState = readsState;
+    Object.defineProperty(global, probesName, { value: this });
+  }
+
+  instrument(code: string, file: string, format?: string | null): string {
+    if (!isTested(file)) return code;
+    this.#files.add(file);
+    return instrument(code, file, format === 'module' ? format : 'commonjs', this.#sites);
+  }
+
+  /** Adds the trace to the effects of `step`, which must get the inputs of one node at a time. */
+  traced(step: Step): Step {
+    return async (inputs) => {
+      const { node: name = '', type } = inputs[0] ?? {};
+      const isStart = type === 'start';
+      const node = (!isStart && this.#nodes.get(name)) || { roots: new Map(), state: new Map() };
+      const turn: Turn = { node, isStart, blocks: new Set(), changes: [], located: new Map() };
+      this.#nodes.set(name, node);
+      this.#turn = turn;
+      const effects = await step(inputs);
+      this.#compare(undefined);
+      if (!Array.isArray(effects)) return effects;
+      return [
+        ...effects.flatMap((effect) => turn.located.get(effect) ?? effect),
+        ...turn.changes,
+        { type: 'blocks', blocks: [...turn.blocks].map((site) => this.#sites[site]) },
+      ].map((effect) => ({ node: name, ...effect }));
+    };
+  }
+
+  block(site: number): void {
+    this.#turn?.blocks.add(site);
+  }
+
+  point<T>(site: number, value: T): T {
+    this.#compare(this.#sites[site]);
+    return value;
+  }
+
+  created(object: object, privateFields?: Getters): void {
+    const inherited = this.#instances.get(object);
+    this.#instances.set(object, { ...inherited, ...privateFields });
+    if (inherited === undefined) this.declared(object.constructor?.name || 'this', () => object);
+  }
+
+  declared(name: string, read: () => unknown): void {
+    const roots = this.#turn?.isStart ? this.#turn.node.roots : undefined;
+    if (roots && roots.size < limits.roots)
+      roots.set(roots.has(name) ? `${name}#${roots.size}` : name, read);
+  }
+
+  /** The glue calls this with each effect. */
+  emitted(effect: object): void {
+    const turn = this.#readsState ? this.#turn : undefined;
+    turn?.located.set(effect, [...turn.changes.splice(0), { ...effect, stack: this.#stack() }]);
+  }
+
+  #compare(place: Place | undefined): void {
+    if (!this.#readsState || this.#turn === undefined) return;
+    const { node } = this.#turn;
+    const state = stateOf(node.roots, this.#instances);
+    const changes = changesBetween(node.state, state);
+    if (changes === undefined) return;
+    node.state = state;
+    this.#turn.changes.push({
+      type: 'state',
+      changes,
+      stack: place ? [place, ...this.#stack().slice(1)] : [],
+    });
+  }
+
+  /** From the text of a stack trace, to which the source maps are already applied. */
+  #stack(): Place[] {
+    const frames = (new Error().stack ?? '').matchAll(
+      /^ +at (?:async )?(?:(.*?) \()?((?:file:)?\/.*):(\d+):\d+\)?$/gm,
+    );
+    return [...frames]
+      .map(([, name, path = '', line]) => ({
+        file: path.startsWith('file:') ? fileURLToPath(path) : path,
+        line: Number(line),
+        ...(name && { function: name }),
+      }))
+      .filter(({ file }) => this.#files.has(file))
+      .slice(0, limits.frames);
+  }
+}

@@ -1,0 +1,70 @@
+/** Collects the steps of a traced program from its effects. */
+
+import { shorten } from '#reports/kit/text';
+import type { SourceRecord, SourceStep } from '#reports/source/types';
+import { namedMessage } from '#reports/trace/message-text';
+import { opened } from '../../../system-kind/messages/values.ts';
+import { traceVariable } from '../../../system-kind/source-trace.ts';
+import type { Input, Effect as OrdinaryEffect } from '../contract.ts';
+import { arePlaces, type TraceEffect } from './effects.ts';
+
+type Effect = OrdinaryEffect | TraceEffect;
+
+function effectText(effect: Effect): string | undefined {
+  if (effect.type === 'send')
+    return `sent ${shorten(namedMessage(opened(effect.body.value))?.label ?? 'a message', 40)} to ${effect.to}`;
+  if (effect.type === 'write') return 'wrote a record';
+  if (effect.type === 'apply') return `applied index ${effect.index}`;
+  if (effect.type === 'snapshot') return `installed a snapshot at index ${effect.index}`;
+  if (effect.type === 'role') return `was ${effect.role} in term ${effect.term}`;
+  if (effect.type === 'respond') return 'responded';
+  return effect.type === 'refuse' ? 'refused a request' : undefined;
+}
+
+function recordsOf(effect: Effect): SourceRecord[] {
+  const { type } = effect;
+  const stack = 'stack' in effect && arePlaces(effect.stack) ? effect.stack : [];
+  if (effect.type === 'state') return [{ stack, changes: effect.changes }];
+  const text = effectText(effect);
+  return text
+    ? [{ stack, effect: { type, text, ...(effect.type === 'send' && { to: effect.to }) } }]
+    : [];
+}
+
+/** One step for each node that had inputs in a round trip. */
+function stepsOf(
+  effects: readonly Effect[],
+  inputs: readonly Input[],
+  timeMs: number,
+): SourceStep[] {
+  return [...Map.groupBy(inputs, ({ node }) => node)].map(([node, [first]]) => {
+    const own = effects.filter((effect) => effect.node === node);
+    const blocks = own.flatMap((effect) => (effect.type === 'blocks' ? effect.blocks : []));
+    return {
+      node,
+      timeMs,
+      isStart: first?.type === 'start',
+      records: own.flatMap(recordsOf),
+      blocks,
+    };
+  });
+}
+
+export interface TraceRecorder {
+  /** Their times are those of the simulation. */
+  readonly steps: readonly SourceStep[];
+  readonly record: (effects: readonly Effect[], inputs: readonly Input[]) => void;
+}
+
+/** Undefined unless the nodes' environment `env` asks for a trace. */
+export function traceRecorder(
+  env: object | undefined,
+  nowNs: () => number,
+): TraceRecorder | undefined {
+  if (env === undefined || !(traceVariable in env)) return undefined;
+  const steps: SourceStep[] = [];
+  return {
+    steps,
+    record: (effects, inputs) => steps.push(...stepsOf(effects, inputs, nowNs() / 1e6)),
+  };
+}

@@ -1,0 +1,102 @@
+/** Runs a failing test once more with a traced program, to name the lines of its failure. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { readHistory } from '#packages/core/history/index';
+import type { History } from '#packages/core/history/operation';
+import type { ReportData } from '#reports/run/types';
+import { momentsOf } from '#reports/source/blame';
+import { sourceLines } from '#reports/source/lines';
+import type { SourceEvidence, SourceStep } from '#reports/source/types';
+import { runFiles } from '../../../run/folder/run-files.ts';
+import { runFresh } from '../../../run/programs/run-program.ts';
+import { runInMemory } from '../../../run/run-in-memory.ts';
+import type { TestSpec } from '../../../run/spec/spec.ts';
+import { type TraceLevel, traceVariable } from '../../../system-kind/source-trace.ts';
+import { programSimulatorOf } from '../../../systems/index.ts';
+import { variationOf } from '../shrink/variations.ts';
+import type { Repro } from './repro.ts';
+
+/** The variations that show which blocks are common. Limits in time would change the result. */
+const baselineLimits = { tests: 8, steps: 4000 };
+
+type Traced = (spec: TestSpec, level: TraceLevel) => TestSpec;
+
+async function baselineOf(repro: Repro, traced: Traced): Promise<SourceStep[]> {
+  const passing: (readonly SourceStep[])[] = [];
+  for (
+    let number = 1, steps = 0;
+    number <= baselineLimits.tests && steps < baselineLimits.steps;
+    number += 1
+  ) {
+    const spec = traced(variationOf(repro, number), 'blocks');
+    const { verdict, sourceSteps = [] } = await runInMemory(spec, {
+      core: 'some',
+      usesCheckpoints: true,
+    });
+    steps += sourceSteps.length;
+    if (verdict.kind !== 'failed') passing.push(sourceSteps);
+  }
+  return passing.flat();
+}
+
+const outlineOf = (history: History): unknown => history.map(({ time, type }) => [time, type]);
+
+const unavailable = (reason: string): SourceEvidence => ({ kind: 'unavailable', reason });
+
+async function trace(
+  folder: string,
+  repro: Repro,
+  data: ReportData,
+  traced: Traced,
+): Promise<SourceEvidence> {
+  const run = await runFresh({ spec: traced(repro.spec, 'all'), stopsAtCrash: true }, {});
+  const { sourceSteps: steps = [] } = run;
+  if (
+    !steps.some(({ records }) => records.some(({ changes, stack }) => changes || stack.length > 0))
+  )
+    return unavailable('the program reported none; see docs/source-lines.md');
+  // Outside the step loop, the hash also covers the program's output, and so the trace itself.
+  const isSame = repro.spec.sim?.stepLoop
+    ? run.traceHash === data.results.traceHash
+    : isDeepStrictEqual(
+        outlineOf(run.history),
+        outlineOf((await readHistory(join(folder, runFiles.history))).history),
+      );
+  if (!isSame) return unavailable('the traced program took a different execution');
+  const baseline = steps.some(({ blocks }) => blocks.length > 0)
+    ? await baselineOf(repro, traced)
+    : [];
+  const name = data.results.failure?.name ?? '';
+  return {
+    kind: 'traced',
+    lines: sourceLines({ name, moments: momentsOf(data), steps, baseline }),
+  };
+}
+
+/**
+ * `data` is the report of the repro's run in `folder`. Returns undefined if that passed, or if the
+ * system is not traced. It never rejects, so that the ordinary evidence remains.
+ */
+export async function sourceEvidence(
+  folder: string,
+  repro: Repro,
+  data: ReportData,
+): Promise<SourceEvidence | undefined> {
+  const prepare = programSimulatorOf(repro.spec.system)?.prepareTrace;
+  if (prepare === undefined || data.results.evidence === undefined) return undefined;
+  const scratch = mkdtempSync(join(tmpdir(), 'dissent-trace-'));
+  try {
+    const variables = await prepare(repro.spec, scratch);
+    return await trace(folder, repro, data, (spec, level) => ({
+      ...spec,
+      env: { ...spec.env, ...variables, [traceVariable]: level },
+    }));
+  } catch (error) {
+    return unavailable(String(Object(error).message ?? error).split('\n')[0] ?? '');
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,121 @@
+import assert from 'node:assert/strict';
+import { createContext, runInContext } from 'node:vm';
+import { sourceLines } from '#reports/source/lines';
+import { ModuleTracer } from '#src/adapter/stepped/trace/module/tracer';
+
+/** `code` defines `start`, which returns an object with `tick`. Returns the trace of one tick. */
+async function traceOf(code: string) {
+  const global = createContext({});
+  const tracer = new ModuleTracer(true, global);
+  runInContext(tracer.instrument(code, '/app/node.js'), global, '/app/node.js');
+  const node = {};
+  const step = tracer.traced(([{ type }]) => {
+    if (type === 'start') node.running = global.start();
+    else node.result = node.running.tick();
+    return [];
+  });
+  await step([{ node: 'n1', type: 'start' }]);
+  const effects = await step([{ node: 'n1', type: 'tick' }]);
+  const lines = (places) => places.map(({ line }) => line);
+  return {
+    result: node.result,
+    blocks: lines(effects.pop().blocks),
+    changes: effects.map(({ changes, stack }) => [changes, ...lines(stack)]),
+  };
+}
+
+describe('a traced module', () => {
+  it('locates changes of private fields and through aliases, with their callers', async () => {
+    const { changes, blocks } = await traceOf(`class Raft { #vote = 'n2'; log = [7];
+      forget() { this.#vote = null }
+      tick() { const { log } = this
+        if (log.length > 1) return
+        else log.pop()
+        this.forget() } }
+      function start() { return new Raft() }`);
+    assert.deepEqual(changes, [
+      [{ 'Raft.log.length': '0', 'Raft.log[0]': null }, 5],
+      [{ 'Raft.#vote': 'null' }, 2, 6],
+    ]);
+    assert.deepEqual(blocks, [3, 5, 6, 2]);
+  });
+
+  it('finds state in closures and in objects of constructor functions', async () => {
+    const { changes } = await traceOf(`function Log() { this.last = 1 }
+      function start() { let term = 1; const all = [new Log()]
+        return { tick: () => (term++, all[0].last = 5) } }`);
+    assert.deepEqual(changes, [[{ term: '2', 'Log.last': '5' }, 3]]);
+  });
+
+  it('cuts large and cyclic state, and runs no getter', async () => {
+    const { changes } = await traceOf(`function start() {
+      const s = { get boom() { throw new Error() } }; s.self = s
+      return { tick() { s.log = Array(1e5).fill('x'.repeat(99)) } } }`);
+    const values = Object.values(changes[0][0]);
+    assert.deepEqual(values, ['100000', ...Array(8).fill(`"${'x'.repeat(40)}…"`)]);
+  });
+
+  it('behaves as without the trace', async () => {
+    const code = `function start() { return { tick() { 'use strict'
+      const out = [], named = () => out.push(1); class A {} class B extends A { constructor() { super() } }
+      outer: for (let i = out.push(0); i < 4; i++) { if (i == 2) continue outer; else if (i) named() }
+      switch (out.length) { case 3: let x = out.pop(); case 4: out.push(x, new B() instanceof A) }
+      if (!out) if (out) out.pop(); else out.shift()
+      return[...(function* () { yield out.join() })(), named.name, (function () { return this })()].join() } } }`;
+    assert.equal(
+      (await traceOf(code)).result,
+      runInContext(`${code}; start().tick()`, createContext({})),
+    );
+  });
+});
+
+describe('the source lines of a failure', () => {
+  const at = (line) => ({ file: '/app/raft.go', line });
+  const set = (line, changes) => ({ stack: [at(line)], changes });
+  const vote = (to) => ({
+    stack: [at(20)],
+    effect: { type: 'send', to, text: `sent Vote to ${to}` },
+  });
+  const step = (timeMs, records, blocks = [], isStart = timeMs === 0) => ({
+    node: 'n1',
+    timeMs,
+    isStart,
+    records,
+    blocks: blocks.map(at),
+  });
+
+  function linesWith(between) {
+    const steps = [
+      step(0, [set(1, { votedFor: '-1', timer: '9' })]),
+      step(1, [set(19, { votedFor: '2' }), vote('n2')], [19]),
+      between,
+      step(3, [set(19, { votedFor: '3' }), vote('n3')], [19]),
+      step(9, [set(99, { votedFor: '-5' })], [99]),
+    ];
+    const moments = [
+      [1.5, 'n2'],
+      [3.5, 'n3'],
+    ].map(([timeMs, to]) => ({ node: 'n1', timeMs, to, effects: ['send'] }));
+    const baseline = [step(1, [], [19, 30])];
+    return sourceLines({ name: 'one-vote-per-term', moments, steps, baseline }).map(
+      ({ text }) => text,
+    );
+  }
+
+  it('name the change between two conflicting messages, and the rarest block', () => {
+    const lines = linesWith(
+      step(2, [set(30, { timer: '8' }), set(41, { votedFor: '-1' })], [30, 40]),
+    );
+    assert.deepEqual(lines, [
+      'n1: votedFor 2 → -1 at raft.go:41',
+      'n1: votedFor -1 → 3 at raft.go:19',
+      'n1 sent Vote to n3 at raft.go:20',
+      'Suspect: n1 ran raft.go:40, as did 1 of 6 steps',
+    ]);
+  });
+
+  it('name where a value was set that a restart has lost', () => {
+    const [first] = linesWith(step(2, [set(1, { votedFor: '-1', timer: '9' })], [], true));
+    assert.equal(first, 'n1: votedFor 2 → -1 in a restart; it was set at raft.go:19');
+  });
+});
