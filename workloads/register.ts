@@ -301,7 +301,7 @@ export const register: WorkloadKind<Options> = {
       ? { cas: false }
       : {},
   fixedMix: { dedicatedReaders: false },
-  traits: { hasRegisters: true },
+  traits: { hasRegisters: true, allowsSpareClients: true },
   sharpness: 2,
   consistency: { scope: 'objects', needs: 'eventual' },
   magnitudes: {

@@ -134,6 +134,11 @@ export interface WorkloadTraits {
   readonly pollsAllKeys?: boolean;
   /** Each key is a register, and `activeKeys` and `operationsPerKey` set the contention. */
   readonly hasRegisters?: boolean;
+  /**
+   * Under its `fixedMix` all threads have the same role, and hundreds of concurrent operations can
+   * be checked. A comparison then adds clients during an outage.
+   */
+  readonly allowsSpareClients?: boolean;
 }
 
 export interface WorkloadKind<Options = unknown, Request = Call> {

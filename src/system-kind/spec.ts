@@ -68,6 +68,8 @@ export const specSchema = z.strictObject({
   firstNode: z.number().int().min(0).max(1).optional(),
   /** Client threads. Thread i talks to node i modulo the number of nodes. */
   clients: z.number().int().min(1).max(limits.clients),
+  /** Further client threads, which keep up the rate while the others wait for responses. */
+  spareClients: z.int().min(1).max(limits.clients).optional(),
   /** Operations per second over all clients. */
   rate: z.number().positive().max(1_000_000),
   /**

@@ -43,6 +43,7 @@ import { type CompareRequest, type Comparison, conclude, type Run, runOf } from 
 import { prepareFolder } from './folder.ts';
 import { budgetSeconds, look, nextLook } from './looks.ts';
 import { withFixedMix } from './same-mix.ts';
+import { withSpareClients } from './same-rate.ts';
 import { areStored, compareStored } from './stored.ts';
 
 export type CompareInput = WithDefaults<Omit<CompareRequest, 'runs' | 'systemFiles'>, 'systems'>;
@@ -293,7 +294,7 @@ function specsOf(request: CompareRequest): TestSpec[][] {
       buildSpec({ ...test, ...load, ...subject, schedule }, seed + i),
     );
     const parts = folderParts(specs.map(subjectName));
-    return specs.map((spec, at) => ({
+    return withSpareClients(specs).map((spec, at) => ({
       ...spec,
       schedule: isLeaderless(spec) ? schedule.map(withoutRoles) : schedule,
       name: `round-${i + 1}-${parts[at]}`,

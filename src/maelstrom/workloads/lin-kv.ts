@@ -74,7 +74,7 @@ export const linKv: WorkloadKind<z.infer<typeof options>, Body> = {
   summary: 'reads, writes and compare-and-sets; each key is one linearizable register',
   options,
   fixedMix: { dedicatedReaders: false },
-  traits: { hasRegisters: true },
+  traits: { hasRegisters: true, allowsSpareClients: true },
   create({ availability, ...keys }, settings) {
     const { setup: _, ...registers } = register.create(register.options.parse(keys), settings);
     const generator = map(withNaturalFrom, registers.generator);

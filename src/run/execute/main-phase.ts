@@ -11,6 +11,8 @@ import { amendableScript } from '#packages/core/generator/script';
 import { amendableTimeLimit } from '#packages/core/generator/time';
 import { dutyCycle, inBursts } from '../interpreter/bursts.ts';
 import { lazily, pause, unless } from '../interpreter/phases.ts';
+import { onDemand } from '../load/spare-clients.ts';
+import { rolesOf } from '../spec/roles.ts';
 import type { Nemesis } from './nemesis.ts';
 import type { RunningTest } from './running-test.ts';
 
@@ -33,7 +35,10 @@ function pacedWorkload(run: RunningTest, nemesis: Nemesis): Generator {
   const paced =
     spec.closedLoop === true
       ? workload.generator
-      : stagger((1000 * dutyCycle(spec.bursts)) / spec.rate, workload.generator);
+      : stagger(
+          (1000 * dutyCycle(spec.bursts)) / spec.rate,
+          onDemand(workload.generator, spec, rolesOf(spec).servers.length),
+        );
   const operations =
     spec.operations === undefined
       ? inBursts(spec.bursts, paced)

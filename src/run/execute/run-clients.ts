@@ -4,6 +4,7 @@ import type { Generator } from '#packages/core/generator/index';
 import type { Backoff } from '../interpreter/backoff.ts';
 import { processClient, reconnecting } from '../interpreter/client.ts';
 import { type Interpreted, interpret, type Progress } from '../interpreter/interpreter.ts';
+import { threadCount } from '../load/spare-clients.ts';
 import { nodeOfClient } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn } from '../spec/spec.ts';
@@ -26,7 +27,7 @@ export function runClients(
   const pollStalls = watchStalls(run);
   return interpret({
     generator,
-    concurrency: spec.clients,
+    concurrency: threadCount(spec),
     random: streamIn(spec)(spec.seed, 'workload'),
     timeline: stage.timeline,
     recorder,

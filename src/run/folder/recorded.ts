@@ -24,6 +24,7 @@ import { withValueSize } from '#workloads/value-size';
 import { systems } from '../../systems/index.ts';
 import { membersAt } from '../execute/member-marks.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
+import { threadCount } from '../load/spare-clients.ts';
 import { type ProbeRecord, probeSchema } from '../rules/probes.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { workloadsOf } from '../spec/known.ts';
@@ -150,7 +151,7 @@ async function observed(recorded: Recorded) {
     })),
     ...(regions && {
       regionOf: ({ process, node = '' }: Operation) =>
-        regionOfClient(regions, spec, Number(process) % spec.clients, node),
+        regionOfClient(regions, spec, Number(process) % threadCount(spec), node),
     }),
     samples: await readSamples(folder),
     usage: await readLines(join(folder, runFiles.usage), usageSchema, (sample) => sample),

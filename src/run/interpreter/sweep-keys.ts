@@ -31,6 +31,8 @@ export interface SweepPlan {
   readonly history: History;
   /** The position in the history where the final phase began. */
   readonly finalFrom: number;
+  /** Only the first so many threads read. Default: all. */
+  readonly clients?: number;
   nodeOf(thread: number): string;
   /** Whether the thread's node is gone for the rest of the run. */
   isLost(thread: number): boolean;
@@ -117,7 +119,8 @@ class Sweep implements Generator {
   }
 
   next(context: Context): Next {
-    const { timeNs, concurrency } = context;
+    const { timeNs } = context;
+    const concurrency = this.#plan.clients ?? context.concurrency;
     if (timeNs < this.#notBeforeNs) return pending(this, this.#notBeforeNs);
     if (!this.#isSettled && timeNs >= (this.#settlesNs ?? Infinity) && this.#open.size === 0) {
       this.#settle();

@@ -9,6 +9,7 @@ import { scriptOf } from '#packages/core/generator/script';
 import { shellWord } from '#packages/core/shell-word';
 import { versionOption } from '../../../adapter/go/source.ts';
 import { readDocument } from '../../../run/folder/document.ts';
+import { threadCount } from '../../../run/load/spare-clients.ts';
 import { notDeterministic } from '../../../run/programs/run-program.ts';
 import { withDefaults } from '../../../run/spec/build-spec.ts';
 import { describeIssues, outlineOf, specSchema } from '../../../run/spec/spec.ts';
@@ -94,7 +95,7 @@ export type Repro = z.infer<typeof reproSchema>;
 /** The test of a run, with a script of the workload's operations in place of its generator. */
 export const scripted = ({ spec, outcome }: Run): ScriptedTest => ({
   ...spec,
-  operations: scriptOf(outcome.history, spec.clients, spec.time * 1e9),
+  operations: scriptOf(outcome.history, threadCount(spec), spec.time * 1e9),
 });
 
 /**
