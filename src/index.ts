@@ -6,12 +6,20 @@
 export { BadInput, exitCodes, HarnessFailure } from '#packages/core/errors';
 export type { Regions } from '#packages/core/regions';
 export type { BatchResult } from './batch/batch-folder.ts';
-export { type ChaosInput, chaos } from './batch/chaos/api.ts';
-export { type CapacityInput, compareCapacity } from './batch/compare/capacity/capacity.ts';
-export { type CompareInput, compare } from './batch/compare/compare.ts';
-export { compareAcross, type VariedInput } from './batch/compare/vary/vary.ts';
-export { type FailoverInput, failover } from './batch/failover/failover.ts';
-export { type SweepInput, sweep } from './batch/sweep/sweep.ts';
+export type { ChaosInput } from './batch/chaos/api.ts';
+export type { CapacityInput } from './batch/compare/capacity/capacity.ts';
+export type { CompareInput } from './batch/compare/compare.ts';
+export type { VariedInput } from './batch/compare/vary/vary.ts';
+export type { FailoverInput } from './batch/failover/failover.ts';
+export {
+  chaos,
+  compare,
+  compareAcross,
+  compareCapacity,
+  failover,
+  sweep,
+} from './batch/public/measure.ts';
+export type { SweepInput } from './batch/sweep/sweep.ts';
 export { checkFile } from './check/check-file.ts';
 export type { Analyzed, AnalyzeOptions } from './run/analyze/analyze.ts';
 export { renderReports } from './run/analyze/render.ts';

@@ -6,8 +6,10 @@ import type { CompareReportData, Overview, TitledMetric } from './types.ts';
 type Relabel = (text: string) => string;
 
 /** Returns a function that replaces each name in a text by its label. */
-export function relabeller(names: readonly string[]): Relabel {
-  const labels = systemLabels(names);
+export function relabeller(
+  names: readonly string[],
+  labels: readonly string[] = systemLabels(names),
+): Relabel {
   // The longest name comes first, because `raft` is a prefix of `raft:preVote=false`.
   const escaped = names
     .toSorted((a, b) => b.length - a.length)
@@ -44,7 +46,7 @@ function labelledRow(row: TitledMetric, relabel: Relabel): TitledMetric {
 export function labelled<Data extends Overview>(data: Data): Data {
   const relabel = relabeller(data.systems);
   const { invalid, unknownLeader, harnessLimited, unequalMix, unequalDurability } = data;
-  const { differences, timeouts, timeline, latencyByRegion } = data;
+  const { differences, timeouts, timeline, latencyByRegion, dependsOn } = data;
   return {
     ...data,
     systems: data.systems.map(relabel),
@@ -54,6 +56,9 @@ export function labelled<Data extends Overview>(data: Data): Data {
     ...(invalid && { invalid: invalid.map(relabel) }),
     ...(unknownLeader && { unknownLeader: unknownLeader.map(relabel) }),
     ...(harnessLimited && { harnessLimited: harnessLimited.map(relabel) }),
+    ...(dependsOn && {
+      dependsOn: dependsOn.map((one) => ({ ...one, system: relabel(one.system) })),
+    }),
     ...(unequalMix && { unequalMix: relabel(unequalMix) }),
     ...(unequalDurability && { unequalDurability: relabel(unequalDurability) }),
     ...(differences && { differences: rekeyed(differences, relabel) }),

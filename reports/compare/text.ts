@@ -20,6 +20,7 @@ import { downtimesDiffer } from '#packages/core/metrics/waits';
 import { listed, plural, significant } from '../kit/text.ts';
 import type { Results } from '../run/results.ts';
 import { largestPart } from './causes.ts';
+import { harnessSentences } from './harness-effects.ts';
 import type { Overview, TitledMetric } from './types.ts';
 
 /** With a capital at the start, for headings; `n1` stays as it is. */
@@ -370,7 +371,8 @@ function originSentence(table: readonly TitledMetric[]): string[] {
   return cause === '' ? [] : [`${subject} arises${cause.slice(1)}.`];
 }
 
-export interface Compared extends Pick<Overview, 'systems' | 'time' | 'table' | 'invalid'> {
+export interface Compared
+  extends Pick<Overview, 'systems' | 'time' | 'table' | 'invalid' | 'dependsOn'> {
   readonly rounds: number;
 }
 
@@ -395,6 +397,7 @@ export function overall(compared: Compared): string {
       ? [`A significance test needs ${fewestRounds} ${needed}.`]
       : []),
     ...(invalid.length > 0 ? [`Not ranked because of invalid runs: ${listed(invalid)}.`] : []),
+    ...harnessSentences(compared.dependsOn),
   ].join(' ');
 }
 
@@ -415,8 +418,9 @@ function downtimeSentence(row: ComparedMetric, { systems, time }: Compared): str
         ? `No difference in ${downtime}: ${each}.`
         : `No significant difference in ${downtime}: ${each} (margin ${roundedUp(row, smallest)}).`;
     case 'too-few':
-    case 'not-ranked':
       return `${capital(downtime)}: ${each}.`;
+    case 'not-ranked':
+      return `${capital(downtime)}: ${each}.${verdict.isBlocked ? ` ${verdict.sentence}` : ''}`;
     case 'unlike-hits':
       return `${capital(downtime)} is not comparable, because faults hit different roles: ${each}.`;
   }

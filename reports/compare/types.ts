@@ -18,6 +18,17 @@ export interface Titled {
 
 export type TitledMetric = ComparedMetric & Titled;
 
+/** A setting of the harness on which the figures of a system depend. */
+export interface HarnessEffect {
+  readonly setting: 'clients' | 'opTimeoutMs' | 'tickMs';
+  readonly system: string;
+  /**
+   * The fraction of the time without a free client, the fraction of the requests that timed out, or
+   * the interval of ticks in ms.
+   */
+  readonly amount: number;
+}
+
 /** What the first screen shows, in the terminal, in Markdown and in HTML. */
 export interface Overview {
   readonly systems: readonly string[];
@@ -40,6 +51,8 @@ export interface Overview {
    * none.
    */
   readonly harnessLimited?: readonly string[];
+  /** Omitted if no such setting was noticed. */
+  readonly dependsOn?: readonly HarnessEffect[];
   /** Why it ran no more rounds. Omitted if their number was fixed. */
   readonly stopping?: Stopping;
   /** By system, the settings that are not equal in all. Omitted in results of older versions. */

@@ -28,6 +28,7 @@ import {
   throttleNotes,
   wholePercent,
 } from './capacity-text.ts';
+import { labelledSheet } from './labelled.ts';
 import { type Section, type Sheet, type Table, warningsOf } from './sheet.ts';
 import type { Capacities, CapacityComparison, FaultCapacities } from './types.ts';
 
@@ -210,7 +211,10 @@ function detailSections(result: CapacityComparison): Section[] {
   ];
 }
 
-export function capacitySheet(result: CapacityComparison): Sheet {
+export const capacitySheet = (result: CapacityComparison): Sheet =>
+  labelledSheet(sheetOf(result), result.systems);
+
+function sheetOf(result: CapacityComparison): Sheet {
   const { systems, throttled, commonLoad, maxP99Ms, world } = result;
   const condition = allowanceInWords(throttled?.nodeCpu) || objectiveInWords(maxP99Ms);
   return {

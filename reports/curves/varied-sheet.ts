@@ -1,6 +1,8 @@
 /** The report of `compare --vary`: one chart per metric. */
 
 import { otherDifferences } from '../compare/findings.ts';
+import { harnessSentences } from '../compare/harness-effects.ts';
+import { relabeller } from '../compare/labelled.ts';
 import { capital, consistencyInWords, intervalNote, rankingWarnings } from '../compare/text.ts';
 import { listed, plural } from '../kit/text.ts';
 import {
@@ -14,6 +16,7 @@ import {
   throttleNotes,
 } from './capacity-text.ts';
 import type { Chart } from './chart.ts';
+import { labelledSheet } from './labelled.ts';
 import { type Metric, metricsOf, unitNames } from './metrics.ts';
 import { type Sheet, type Table, warningsOf } from './sheet.ts';
 import type { VariedComparison, VariedPoint } from './types.ts';
@@ -80,7 +83,10 @@ const tableOf = (
 
 const findingsAt = ({ result }: VariedPoint): string[] =>
   'table' in result
-    ? otherDifferences(result.table).concat(rankingWarnings(result))
+    ? otherDifferences(result.table).concat(
+        rankingWarnings(result),
+        harnessSentences(result.dependsOn),
+      )
     : findingsOf(result.throttled ?? result).concat(
         result.faults.length > 0 ? clearingCaveat(result.throttled ?? result) : [],
         disturbancesOf(result),
@@ -93,17 +99,23 @@ const notesAt = ({ result }: VariedPoint): readonly string[] =>
     ? [`${capital(result.network)}.`]
     : [...result.environment, ...throttleNotes(result)];
 
-function loadNote(points: readonly VariedPoint[]): string[] {
+function loadNote({ points, vary }: VariedComparison): string[] {
   const rates = new Set(
     points.flatMap(({ result }) => ('table' in result ? (result.offered ?? []) : [])),
   );
   if (rates.size === 0) return [];
   return [
     `Throughput is limited by the offered load of ${listed([...rates].map(rateInWords))}; --capacity finds its maximum.`,
+    ...(['clients', 'test.clients'].includes(vary.name)
+      ? ['At a fixed rate, more clients add no load; with --closed-loop they do.']
+      : []),
   ];
 }
 
-export function variedSheet(varied: VariedComparison): Sheet {
+export const variedSheet = (varied: VariedComparison): Sheet =>
+  labelledSheet(sheetOf(varied), varied.systems);
+
+function sheetOf(varied: VariedComparison): Sheet {
   const { vary, systems, points } = varied;
   const all = points.flatMap(({ result }, at) =>
     metricsOf(result).map((metric) => ({ ...metric, at })),
@@ -118,6 +130,9 @@ export function variedSheet(varied: VariedComparison): Sheet {
     ]),
   );
   const nameOf = ({ value }: VariedPoint): string => `${vary.name}=${value}`;
+  // The names at a point include the option that varies.
+  const renamed = ({ result }: VariedPoint, text: string): string =>
+    relabeller(result.systems, systems)(text);
   const searches = points.flatMap(({ result }) => ('table' in result ? [] : result));
   return {
     valid: varied.valid,
@@ -126,8 +141,9 @@ export function variedSheet(varied: VariedComparison): Sheet {
     warnings: warningsOf(varied),
     findings: [
       consistencyInWords({ verdicts }),
-      ...[...Map.groupBy(points, (point) => findingsAt(point).join(' '))].flatMap(([text, same]) =>
-        text === '' ? [] : `${vary.name}=${same.map(({ value }) => value).join(',')}: ${text}`,
+      ...[...Map.groupBy(points, (point) => renamed(point, findingsAt(point).join(' ')))].flatMap(
+        ([text, same]) =>
+          text === '' ? [] : `${vary.name}=${same.map(({ value }) => value).join(',')}: ${text}`,
       ),
     ],
     sections: [
@@ -146,14 +162,17 @@ export function variedSheet(varied: VariedComparison): Sheet {
         isDetail: true,
         table: {
           heads: ['comparison', 'verdict'],
-          rows: points.map((point) => [nameOf(point), consistencyInWords(point.result)]),
+          rows: points.map((point) => [
+            nameOf(point),
+            renamed(point, consistencyInWords(point.result)),
+          ]),
           folders: points.map(({ folder }) => folder),
         },
       },
     ],
     notes: [
       `${intervalNote}${systems.length > 1 ? ' * Significantly better; each value is tested by itself, and some metrics need 5 rounds.' : ''}`,
-      ...loadNote(points),
+      ...loadNote(varied),
       ...new Set(points.flatMap(notesAt)),
       ...(searches[0]
         ? hostNote({ ...searches[0], runs: searches.flatMap(({ runs }) => runs) })

@@ -29,7 +29,7 @@ import { type UserProgram, userProgram } from './program.ts';
 import { formCluster, untilAllJoined, untilAllRespond, untilLinksAreUsed } from './ready.ts';
 import type { Target } from './session.ts';
 import { startAdvice } from './start-advice.ts';
-import type { Options, System } from './system.ts';
+import type { At, Options, System } from './system.ts';
 
 /** Ends the error of a cluster that did not form behind proxies. */
 export const namespacesAdvice =
@@ -100,6 +100,27 @@ async function statuses(cluster: RealCluster<UserView>): Promise<readonly NodeSt
     const { leader, committed: commitIndex, counters } = status;
     return { node, pid: cluster.pid(node), role, term, leader, commitIndex, counters };
   });
+}
+
+/** The key is a symbol, because users' adapters have no such field. */
+export const meter: unique symbol = Symbol('meter');
+
+/** An adapter whose server is Dissent's own, which has counters although it has no `leads`. */
+export interface MeteredSystem extends System {
+  [meter]?(at: At): Promise<Pick<NodeStatus, 'counters' | 'tickMs'>>;
+}
+
+/** A node that does not respond keeps its status, without counters. */
+async function meteredStatuses(
+  system: MeteredSystem,
+  program: UserProgram,
+  cluster: RealCluster<UserView>,
+): Promise<readonly NodeStatus[]> {
+  const metered = (await statuses(cluster)).map(async (status) => ({
+    ...status,
+    ...(await system[meter]?.(program.at(status.node)).catch(() => undefined)),
+  }));
+  return Promise.all(metered);
 }
 
 /** Forms the cluster and waits for it. An error gets advice about the likely cause. */
@@ -200,7 +221,7 @@ async function start(
     verifyLinks,
     silentNodes,
     linkTraffic: () => bytesCarried(cluster.evidence),
-    statuses: () => statuses(cluster),
+    statuses: () => meteredStatuses(system, program, cluster),
     patternMatches: () => program.recorder.matches,
     loggedProgress: () => new Map(program.recorder.progress),
     hasLog: withLog.length === nodes.length,

@@ -1,5 +1,6 @@
 /** Commands to copy into a shell. */
 
+import { maskText } from '#packages/core/credentials';
 import { shellWord } from '#packages/core/shell-word';
 import { systems } from '../systems/index.ts';
 
@@ -21,3 +22,14 @@ export const commandFor = (
         : [value].flat().map((one) => `--${name} ${shellWord(`${one}`)}`),
     ),
   ].join(' ');
+
+interface ToxiproxyChoice {
+  readonly toxiproxy?: string | undefined;
+}
+
+/** The flag `--toxiproxy` without credentials, unless it has its default. */
+export const toxiproxyFlag = ({
+  toxiproxy = 'auto',
+}: ToxiproxyChoice): { readonly toxiproxy: string | undefined } => ({
+  toxiproxy: toxiproxy === 'auto' ? undefined : maskText(toxiproxy),
+});

@@ -13,7 +13,12 @@ import { type EpisodeGroup, type GroupedEpisode, groupsOf, type Round } from './
 import { awaited, type EpisodeMetric, episodeMetrics, faultFree, wholeRun } from './episodes.ts';
 import { inWords, metricWords } from './metric-words.ts';
 import { meanParts, type Parts } from './phases.ts';
-import { accessMetrics, withoutPooledWinners, worseAccess } from './ranking.ts';
+import {
+  accessMetrics,
+  withoutBlockedWinners,
+  withoutPooledWinners,
+  worseAccess,
+} from './ranking.ts';
 import { type Hypothesis, type Significance, significanceOf } from './significance.ts';
 import { marginOf, meanOf } from './student.ts';
 import { shortestOutageMs } from './waits.ts';
@@ -87,10 +92,10 @@ export type ComparisonVerdict =
   | { readonly kind: 'within-noise'; readonly sentence: string }
   | { readonly kind: 'too-few'; readonly sentence: string }
   /**
-   * A winner would mislead: runs are invalid, the mix of operations differed, or reads and writes
-   * disagree.
+   * A winner would mislead: runs are invalid, the mix of operations differed, reads and writes
+   * disagree, or blocked clients account for the difference.
    */
-  | { readonly kind: 'not-ranked'; readonly sentence: string }
+  | { readonly kind: 'not-ranked'; readonly isBlocked?: true; readonly sentence: string }
   /** A fault hit the leader in one system and not in the other, or did not take effect in one. */
   | { readonly kind: 'unlike-hits'; readonly sentence: string };
 
@@ -286,8 +291,13 @@ export function compareEpisodes(
           testPair(pair, own, rounds, (levelShare * levels[kind]) / pairs.length),
         );
   });
-  return [...Map.groupBy(rows, ({ group }) => group).values()].flatMap((own) =>
-    withoutPooledWinners(own.map((row) => comparedRow(row, systems, pairTests, unranked))),
+  return [...Map.groupBy(rows, ({ group }) => group)].flatMap(([group, own]) =>
+    withoutPooledWinners(
+      withoutBlockedWinners(
+        own.map((row) => comparedRow(row, systems, pairTests, unranked)),
+        group,
+      ),
+    ),
   );
 }
 

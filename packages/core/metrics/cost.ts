@@ -1,5 +1,7 @@
 /** Cost: the nodes' messages, bytes and fsyncs per successful operation. */
 
+import type { SentByType } from '../node-status.ts';
+
 /** One sample of a node process's counters, which count from its start. */
 export interface CounterSample {
   readonly node: string;
@@ -8,6 +10,7 @@ export interface CounterSample {
     /** Omitted if the node does not count them. */
     readonly messagesSent?: number | undefined;
     readonly bytesSent: number;
+    readonly sentByType?: SentByType | undefined;
     readonly fsyncs: number;
   };
 }

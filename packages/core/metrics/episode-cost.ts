@@ -10,7 +10,7 @@ import type { Span } from './waits.ts';
 
 type CostMetric = `${TrafficCounter}PerOp`;
 
-type Counters = CounterSample['counters'];
+type Counters = Omit<CounterSample['counters'], 'sentByType'>;
 
 /**
  * The counter increase between the last samples at or before the span's two ends. A process that

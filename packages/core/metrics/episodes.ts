@@ -10,6 +10,7 @@
 import type { History } from '../history/operation.ts';
 import type { Attempts } from './attempts.ts';
 import { availability, downtimeSpans } from './availability.ts';
+import { blockedDowntimeMs } from './blocked.ts';
 import type { CounterSample } from './cost.ts';
 import { betweenSamples, costIn } from './episode-cost.ts';
 import { latencyIn } from './episode-latency.ts';
@@ -96,6 +97,8 @@ export interface Episode {
   readonly figures: EpisodeFigures;
   /** Downtimes by phase, and costs by cause, as far as they are known. */
   readonly parts?: EpisodeParts;
+  /** The part of the downtime in which no client was free to notice a recovery, if any. */
+  readonly blockedMs?: number;
   /**
    * Lower bounds for the `awaited` metrics that are null: the ms until the next fault or the end of
    * the history.
@@ -121,6 +124,8 @@ export interface TimedCounters extends CounterSample {
   readonly timeNs: number;
   /** The node's commit index, if the system reports it. */
   readonly commitIndex?: number;
+  /** The interval of a stepped node's ticks, until it sets a timer of its own. */
+  readonly tickMs?: number;
 }
 
 export interface EpisodeEvidence extends Workload {
@@ -133,6 +138,7 @@ export interface EpisodeEvidence extends Workload {
   readonly samples: readonly TimedCounters[];
   readonly usage?: readonly UsageSample[];
   readonly milestones?: Milestones;
+  readonly isClosedLoop?: boolean;
   readonly traffic?: readonly TrafficBin[];
   /** The cluster size. If omitted, roles are named after the scheduled targets. */
   readonly nodes?: number;
@@ -195,7 +201,7 @@ export function episodesOf(evidence: EpisodeEvidence): Episode[] {
         ...latencies(attempts, phases),
         ...nodeFigures(view, span),
       },
-      parts: phasesIn(view, downtimeSpanOf.get(fault) ?? span),
+      ...downtimeCauses(view, downtimeSpanOf.get(fault) ?? span),
       ...lowerBoundsOf(impacts[i]?.availability),
       atLeast: censored(first, recovery, impacts[i]),
     };
@@ -245,6 +251,7 @@ export const wholeRun = 'whole run';
 
 function wholeEpisode(view: View, whole: Span): Episode {
   const uptime = availability(view.attempts, view.evidence);
+  const causes = downtimeCauses(view, whole);
   return {
     fault: wholeRun,
     role: 'all',
@@ -254,13 +261,19 @@ function wholeEpisode(view: View, whole: Span): Episode {
       ...nodeFigures(view, whole),
       ...resourceFigures(view, whole),
     },
+    ...causes,
     parts: {
-      ...phasesIn(view, whole),
+      ...causes.parts,
       ...costIn(view.evidence, [whole], successesIn(view.attempts, whole)).parts,
     },
     atLeast: {},
     ...lowerBoundsOf(uptime),
   };
+}
+
+function downtimeCauses(view: View, span: Span): Pick<Episode, 'parts' | 'blockedMs'> {
+  const blockedMs = blockedDowntimeMs(view.attempts, span, view.evidence);
+  return { parts: phasesIn(view, span), ...(blockedMs > 0 && { blockedMs }) };
 }
 
 function phasesIn({ evidence: { milestones }, attempts }: View, span: Span): EpisodeParts {
@@ -279,6 +292,12 @@ export const faultFree = 'no faults';
 const settleNs = 1e9;
 
 /**
+ * The warm-up of real processes may take all the time before the first fault, so their latency
+ * counts sooner after a healing. A catch-up weighs on a cost, but hardly on a median.
+ */
+const latencySettleNs = 0.5e9;
+
+/**
  * The time before the first fault, and from a second after each healing, or after the outage that
  * is in progress then, until the next fault. Undefined for a run without faults.
  */
@@ -286,18 +305,22 @@ export function faultFreeEpisode(evidence: EpisodeEvidence): Episode | undefined
   const attempts = measuredAttempts(evidence);
   const [first, ...later] = faultFreeSpans(evidence);
   if (first === undefined || later.length === 0) return undefined;
-  const settled = ({ fromNs, toNs }: Span): Span => {
+  const settled = ({ fromNs, toNs }: Span, waitNs: number): Span => {
     const outages = [...attempts.outages().within({ fromNs, toNs })];
     const last = outages.findLast((one) => one.fromNs < fromNs + settleNs);
-    return { fromNs: (last?.toNs ?? fromNs) + settleNs, toNs };
+    return { fromNs: (last?.toNs ?? fromNs) + waitNs, toNs };
   };
-  const spans = [
-    { fromNs: measuredSpan(attempts, evidence).fromNs, toNs: first.toNs },
-    ...later.map(settled),
-  ].filter(({ fromNs, toNs }) => fromNs < toNs);
+  const spansAfter = (waitNs: number): Span[] =>
+    [
+      { fromNs: measuredSpan(attempts, evidence).fromNs, toNs: first.toNs },
+      ...later.map((span) => settled(span, waitNs)),
+    ].filter(({ fromNs, toNs }) => fromNs < toNs);
+  const spans = spansAfter(settleNs);
   if (spans.every((span) => successesIn(attempts, span) === 0)) return undefined;
   const warmNs = baselineFromNs(attempts, evidence);
-  const warm = spans.map(({ fromNs, toNs }) => ({ fromNs: Math.max(fromNs, warmNs), toNs }));
+  const warm = (evidence.isColdStart ? spans : spansAfter(latencySettleNs)).map(
+    ({ fromNs, toNs }) => ({ fromNs: Math.max(fromNs, warmNs), toNs }),
+  );
   const { p50, p99 } = latencyIn(attempts, warm, true);
   // In short spans, counting operations and costs over different times would bias their ratio.
   const sampled = spans.flatMap((span) => betweenSamples(evidence.samples, span));

@@ -1,11 +1,13 @@
 /**
- * When the pooled downtime of a comparison misleads: a system that serves reads locally hides its
- * write outages in it.
+ * When the downtime of a comparison misleads: a system that serves reads locally hides its write
+ * outages in it, and blocked clients lengthen it.
  */
 
 import type { EpisodeGroup } from './alike.ts';
 import type { ComparedMetric } from './compare.ts';
 import type { EpisodeMetric } from './episodes.ts';
+import { inWords } from './metric-words.ts';
+import { meanOf } from './student.ts';
 import { downtimesDiffer } from './waits.ts';
 
 export const accessMetrics: readonly EpisodeMetric[] = ['writeDowntimeMs', 'readDowntimeMs'];
@@ -46,5 +48,34 @@ export function withoutPooledWinners(rows: readonly ComparedMetric[]): ComparedM
     });
     const sentence = 'Not ranked: reads and writes differ.';
     return isContradicted ? { ...row, verdict: { kind: 'not-ranked', sentence } } : row;
+  });
+}
+
+const downtimeMetrics: readonly EpisodeMetric[] = [
+  ...pooledMetrics,
+  ...accessMetrics,
+  'timeToFirstOkMs',
+];
+
+/**
+ * `rows` are those of `group`. A system does not lose on downtime if, for over half of the
+ * difference, no client was free to notice its recovery.
+ */
+export function withoutBlockedWinners(
+  rows: readonly ComparedMetric[],
+  group: EpisodeGroup,
+): ComparedMetric[] {
+  const pooled = rows.find(({ isMain }) => isMain);
+  return rows.map((row) => {
+    const { metric, verdict } = row;
+    if (verdict.kind !== 'larger-than-noise' || !downtimeMetrics.includes(metric)) return row;
+    const { better, worse } = verdict;
+    const own = group.episodes.filter(({ system }) => system === worse);
+    const blockedMs = meanOf(own.map(({ episode }) => episode.blockedMs ?? 0));
+    const { values } = metric === 'availability' ? (pooled ?? row) : row;
+    const differenceMs = Math.abs((values[worse]?.mean ?? 0) - (values[better]?.mean ?? 0));
+    if (blockedMs <= differenceMs / 2) return row;
+    const sentence = `Not ranked: no client was free for ${inWords('lostMs', blockedMs)} of the downtime of ${worse}; raise --clients.`;
+    return { ...row, verdict: { kind: 'not-ranked', isBlocked: true, sentence } };
   });
 }

@@ -1,5 +1,6 @@
-/** The messages, bytes and fsyncs of a simulated run by cause. */
+/** The messages, bytes and fsyncs of a run by cause. */
 
+import type { SentByType } from '../node-status.ts';
 import type { Parts } from './phases.ts';
 import type { Span } from './waits.ts';
 
@@ -82,6 +83,52 @@ export class TrafficTally {
     };
     this.#bins.set(bin, counts);
     counts[counter].set(name, (counts[counter].get(name) ?? 0) + amount);
+  }
+}
+
+interface SentSample {
+  readonly timeNs: number;
+  readonly node: string;
+  readonly pid: number;
+  readonly counters: { readonly sentByType?: SentByType | undefined };
+}
+
+/**
+ * The traffic of real nodes, from the chronological samples of their counters. Each increase is
+ * spread evenly over the time since the node's previous sample. A new process counts from zero,
+ * since the previous sample of any node.
+ */
+export function trafficOfSamples(samples: readonly SentSample[]): TrafficBin[] {
+  const tally = new TrafficTally();
+  const previous = new Map<
+    string,
+    { readonly timeNs: number; readonly sent: Map<string, SentByType[string]> }
+  >();
+  let lastNs = samples[0]?.timeNs ?? 0;
+  for (const [toNs, batch] of Map.groupBy(samples, ({ timeNs }) => timeNs)) {
+    for (const { node, pid, counters } of batch) {
+      const before = previous.get(`${node}/${pid}`);
+      const sent = new Map(Object.entries(counters.sentByType ?? {}));
+      previous.set(`${node}/${pid}`, { timeNs: toNs, sent });
+      for (const [timeNs, share] of binShares({ fromNs: before?.timeNs ?? lastNs, toNs })) {
+        for (const [type, [messages, bytes]] of sent) {
+          const [oldMessages, oldBytes] = before?.sent.get(type) ?? [0, 0];
+          if (messages > oldMessages)
+            tally.sent(timeNs, type, share * (bytes - oldBytes), share * (messages - oldMessages));
+        }
+      }
+    }
+    lastNs = toNs;
+  }
+  return tally.bins();
+}
+
+/** Divides a span at the boundaries of bins. */
+function* binShares({ fromNs, toNs }: Span): Generator<[timeNs: number, share: number]> {
+  for (let timeNs = fromNs; timeNs < toNs; ) {
+    const endNs = Math.min(toNs, (Math.floor(timeNs / binNs) + 1) * binNs);
+    yield [timeNs, (endNs - timeNs) / (toNs - fromNs)];
+    timeNs = endNs;
   }
 }
 

@@ -5,9 +5,11 @@ import { readFileSync, writeSync } from 'node:fs';
 import { contractViolationMark } from '#packages/core/log-marks';
 import type { NodeConfig } from '../../builtin/node/config.ts';
 import { RunningNode } from '../../builtin/node/node.ts';
+import type { RaftLibrary } from '../../system-kind/messages/raftpb.ts';
 import { ContractError } from './contract-error.ts';
 import { eventLine } from './events.ts';
 import { Exchange } from './exchange.ts';
+import { messageTypeOf } from './message-cost.ts';
 import { lineHandlerOf } from './module.ts';
 import { importModule } from './module-loader.ts';
 import { Preamble } from './preamble.ts';
@@ -16,10 +18,14 @@ import type { Program } from './system.ts';
 
 export interface ServerConfig {
   readonly program: Program;
+  /** The library whose protobuf messages the node sends, if any. */
+  readonly library?: RaftLibrary | undefined;
   readonly node: Omit<NodeConfig, 'seed'>;
 }
 
-const { program, node }: ServerConfig = JSON.parse(readFileSync(process.argv[2] ?? '', 'utf8'));
+const { program, library, node }: ServerConfig = JSON.parse(
+  readFileSync(process.argv[2] ?? '', 'utf8'),
+);
 
 let unwritten = '';
 
@@ -95,6 +101,7 @@ await new RunningNode({
       log,
       onEvent: (event) => log(eventLine(event)),
     }),
+  typeOf: (message) => messageTypeOf(message, library),
   log,
   onFatal({ message }) {
     // A panic is in the log already.

@@ -17,6 +17,7 @@ import { type MessageSink, type Receipt, unbatched } from '../../system-kind/mes
 import { opened } from '../../system-kind/messages/values.ts';
 import { type EventEffect, eventLine, recordEffect } from './events.ts';
 import { type StackCounts, threadsOf } from './go/stacks.ts';
+import { wireBytesOf } from './message-cost.ts';
 import type { Payload } from './payload.ts';
 import type { ReplicaParts } from './replica.ts';
 import { StepDetector } from './step-detector.ts';
@@ -158,14 +159,15 @@ export class NodeObserver {
   }
 
   /** Reports and proposed mappings then decode it like a datagram of any program. */
-  #record(from: string, to: string, { text, value }: Payload): () => void {
+  #record(from: string, to: string, body: Payload): () => void {
+    const { text, value } = body;
     const { record, capture } = this.#parts;
     const binary = typeof value === 'string' ? Buffer.from(value, 'base64') : undefined;
     const bytes =
       binary && binary.toString('base64') === value
         ? binary
         : Buffer.from(typeof value === 'string' ? value : text);
-    const write = capture?.add({ from, to }, bytes);
+    const write = capture?.add({ from, to, wireBytes: wireBytesOf(body) }, bytes);
     const delivered = record?.(from, 'message', shorten(text, loggedCharacters), to, write);
     return () => {
       delivered?.();

@@ -90,7 +90,14 @@ export class SteppedReplica implements Replica, Receiver {
     this.#ticksMax = Math.ceil((missedTimeoutsMax * timing.electionTimeoutMs) / this.#tickMs);
     this.#nextTickMs = setup.nowMs + 1 + setup.random.below(Math.ceil(this.#tickMs));
     this.#now = Math.floor(setup.nowMs);
-    this.#status = { role: 'follower', term: 0, leader: undefined, commitIndex: 0, lastIndex: 0 };
+    this.#status = {
+      role: 'follower',
+      term: 0,
+      leader: undefined,
+      commitIndex: 0,
+      lastIndex: 0,
+      tickMs: this.#tickMs,
+    };
     parts.exchange.attach(node, this);
     parts.exchange.submit({
       type: 'start',
@@ -168,6 +175,7 @@ export class SteppedReplica implements Replica, Receiver {
 
   #setTimer(atMs: number, nowMs: number): void {
     this.#timerMs = atMs;
+    if (this.#status.tickMs !== undefined) this.#status = { ...this.#status, tickMs: undefined };
     this.#parts.wakeAfter?.(Math.max(0, atMs - nowMs));
   }
 

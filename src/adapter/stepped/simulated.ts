@@ -67,13 +67,14 @@ async function untilLeading(
 }
 
 const statusesOf = async ({ cluster }: SteppedCluster) =>
-  (await cluster.statuses()).map(({ node, pid, role, term, leader, counters }) => ({
+  (await cluster.statuses()).map(({ node, pid, role, term, leader, counters, tickMs }) => ({
     node,
     pid,
     role,
     term,
     leader,
     counters,
+    tickMs,
     commitIndex: undefined,
   }));
 

@@ -8,7 +8,7 @@ import type { TestSpec } from '../../run/spec/spec.ts';
 import { folderPart, subjectOf } from '../../run/spec/subjects.ts';
 import { worldKindOf } from '../../run/spec/worlds.ts';
 import { systems as known } from '../../systems/index.ts';
-import { commandFor } from '../command-for.ts';
+import { commandFor, toxiproxyFlag } from '../command-for.ts';
 import type { CompareRequest } from './comparison.ts';
 
 const json = (value: unknown): string | undefined =>
@@ -42,7 +42,12 @@ export function storedCommand(
 }
 
 /** A schedule that was given is taken from the folder of this comparison. */
-export function compareCommand(request: CompareRequest, spec: TestSpec, folder: string): string {
+export function compareCommand(
+  request: CompareRequest,
+  spec: TestSpec,
+  folder: string,
+  toxiproxy?: string,
+): string {
   const { systems, runs } = request;
   if (runs !== undefined) return storedCommand(request, folder);
   const { names, machine } = subjectsGiven(systems);
@@ -55,6 +60,10 @@ export function compareCommand(request: CompareRequest, spec: TestSpec, folder: 
     'consistency-model': request.consistencyModels?.join(','),
     nemesis: spec.nemesis.join(',') || undefined,
     schedule: request.schedule && join(shortPath(folder), runFiles.schedule),
+    intensity: request.intensity,
+    interval: request.interval,
+    require: request.require?.join(','),
+    'odd-values': request.oddValues || undefined,
     nodes: spec.nodes,
     clients: spec.clients,
     rate: spec.rate,
@@ -70,6 +79,7 @@ export function compareCommand(request: CompareRequest, spec: TestSpec, folder: 
     'check-timeout': request.checkTimeoutMs,
     world: worldKindOf(spec).hasHosts ? undefined : spec.world,
     network: spec.network,
+    ...toxiproxyFlag({ toxiproxy }),
     regions: json(spec.regions),
     'node-cpu': spec.nodeCpu,
     'disk-profile': spec.diskProfile,

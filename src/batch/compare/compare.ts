@@ -129,6 +129,7 @@ export async function compareAtRate(
     ...batch,
     request: { ...request, systems: names, rounds: planned },
     runs,
+    toxiproxy: options.toxiproxy,
     stopping: isSequential ? (rounds.stopping ?? unfinished) : undefined,
     interrupted: runs.length < planned * names.length || options.signal?.aborted === true,
     ...(failure && { harnessFailure: `${place} failed: ${failure.message}` }),

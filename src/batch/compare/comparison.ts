@@ -7,8 +7,10 @@ import { join, relative } from 'node:path';
 import { worst } from '#checkers/index';
 import { faultLooks } from '#nemesis/index';
 import { exitCodes } from '#packages/core/errors';
+import { withoutUndefined } from '#packages/core/fields';
 import { documentText } from '#packages/core/format';
 import { byTarget, firingsOf, matched, type Round } from '#packages/core/metrics/alike';
+import { clientLimitsIn } from '#packages/core/metrics/blocked';
 import { cpuBottleneck } from '#packages/core/metrics/capacity';
 import { type ComparedMetric, compareEpisodes } from '#packages/core/metrics/compare';
 import { type Episode, episodesOf, faultFreeEpisode } from '#packages/core/metrics/episodes';
@@ -18,6 +20,7 @@ import type { Stopping } from '#packages/core/metrics/sequential';
 import { niceBinMs, throughput } from '#packages/core/metrics/throughput';
 import { type Bin, binsOf, pooled } from '#packages/core/metrics/timeline';
 import type { FaultFigures, Leadership } from '#packages/core/metrics/types';
+import { measuredSpan } from '#packages/core/metrics/warm-up';
 import { shortPath } from '#packages/core/short-path';
 import { compareJunit, compareMarkdown } from '#reports/compare/files';
 import { renderCompareHtml } from '#reports/compare/html';
@@ -56,11 +59,13 @@ import type { TestSpec } from '../../run/spec/spec.ts';
 import { worldKindOf } from '../../run/spec/worlds.ts';
 import { systems } from '../../systems/index.ts';
 import type { BatchResult } from '../batch-folder.ts';
+import { toxiproxyFlag } from '../command-for.ts';
 import { timeoutsOf } from '../timeouts.ts';
 import { hasUnknownLeader } from '../unknown-leader.ts';
 import { compareCommand } from './command.ts';
 import { durabilityWarning } from './durability.ts';
 import { csvFile, exitCodeAmong } from './folder.ts';
+import { type HarnessEvidence, harnessEffects } from './harness-effects.ts';
 import { regionLatencies } from './region-latency.ts';
 import { mixWarning } from './same-mix.ts';
 
@@ -82,6 +87,8 @@ export interface Comparison extends Overview {
   /** The stored runs that were compared, if no new runs were made. */
   readonly runs?: readonly string[];
   readonly rounds: number;
+  /** The Toxiproxy server that was requested, without credentials. Omitted for the default. */
+  readonly toxiproxy?: string;
   /** One sentence for each run that is not valid; omitted if all are. */
   readonly notValid?: readonly string[];
   /** Path of the report. */
@@ -105,6 +112,7 @@ export interface Run {
   readonly outageThresholdMs: number;
   /** The fraction of reads among the operations of the workload. */
   readonly readShare: number;
+  readonly harness: HarnessEvidence;
   /** By name: `linearizable`. */
   readonly verdict: string;
   readonly network: string;
@@ -143,6 +151,12 @@ export async function runOf(
     episodes: episodesOf(evidence).concat(faultFreeEpisode(evidence) ?? []),
     outageThresholdMs,
     readShare: isRead.subarray(0, invoked).reduce((sum, one) => sum + one, 0) / invoked,
+    harness: {
+      ...clientLimitsIn(attempts, measuredSpan(attempts, evidence), spec.opTimeoutMs),
+      tickMs: evidence.samples.every(({ tickMs }) => tickMs)
+        ? evidence.samples[0]?.tickMs
+        : undefined,
+    },
     verdict: verdictName(
       results,
       spec.consistencyModels ?? workloadOf(recorded).checkers.map(({ name }) => name),
@@ -211,6 +225,7 @@ function overviewOf({ request, runs, stopping }: Finished): Overview {
   const rounds = episodesByRound(runs);
   const time = runs[0]?.spec.time ?? 0;
   const offered = runs[0]?.results.load?.offered;
+  const dependsOn = harnessEffects(runs);
   const latencyByRegion = regionLatencies(runs);
   const widthMs = timelineBinMs(time);
   const bySystem = <Value>(of: (own: readonly Run[]) => Value): Record<string, Value> =>
@@ -234,6 +249,7 @@ function overviewOf({ request, runs, stopping }: Finished): Overview {
     ...(unequalDurability !== undefined && { unequalDurability }),
     ...(unknownLeader.length > 0 && { unknownLeader }),
     ...(harnessLimited.length > 0 && { harnessLimited }),
+    ...(dependsOn.length > 0 && { dependsOn }),
     ...(stopping && { stopping }),
     differences: controlsOf(runs).differences,
     table: titled(tableOf(runs, stopping?.levelShare)),
@@ -257,6 +273,7 @@ export interface Finished {
   readonly runs: readonly Run[];
   readonly interrupted: boolean;
   readonly stopping?: Stopping | undefined;
+  readonly toxiproxy?: string | undefined;
   readonly harnessFailure?: string;
 }
 
@@ -288,6 +305,7 @@ export async function conclude(given: Finished): Promise<Compared> {
     ...overview,
     ...(request.runs && { runs: request.runs }),
     rounds: request.rounds,
+    ...withoutUndefined(toxiproxyFlag(finished)),
     ...(notValid.length === 0 ? {} : { notValid }),
     report: shortPath(report),
     ...(harnessFailure === undefined ? {} : { harnessFailure }),
@@ -413,7 +431,7 @@ function roleWhenHit(
 }
 
 function reportDataOf(
-  { request, startedAt, runs, folder, interrupted, harnessFailure }: Finished,
+  { request, startedAt, runs, folder, interrupted, harnessFailure, toxiproxy }: Finished,
   overview: Overview,
   valid: Results['valid'],
 ): CompareReportData | undefined {
@@ -434,7 +452,7 @@ function reportDataOf(
     seed: request.seed,
     nemesis: spec.nemesis,
     startedAt,
-    command: compareCommand(request, spec, folder),
+    command: compareCommand(request, spec, folder, toxiproxy),
     ...controls,
     faultLooks: faultLooks(),
     headlines: headlines({ ...overview, rounds: request.rounds }),
@@ -482,6 +500,7 @@ function settingsOf(spec: TestSpec): ReadonlyMap<string, string> {
     Object.entries({
       nodes: spec.nodes,
       clients: spec.clients,
+      ...(spec.spareClients && { spareClients: spec.spareClients }),
       ...(isPaced(spec) && { rate: spec.rate }),
       opTimeoutMs: spec.opTimeoutMs,
       ...(spec.consistencyModels && { consistencyModel: spec.consistencyModels.join(', ') }),

@@ -36,6 +36,7 @@ const earlierSchema = z.looseObject({
   systems: z.array(z.string()),
   runs: z.array(z.string()).optional(),
   rounds: z.number(),
+  toxiproxy: z.string().optional(),
   outageThreshold: z.object({ ms: z.number(), isSet: z.boolean().optional() }).optional(),
   harnessFailure: z.string().optional(),
   stopping: z.object({ reason: z.enum(stoppingReasons), levelShare: z.number() }).optional(),
@@ -67,6 +68,7 @@ export async function concludeAgain(folder: string, options: AgainOptions): Prom
     folder,
     startedAt: readTest(runs[0]?.folder ?? folder).circumstances.startedAt,
     runs,
+    toxiproxy: earlier?.toxiproxy,
     stopping: earlier?.stopping,
     // Without earlier results, the harness was killed.
     interrupted:

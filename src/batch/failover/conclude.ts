@@ -16,7 +16,7 @@ import { writeWhole } from '../../run/folder/folder.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
 import { subjectOf } from '../../run/spec/subjects.ts';
 import type { BatchResult } from '../batch-folder.ts';
-import { commandFor } from '../command-for.ts';
+import { commandFor, toxiproxyFlag } from '../command-for.ts';
 import { failoverFile } from '../file-names.ts';
 import { checkWarnings, exitCodeOfChecks } from '../measured-run.ts';
 import { storedResult } from '../stored-result.ts';
@@ -39,6 +39,7 @@ interface Finished {
   readonly subjects: readonly MeasuredSystem[];
   readonly expectations: readonly Expectation[];
   readonly network?: string | undefined;
+  readonly toxiproxy?: string | undefined;
   readonly harnessFailure: string | undefined;
 }
 
@@ -106,7 +107,7 @@ export function renderFailoverAgain(folder: string): { readonly report: string }
 }
 
 /** The objectives are inlined, so that the command needs no file. */
-function commandOf({ request, expectations, network }: Finished): string {
+function commandOf({ request, expectations, network, toxiproxy }: Finished): string {
   const {
     systems,
     ways,
@@ -120,6 +121,7 @@ function commandOf({ request, expectations, network }: Finished): string {
   const flags = { ways: ways.join(','), ...numbers, 'op-timeout': opTimeoutMs, workload, network };
   return commandFor('failover', systems, {
     ...flags,
+    ...toxiproxyFlag({ toxiproxy }),
     regions: JSON.stringify(request.regions),
     'node-cpu': nodeCpu,
     'disk-profile': diskProfile,

@@ -121,7 +121,7 @@ export async function failover(
     ...(options.expectations ?? []),
     ...expect.map((text) => parseExpectation(text, 'expect')),
   ];
-  const { network } = options;
+  const { network, toxiproxy } = options;
   const systems = await systemsGiven(input.systems);
   const world = worldOf(input.world, systems, network);
   const ways = named ?? wayNames.filter((way) => !isExcluded(faultOf(way).kind, systems));
@@ -140,7 +140,15 @@ export async function failover(
   });
   if (failure !== undefined && subjects.every(({ runs }) => runs.length === 0)) throw failure;
   const harnessFailure = failure?.message;
-  return concludeFailover({ ...batch, network, request, subjects, expectations, harnessFailure });
+  return concludeFailover({
+    ...batch,
+    network,
+    toxiproxy,
+    request,
+    subjects,
+    expectations,
+    harnessFailure,
+  });
 }
 
 function refuseSame(names: readonly string[]): void {

@@ -25,7 +25,7 @@ import { writeWhole } from '../../run/folder/folder.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import { buildSpec, nodeNames } from '../../run/spec/build-spec.ts';
-import type { TestSpec } from '../../run/spec/spec.ts';
+import { parseSpec, type TestSpec } from '../../run/spec/spec.ts';
 import { folderPart, subjectName, subjectOf } from '../../run/spec/subjects.ts';
 import {
   type BatchResult,
@@ -33,7 +33,7 @@ import {
   runInFolder,
   type WithDefaults,
 } from '../batch-folder.ts';
-import { commandFor } from '../command-for.ts';
+import { commandFor, toxiproxyFlag } from '../command-for.ts';
 import { sweepFile } from '../file-names.ts';
 import { checkWarnings, exitCodeOfChecks, runCheckFields } from '../measured-run.ts';
 import { requireIntegers } from '../require-integers.ts';
@@ -207,15 +207,16 @@ function specOf(request: SweepRequest, amount: number, number: number): TestSpec
       nodes,
       rate,
       outageThresholdMs: request.outageThresholdMs,
-      // Enough that one is free for every request during an outage of a second.
-      clients: Math.max(nodes, Math.ceil(rate / nodes) * nodes),
       time: (faultMs.at + faultMs.for) / 1000,
       schedule: [{ ...faultMs, fault, target }],
     },
     seed + number,
   );
   validateSchedule(spec.schedule, { nodes: nodeNames(nodes) });
-  return { ...spec, name: `run-${number}` };
+  // Enough that one is free for every request during an outage.
+  const waitMs = Math.min(spec.opTimeoutMs, faultMs.for);
+  const clients = Math.ceil((rate * waitMs) / 1000 / nodes) * nodes;
+  return { ...parseSpec({ ...spec, clients }, 'the test'), name: `run-${number}` };
 }
 
 /** A job is the number of a run, from 1. Its result is added to `points`. */
@@ -247,7 +248,7 @@ function batchOf(
   };
 }
 
-function commandOf(request: SweepRequest, { network }: RunOptions): string {
+function commandOf(request: SweepRequest, { network, toxiproxy }: RunOptions): string {
   const {
     target,
     world,
@@ -271,6 +272,7 @@ function commandOf(request: SweepRequest, { network }: RunOptions): string {
     nodes,
     rate,
     network,
+    ...toxiproxyFlag({ toxiproxy }),
     'outage-threshold': outageThresholdMs,
   });
 }

@@ -196,6 +196,8 @@ export interface Status {
   readonly lastIndex: number;
   /** The node's current configuration, committed or not. Omitted if the membership is static. */
   readonly configuration?: Configuration;
+  /** The interval of a stepped node's ticks, until it sets a timer of its own. */
+  readonly tickMs?: number | undefined;
 }
 
 export interface Algorithm<Message, DurableRecord, Command> {

@@ -7,6 +7,9 @@ import { maxFrameBytes } from './protocol.ts';
 
 const headerBytes = 4;
 
+/** The size of the frame of a JSON text. */
+export const frameBytes = (text: string): number => headerBytes + Buffer.byteLength(text);
+
 /** The stream has an invalid frame, so the connection is unusable. */
 export class FrameError extends Error {
   override readonly name = 'FrameError';
@@ -24,7 +27,7 @@ export const fitsFrame = (text: string): boolean =>
  */
 export function encodeFrames(texts: readonly string[]): Buffer {
   let total = 0;
-  for (const text of texts) total += headerBytes + Buffer.byteLength(text);
+  for (const text of texts) total += frameBytes(text);
   const out = Buffer.allocUnsafe(total);
   let at = 0;
   for (const text of texts) {

@@ -10,7 +10,7 @@ import { noTrace, openTrace, type TraceWriter } from '#packages/core/trace-write
 import type { Adversary } from '../consensus/adversary.ts';
 import type { Status } from '../consensus/algorithm.ts';
 import { maxRequestBytes } from '../consensus/limits.ts';
-import type { CreateReplica, Replica, ReplicaSetup } from '../consensus/replica.ts';
+import type { CreateReplica, PeerMessage, Replica, ReplicaSetup } from '../consensus/replica.ts';
 import type { Signatures } from '../consensus/signatures.ts';
 import { ClientPort } from './client-port.ts';
 import { SettableClock } from './clock.ts';
@@ -24,10 +24,11 @@ import { signaturesWith } from './keys.ts';
 import { tickMs, tickMsMax } from './limits.ts';
 import { listen } from './listen.ts';
 import { hello } from './peer-hello.ts';
-import { PeerLink, type SentCounters } from './peer-link.ts';
+import { PeerLink } from './peer-link.ts';
 import { PeerPort } from './peer-port.ts';
 import type { NodeStatus } from './protocol.ts';
 import { realFiles } from './real-files.ts';
+import { SentCounters } from './sent-counters.ts';
 import { start } from './start.ts';
 import { Turn } from './turn.ts';
 import type { Wal, WalHandlers } from './wal.ts';
@@ -45,6 +46,8 @@ export interface NodeParts {
   readonly createMachine?: ReplicaSetup['createMachine'];
   /** The algorithm. Byzantine faults need an `Adversary`. */
   readonly createReplica: CreateReplica;
+  /** Names a message for the counters. Defaults to the names of the built-in algorithms. */
+  readonly typeOf?: (message: PeerMessage) => string;
   readonly log: (line: string) => void;
   /**
    * Called at most once, and the process must then exit. Nothing is acknowledged after the error.
@@ -110,7 +113,7 @@ export class RunningNode {
   readonly #driver: Driver;
   readonly #turn = new Turn();
   readonly #links = new Map<string, PeerLink>();
-  readonly #sent: SentCounters = { messagesSent: 0, bytesSent: 0 };
+  readonly #sent: SentCounters;
   readonly #clients: ClientPort;
   readonly #peers: PeerPort;
   readonly #servers: Server[] = [];
@@ -122,6 +125,7 @@ export class RunningNode {
   /** Recovers, and throws Fatal when it cannot. Does nothing visible to others before `start`. */
   constructor(parts: NodeParts) {
     this.#parts = parts;
+    this.#sent = new SentCounters(parts.typeOf);
     const { config, log } = parts;
     const { self, peers, traceFile, faults, keys } = config;
     this.#signatures = keys && signaturesWith(keys);
@@ -195,7 +199,7 @@ export class RunningNode {
       ...this.#driver.status(),
       node: this.#parts.config.self,
       pid: process.pid,
-      counters: { ...this.#sent, ...this.#walCounters },
+      counters: { ...this.#sent.read(), ...this.#walCounters },
     };
   }
 

@@ -8,7 +8,7 @@ import type { Address } from '#packages/core/address';
 import type { NodeId } from '../consensus/algorithm.ts';
 import type { PeerMessage } from '../consensus/replica.ts';
 import { framesFor } from './fragments.ts';
-import { encodeFrame, encodeFrames } from './frames.ts';
+import { encodeFrame, encodeFrames, frameBytes } from './frames.ts';
 import {
   dialTimeoutMs,
   maxMessageLength,
@@ -17,18 +17,14 @@ import {
   redialMsMin,
 } from './limits.ts';
 import type { PeerHello } from './peer-hello.ts';
-
-/** Shared by all links of a node. Excludes client traffic. */
-export interface SentCounters {
-  messagesSent: number;
-  bytesSent: number;
-}
+import type { SentCounters } from './sent-counters.ts';
 
 export interface PeerLinkParts {
   readonly peer: NodeId;
   readonly address: Address;
   /** The hello of the n-th connection, n from 1. */
   readonly hello: (connection: number) => PeerHello;
+  /** Shared by all links of a node. */
   readonly counters: SentCounters;
   readonly log: (line: string) => void;
 }
@@ -74,14 +70,16 @@ export class PeerLink {
    */
   flush(): void {
     if (this.#queue.length === 0) return;
-    const texts = this.#queue
-      .map((message) => JSON.stringify(message))
-      .filter((text) => this.#fits(text));
+    const frames = this.#queue.flatMap((message) => {
+      const text = JSON.stringify(message);
+      if (!this.#fits(text)) return [];
+      const own = framesFor(text);
+      const bytes = own.reduce((sum, frame) => sum + frameBytes(frame), 0);
+      this.#parts.counters.add(message, bytes);
+      return own;
+    });
     this.#queue = [];
-    const bytes = encodeFrames(texts.flatMap(framesFor));
-    this.#parts.counters.messagesSent += texts.length;
-    this.#parts.counters.bytesSent += bytes.length;
-    this.#socket?.write(bytes);
+    this.#socket?.write(encodeFrames(frames));
   }
 
   /** Closes the connection permanently. */

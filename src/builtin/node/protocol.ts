@@ -4,6 +4,7 @@
  */
 
 import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
+import type { NodeCounters } from '#packages/core/node-status';
 import type { Status } from '../consensus/algorithm.ts';
 import type { ControlRequest, ControlResponse } from './fault-hooks.ts';
 
@@ -25,13 +26,7 @@ export interface NodeStatus extends Status {
   readonly node: string;
   readonly pid: number;
   /** Cumulative since the process started. Used for the cost per operation. */
-  readonly counters: {
-    /** Omitted if the program does not count them. */
-    readonly messagesSent?: number;
-    readonly bytesSent: number;
-    readonly fsyncs: number;
-    readonly bytesPersisted: number;
-  };
+  readonly counters: NodeCounters;
 }
 
 /** The maximum frame size. A longer frame means that the peer speaks another protocol. */

@@ -38,12 +38,13 @@ import {
   WalCorrupt,
   walFileName,
 } from '../node/log-file.ts';
+import { labelOf } from '../node/message-label.ts';
 import type { NodeStatus } from '../node/protocol.ts';
 import { start } from '../node/start.ts';
 import { Wal, type WalPosition } from '../node/wal.ts';
 import type { Algorithms } from './algorithms.ts';
 import type { DiskSpeed } from './disk-speed.ts';
-import { labelOf, type Traced } from './events.ts';
+import type { Traced } from './events.ts';
 import { Interrupted, interruptedAfter, SimFolder } from './folder.ts';
 import type { NodeLimits } from './limits.ts';
 import { LogFiles, SimLogFolder, simTimer } from './log-folder.ts';

@@ -45,7 +45,8 @@ export async function recordSimulated(run: RunInFolder, isVerified = true): Prom
   if (events !== undefined) writeEventLog(folder, withHistory(events, history));
   // A long run loses the start of its log, and the bytes of its last messages.
   const isComplete = (events?.[0]?.timeNs ?? 1) <= 0 && simulated.captured?.isFull === false;
-  if (events !== undefined && isComplete) writeTraffic(folder, trafficOfLog(events));
+  if (events !== undefined && isComplete)
+    writeTraffic(folder, trafficOfLog(events, wireBytesIn(simulated)));
   const byMs = (timeNs: number): number => Date.parse(startedAt) + Math.ceil(timeNs / 1e6);
   await writeRemoved(
     folder,
@@ -64,6 +65,9 @@ export async function recordSimulated(run: RunInFolder, isVerified = true): Prom
   });
   return simulated;
 }
+
+const wireBytesIn = ({ events = [], captured }: SimulatedRun): (number | undefined)[] =>
+  events.map(({ write = -1 }) => captured?.writes[write]?.wireBytes);
 
 async function decodedLog({ spec, signal }: RunInFolder, { events, captured }: SimulatedRun) {
   const simulator = systems.get(spec.system)?.simulation;

@@ -17,6 +17,7 @@ import { type Measured, measure } from '#packages/core/metrics/measure';
 import { readMilestones } from '#packages/core/metrics/milestone-file';
 import { nodeCpuIn } from '#packages/core/metrics/node-cpu';
 import { readRoleEvents } from '#packages/core/metrics/trace-file';
+import { trafficOfSamples } from '#packages/core/metrics/traffic';
 import { shippedWorkloads, type Workload } from '#workloads/index';
 import { type NativeWorkload, nativeWorkload } from '#workloads/native';
 import { withOddValues } from '#workloads/odd-values';
@@ -169,6 +170,7 @@ export async function evidenceOf(recorded: Recorded): Promise<EpisodeEvidence> {
   return {
     ...evidence,
     nodes: recorded.spec.nodes,
+    isClosedLoop: recorded.spec.closedLoop === true,
     leaderships: measure({ ...evidence, roleEvents }).leaderships,
     electionsNs: roleEvents
       .filter(({ ev }) => ev === 'becomeCandidate')
@@ -186,10 +188,11 @@ export async function evidenceWithCauses(recorded: Recorded): Promise<EpisodeEvi
   );
   const evidence = await evidenceOf(recorded);
   const traced = await readMilestones(folder, nodesIn(recorded), circumstances.originNs);
+  const simulated = await readLines(join(folder, runFiles.traffic), trafficSchema, (bin) => bin);
   return {
     ...evidence,
     milestones: { ...traced, leaderships: evidence.leaderships, quorumLosses: losses },
-    traffic: await readLines(join(folder, runFiles.traffic), trafficSchema, (bin) => bin),
+    traffic: simulated.length > 0 ? simulated : trafficOfSamples(evidence.samples),
   };
 }
 
@@ -213,8 +216,8 @@ async function readLines<Line, Kept>(
 
 const readSamples = (folder: string): Promise<TimedCounters[]> =>
   readLines(join(folder, runFiles.samples), sampleSchema, ({ timeNs, status }) => {
-    const { node, pid, counters, commitIndex } = status;
-    return { timeNs, node, pid, counters, ...withoutUndefined({ commitIndex }) };
+    const { node, pid, counters, commitIndex, tickMs } = status;
+    return { timeNs, node, pid, counters, ...withoutUndefined({ commitIndex, tickMs }) };
   });
 
 /** The part of a `Sample` that the metrics need. */
@@ -224,9 +227,11 @@ const sampleSchema = z.looseObject({
     node: z.string(),
     pid: z.number(),
     commitIndex: z.number().optional(),
+    tickMs: z.number().optional(),
     counters: z.looseObject({
       messagesSent: z.number().optional(),
       bytesSent: z.number(),
+      sentByType: z.record(z.string(), z.tuple([z.number(), z.number()])).optional(),
       fsyncs: z.number(),
       bytesPersisted: z.number(),
     }),

@@ -45,8 +45,12 @@ export function trafficWitness(tally: TrafficTally): (event: SimEvent) => void {
 }
 
 /** The messages that end in one write share its bytes equally. */
-function countWrite(tally: TrafficTally, { timeNs, bytes = '', decoded }: LoggedEvent): void {
-  const size = Buffer.byteLength(bytes, 'base64');
+function countWrite(
+  tally: TrafficTally,
+  { timeNs, bytes = '', decoded }: LoggedEvent,
+  wireBytes: number | undefined,
+): void {
+  const size = wireBytes ?? Buffer.byteLength(bytes, 'base64');
   if (decoded === undefined) return tally.sent(timeNs, untyped.undecoded, size);
   if (decoded.length === 0) return tally.sent(timeNs, untyped.framing, size, 0);
   for (const { label, isRaw } of decoded)
@@ -55,15 +59,19 @@ function countWrite(tally: TrafficTally, { timeNs, bytes = '', decoded }: Logged
 
 /**
  * Counts the decoded event log of a simulated program. Only the fsyncs of Dissent's own write-ahead
- * log are attributed: a server may write long after the message that caused it.
+ * log are attributed: a server may write long after the message that caused it. `wireBytes` has
+ * the size of each event's write, where that is more than its bytes.
  */
-export function trafficOfLog(events: readonly LoggedEvent[]): TrafficTally {
+export function trafficOfLog(
+  events: readonly LoggedEvent[],
+  wireBytes: readonly (number | undefined)[] = [],
+): TrafficTally {
   const tally = new TrafficTally();
   const steps: [timeNs: number, count: () => void][] = [];
-  for (const event of events) {
+  for (const [at, event] of events.entries()) {
     const { timeNs, node, kind, text, to, latencyNs, decoded } = event;
     if (kind === 'message' && to !== undefined && event.bytes !== undefined) {
-      steps.push([timeNs, () => countWrite(tally, event)]);
+      steps.push([timeNs, () => countWrite(tally, event, wireBytes[at])]);
       const last = decoded?.at(-1);
       const type = last === undefined || last.isRaw ? untyped.undecoded : last.label;
       if (latencyNs !== undefined)

@@ -4,7 +4,7 @@ import * as internal from '../spec/build-spec.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { type OptionNames, warnOfUnknownOptions } from './ignored-options.ts';
 
-const fieldNames: OptionNames<internal.TestRequest> = {
+export const requestFields: OptionNames<internal.TestRequest> = {
   system: true,
   systemOptions: true,
   workload: true,
@@ -50,6 +50,6 @@ const fieldNames: OptionNames<internal.TestRequest> = {
  * Throws BadInput for whatever cannot be used.
  */
 export function buildSpec(asked: internal.TestRequest, seed: number): TestSpec {
-  warnOfUnknownOptions('buildSpec', asked, fieldNames);
+  warnOfUnknownOptions('buildSpec', asked, requestFields);
   return internal.buildSpec(asked, seed);
 }

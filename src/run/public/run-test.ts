@@ -9,7 +9,7 @@ import { type RunOptions, runTest as runIntoFolder } from '../run-test.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { type OptionNames, warnOfUnknownOptions } from './ignored-options.ts';
 
-const runOptions: OptionNames<RunOptions> = {
+export const runOptions: OptionNames<RunOptions> = {
   store: true,
   ports: true,
   toxiproxy: true,

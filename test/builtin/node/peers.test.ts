@@ -10,6 +10,7 @@ import { hello, readHello } from '#src/builtin/node/peer-hello';
 import { PeerLink } from '#src/builtin/node/peer-link';
 import { PeerPort } from '#src/builtin/node/peer-port';
 import { maxFrameBytes } from '#src/builtin/node/protocol';
+import { SentCounters } from '#src/builtin/node/sent-counters';
 
 const message = (n: unknown): PeerMessage => ({ kind: 'algorithm', message: n });
 
@@ -41,7 +42,7 @@ async function startPort(port = 0) {
 }
 
 function startLink(address: { host: string; port: number }) {
-  const counters = { messagesSent: 0, bytesSent: 0 };
+  const counters = new SentCounters();
   const link = new PeerLink({
     peer: 'n2',
     address,

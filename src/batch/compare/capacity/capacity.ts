@@ -7,6 +7,8 @@ import { randomInt } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fewestRounds } from '#packages/core/metrics/significance';
+import { relabeller } from '#reports/compare/labelled';
+import { systemLabels } from '#reports/compare/labels';
 import { runInWords } from '#reports/curves/capacity-text';
 import type { CapacityComparison, CapacityRun } from '#reports/curves/types';
 import { duration, listed, plain, plural } from '#reports/kit/text';
@@ -96,7 +98,7 @@ export async function measureCapacity(
     (own) => {
       prepareFolder(own, faults);
       options.words?.write(
-        `${plain(`Measuring the capacity of ${listed(labels)}: ${plural(agendaOf(scope, []).length, 'run')}, seed ${seed}`)}\n`,
+        `${plain(`Measuring the capacity of ${listed(systemLabels(labels))}: ${plural(agendaOf(scope, []).length, 'run')}, seed ${seed}`)}\n`,
       );
       return batchOf({ plan, scope, runs, request, folder: own }, options);
     },
@@ -181,7 +183,7 @@ function batchOf(state: State, { words, ...options }: RunOptions): Batch<Job, Fi
       const { length } = agendaOf(scope, runs);
       const leftMs = Math.ceil(((length - begun) * spent.ms) / spent.runs / 1000) * 1000;
       const { name, result } = runInWords(run, { ...request, ...request.capacity });
-      const line = `run ${begun} of ${length}, ${name}: ${run.verdict}, ${result}`;
+      const line = `run ${begun} of ${length}, ${relabeller(scope.labels)(name)}: ${run.verdict}, ${result}`;
       words?.write(`${plain(line)}${leftMs > 0 ? `; about ${duration(leftMs)} left` : ''}\n`);
       return finished;
     },

@@ -12,6 +12,8 @@ export interface CapturedWrite {
   /** Whether the sender accepted the connection. */
   readonly isResponse: boolean;
   readonly bytes: Uint8Array;
+  /** The size on the network, if Dissent's transport wraps `bytes` in an envelope. */
+  readonly wireBytes?: number;
   deliveredBytes: number;
 }
 
@@ -41,7 +43,7 @@ export class MessageCapture implements Captured {
 
   /** Returns the index in `writes`, unless it is full. `dialler` is the end that connected. */
   add(
-    { from, to }: Pick<CapturedWrite, 'from' | 'to'>,
+    { from, to, wireBytes }: Pick<CapturedWrite, 'from' | 'to' | 'wireBytes'>,
     bytes: Uint8Array,
     dialler?: object,
     isResponse = false,
@@ -55,9 +57,8 @@ export class MessageCapture implements Captured {
     const connection = dialler && this.#connections.get(dialler);
     // The receiver may change its buffer, and Buffer's pool is shared with Node programs.
     const copy = new Uint8Array(bytes);
-    return (
-      this.writes.push({ from, to, connection, isResponse, bytes: copy, deliveredBytes: 0 }) - 1
-    );
+    const write = { from, to, connection, isResponse, bytes: copy, deliveredBytes: 0 };
+    return this.writes.push(wireBytes === undefined ? write : { ...write, wireBytes }) - 1;
   }
 
   delivered(index: number, bytes: number): void {
