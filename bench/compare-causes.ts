@@ -17,6 +17,7 @@ import { type ComparedMetric, compareEpisodes } from '#packages/core/metrics/com
 import { type Episode, episodesOf, faultFreeEpisode } from '#packages/core/metrics/episodes';
 import { levelShareAt, looks, undecidedRows } from '#packages/core/metrics/sequential';
 import { withFixedMix } from '#src/batch/compare/same-mix';
+import { withSpareClients } from '#src/batch/compare/same-rate';
 import { systemsGiven } from '#src/batch/system-argument';
 import { evidenceWithCauses, readRecorded } from '#src/run/folder/recorded';
 import { simulateIntoFolder } from '#src/run/run-test';
@@ -42,7 +43,7 @@ async function episodesIn(system: string, seed: number): Promise<readonly Episod
     seed,
   );
   // Checking each run and writing its report would take most of the time.
-  const { folder } = await simulateIntoFolder(spec, { store });
+  const { folder } = await simulateIntoFolder(withSpareClients(spec), { store });
   const evidence = await evidenceWithCauses(await readRecorded(folder));
   rmSync(folder, { recursive: true });
   return episodesOf(evidence).concat(faultFreeEpisode(evidence) ?? []);

@@ -19,6 +19,7 @@ import { type ComparedMetric, compareEpisodes } from '#packages/core/metrics/com
 import type { Episode } from '#packages/core/metrics/episodes';
 import { looks, stoppingAt } from '#packages/core/metrics/sequential';
 import { withFixedMix } from '#src/batch/compare/same-mix';
+import { withSpareClients } from '#src/batch/compare/same-rate';
 import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
 import { realEpisodes } from './compare/real-episodes.ts';
@@ -64,7 +65,7 @@ function playerOf(comparison: number, { rounds, clients, world }: Plan, run: Run
     const seed = (comparison * roundsMax + round) * names.length + names.indexOf(name);
     const episodes =
       played.get(seed) ??
-      (await run(buildSpec({ ...shared, systemOptions: subjects[name] }, seed)));
+      (await run(withSpareClients(buildSpec({ ...shared, systemOptions: subjects[name] }, seed))));
     played.set(seed, episodes);
     return episodes;
   };

@@ -19,6 +19,10 @@ import { regenerated } from '../../tools/docs/pages.ts';
 /** The page of each field that is new since `surface.txt`. */
 const documented: Readonly<Record<string, string>> = {
   longerCommand: 'nightly.md',
+  dependsOn: 'compare.md',
+  isBlocked: 'compare.md',
+  spareClients: 'compare.md',
+  toxiproxy: 'compare.md',
   outsideLoop: 'stepped-nodes.md',
   lengthened: 'stepped-nodes.md',
 };

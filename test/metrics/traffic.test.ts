@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { costIn } from '#packages/core/metrics/episode-cost';
-import { TrafficTally } from '#packages/core/metrics/traffic';
+import { TrafficTally, trafficOfSamples } from '#packages/core/metrics/traffic';
+import { messageTypeOf } from '#src/adapter/stepped/message-cost';
+import { Payload } from '#src/adapter/stepped/payload';
 import { trafficOfLog, trafficWitness } from '#src/run/folder/traffic-file';
 
 const ms = 1e6;
@@ -80,6 +82,43 @@ describe('cost by cause', () => {
       1,
     );
     assert.deepEqual([figures.bytesPerOp, parts.bytesPerOp], [100, { Append: 100 }]);
+  });
+
+  it('comes from the samples of real nodes, whose new processes count from zero', () => {
+    const sample = (atMs, pid, sentByType) => ({
+      timeNs: atMs * ms,
+      node: 'n1',
+      pid,
+      counters: { sentByType },
+    });
+    const bins = trafficOfSamples([
+      sample(0, 1, { vote: [4, 40] }),
+      sample(200, 1, { vote: [4, 40], append: [6, 600] }),
+      sample(300, 2, { vote: [1, 10] }),
+    ]);
+    const half = [{ append: 3 }, { append: 300 }];
+    assert.deepEqual(
+      bins.map(({ messages, bytes }) => [messages, bytes]),
+      [half, half, [{ vote: 1 }, { vote: 10 }]],
+    );
+  });
+
+  it("names a real stepped node's messages in JSON and in a library's protobuf", () => {
+    const typeOf = (value, library?) =>
+      messageTypeOf(
+        { kind: 'algorithm', message: new Payload(JSON.stringify(value), value) },
+        library,
+      );
+    const heartbeat = Buffer.from([8, 8, 16, 2, 24, 1, 32, 5]).toString('base64');
+    assert.deepEqual(
+      [
+        typeOf({ type: 'Append' }),
+        typeOf({ Prepare: { n: 1 } }),
+        typeOf(heartbeat, 'etcd'),
+        typeOf(heartbeat),
+      ],
+      ['Append', 'Prepare', 'MsgHeartbeat', 'undecoded'],
+    );
   });
 
   it('counts the messages of a program without counters only if all are decoded', () => {

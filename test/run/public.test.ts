@@ -1,7 +1,18 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { analyze, buildSpec, loadSystemFile, runTest } from 'dissent';
+import {
+  analyze,
+  buildSpec,
+  chaos,
+  compare,
+  compareAcross,
+  compareCapacity,
+  failover,
+  loadSystemFile,
+  runTest,
+  sweep,
+} from 'dissent';
 import { hunt, huntReal, judge, simulate } from 'dissent/sim';
 import { enterCommandScope } from '#packages/core/command-scope';
 import { invocation } from '#packages/core/invocation';
@@ -40,6 +51,23 @@ describe('public results', () => {
       ),
       ['hunt world', 'huntReal guided', 'buildSpec faults', 'judge seed'],
     );
+  });
+
+  it('of a measurement come with a warning for each ignored option', async () => {
+    using _ = enterCommandScope();
+    let stderr = '';
+    Object.assign(invocation(), { stderr: { write: (text: string) => (stderr += text) } });
+    for (const run of [compare, compareAcross, compareCapacity, failover, sweep, chaos]) {
+      const subject = run === sweep ? { system: 'none' } : { systems: ['none'] };
+      stderr = '';
+      await assert.rejects(
+        run(Object({ ...subject, seed: 1, faults: [] }), Object({ store, out: '' })),
+      );
+      assert.deepEqual(
+        stderr.match(/\w+\(\) ignores the option \w+/g),
+        ['faults', 'out'].map((name) => `${run.name}() ignores the option ${name}`),
+      );
+    }
   });
 
   it('of a run folder have no internal fields', async () => {

@@ -295,8 +295,8 @@ function specsOf(request: CompareRequest): TestSpec[][] {
       buildSpec({ ...test, ...load, ...subject, schedule }, seed + i),
     );
     const parts = folderParts(specs.map(subjectName));
-    return withSpareClients(specs).map((spec, at) => ({
-      ...spec,
+    return specs.map((spec, at) => ({
+      ...withSpareClients(spec, specs),
       schedule: isLeaderless(spec) ? schedule.map(withoutRoles) : schedule,
       name: `round-${i + 1}-${parts[at]}`,
     }));

@@ -27,11 +27,9 @@ function allowsSpares(spec: TestSpec): boolean {
   );
 }
 
-/** The tests of one round, with a spare client for each request of a timeout if all allow that. */
-export function withSpareClients(specs: readonly TestSpec[]): readonly TestSpec[] {
-  if (!specs.every(allowsSpares)) return specs;
-  return specs.map((spec) => {
-    const pendingMax = Math.ceil((burstFactor * spec.rate * spec.opTimeoutMs) / 1000);
-    return { ...spec, spareClients: Math.min(sparesMax, pendingMax) };
-  });
+/** Adds a spare client for each request of a timeout, if all tests of its round allow that. */
+export function withSpareClients(spec: TestSpec, round: readonly TestSpec[] = [spec]): TestSpec {
+  if (!round.every(allowsSpares)) return spec;
+  const pendingMax = Math.ceil((burstFactor * spec.rate * spec.opTimeoutMs) / 1000);
+  return { ...spec, spareClients: Math.min(sparesMax, pendingMax) };
 }

@@ -156,7 +156,7 @@ export class FinalPhase {
         reads,
         history,
         finalFrom,
-        clients: run.spec.clients,
+        clients: this.#run.spec.clients,
         nodeOf: (thread) => nodeOf(this.#run, sweep === 'once' ? 0 : thread),
         isLost: (thread) => this.#isLost(thread, true),
         patienceNs,

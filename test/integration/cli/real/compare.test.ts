@@ -1,7 +1,7 @@
 /** `dissent compare` end to end: identical faults, complete metrics, and no leaked processes. */
 
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ComparedMetric } from '#packages/core/metrics/compare';
 import { episodeMetrics, wholeRun } from '#packages/core/metrics/episodes';
@@ -61,6 +61,8 @@ describe('dissent compare', () => {
       'raft',
       'paxos',
       ...flags,
+      '--toxiproxy',
+      'embedded',
       '--json',
       '--out',
       out,
@@ -77,6 +79,11 @@ describe('dissent compare', () => {
     assertAllMetrics(comparison.table, wholeRun, undefined);
     assertAllMetrics(comparison.table, 'kill', hadQuiet ? undefined : /After/);
     assertAllMetrics(comparison.table, 'partition', hadQuiet ? undefined : /Before/);
+    for (const metric of ['messagesPerOp', 'bytesPerOp']) {
+      const { values } = comparison.table.find((row) => row.metric === metric);
+      assert.ok(values['raft'].parts['append'] > 0 && values['paxos'].parts['accept'] > 0, metric);
+    }
+    assert.match(readFileSync(join(folder, 'summary.md'), 'utf8'), / --toxiproxy embedded /);
 
     assert.ok(existsSync(comparison.report));
     assert.ok(existsSync(join(folder, 'report.html')));

@@ -1,0 +1,3 @@
+name: known-async
+stepped: { module: ./async.js }
+options: { latencyMs: 80, outageMs: 600 }
