@@ -168,6 +168,10 @@ describe('compare --capacity and --vary', () => {
     };
     const { result } = await compareAny(request, stoppingAt('run 1 of 2'));
     assert.match(summaryOf(result), /raft and raft \(2\) by readShare\nraft: linearizable/);
+    const systems = ['raft:electionTimeoutMs=250', 'raft:electionTimeoutMs=900'];
+    const summary = summaryOf({ ...result, systems });
+    assert.match(summary, /raft:250 and raft:900 by readShare/);
+    assert.deepEqual(summary.match(/.*TimeoutMs=900.*/g), [`raft:900 is ${systems[1]}.`]);
   });
 
   it('gives systems with similar names folders of their own', async () => {

@@ -66,5 +66,6 @@ describe('metrics: the latency of a comparison', () => {
     assert.equal(p50({}), 5);
     assert.equal(p50({ isColdStart: true }), 8, 'a simulation compiles nothing');
     assert.equal(p50({ faults: [{ ...pause, startNs: 1500 * ms }] }), null);
+    assert.equal(p50({ faults: [{ ...pause, startNs: 1500 * ms, endNs: 3100 * ms }] }), 5);
   });
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { stagger, timeLimit } from '#packages/core/generator/index';
 import { simulate } from '#packages/core/generator/simulate';
+import { emit, pending } from '#packages/core/generator/source';
 import { attemptsOf } from '#packages/core/metrics/attempts';
 import { clientLimitsIn } from '#packages/core/metrics/blocked';
 import { compareEpisodes } from '#packages/core/metrics/compare';
@@ -18,7 +19,7 @@ function historyOf(given, latencyMs = 5) {
   const paced = timeLimit(3000, stagger(10, onDemand(stamped, load, 3)));
   const answer = ({ value: sentNs }) =>
     sentNs >= 1e9 && sentNs < 1.3e9
-      ? { afterNs: 1e9, completion: { type: 'fail', error: 'timeout' } }
+      ? { afterNs: 1e9, completion: { type: 'info' } }
       : { afterNs: latencyMs * 1e6, completion: { type: 'ok' } };
   const { events } = simulate(paced, Object({ concurrency: threadCount(load), answer }));
   let lastNs = 0;
@@ -35,9 +36,8 @@ function historyOf(given, latencyMs = 5) {
 const stamped = Object({
   next(context) {
     const [thread, { timeNs }] = [context.someFree(), context];
-    if (thread === undefined) return { kind: 'pending', then: stamped };
-    const planned = { kind: 'invoke', timeNs, thread, op: { f: 'read', value: timeNs } };
-    return { kind: 'op', planned, then: stamped };
+    if (thread === undefined) return pending(stamped);
+    return emit({ kind: 'invoke', timeNs, thread, op: { f: 'read', value: timeNs } }, stamped);
   },
   update: () => stamped,
 });
@@ -67,14 +67,14 @@ describe('clients that an outage blocks', () => {
   it('are replaced by spares, so that their number changes nothing', () => {
     const { lostMs } = episodesIn(spare())[0].figures;
     assert.ok(Math.abs(lostMs - 300) < 30, `${lostMs} ms`);
-    assert.deepEqual(historyOf({ clients: 90, spareClients: 125 }), spare());
+    assert.deepEqual(historyOf({ clients: 90, spareClients: 40 }), spare());
     assert.doesNotMatch(headline(spare()), /--clients/);
     assert.match(headline(spare()), /--op-timeout: requests timed out \(\d+ % in a\)/);
   });
 
   it('are not replaced if the system is too slow for the rate', () => {
-    const history = historyOf({ clients: 5, spareClients: 125 }, 80);
-    assert.equal(new Set(history.map(({ process }) => process)).size, 5);
+    const history = historyOf({ clients: 6, spareClients: 125 }, 90);
+    assert.equal(new Set(history.map(({ process }) => process % 131)).size, 6);
     assert.match(headline(history), /depend on --clients/);
   });
 

@@ -1,6 +1,5 @@
 /** Names the messages of the built-in algorithms, alike on real and on simulated nodes. */
 
-import type { MessageLabel } from '../../sim/events.ts';
 import type { PeerMessage } from '../consensus/replica.ts';
 
 interface Peeked {
@@ -12,7 +11,10 @@ interface Peeked {
 }
 
 /** Labels a message without knowing its algorithm. */
-export function labelOf(message: PeerMessage): MessageLabel {
+export function labelOf(message: PeerMessage): {
+  readonly message: string;
+  readonly term?: number;
+} {
   if (message.kind !== 'algorithm') return { message: message.kind };
   let inner = message.message as Peeked;
   while (inner.kind === undefined && inner.message !== undefined) inner = inner.message;

@@ -85,7 +85,7 @@ export function onDemand(workload: Generator, load: Load, servers: number): Gene
   const limit = (): number => {
     // A cluster that is still starting gets one request for each node.
     if (!headroom.hasResponse) return Math.min(clients, servers);
-    return headroom.allowsSpares ? threadCount(load) : clients;
+    return headroom.allowsSpares ? threadCount(load) : Math.max(clients, tierSize);
   };
   const wrap = (inner: Generator): Generator => ({
     next(context) {
