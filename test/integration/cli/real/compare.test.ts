@@ -81,7 +81,7 @@ describe('dissent compare', () => {
     assertAllMetrics(comparison.table, 'partition', hadQuiet ? undefined : /Before/);
     for (const metric of ['messagesPerOp', 'bytesPerOp']) {
       const { values } = comparison.table.find((row) => row.metric === metric);
-      assert.ok(values['raft'].parts['append'] > 0 && values['paxos'].parts['accept'] > 0, metric);
+      assert.ok(values['raft'].parts['append'] > 0 && values['paxos'].parts['p2a'] > 0, metric);
     }
     assert.match(readFileSync(join(folder, 'summary.md'), 'utf8'), / --toxiproxy embedded /);
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { evidenceWithCauses, readRecorded } from '#src/run/folder/recorded';
 import { until } from '../../../safety/support/counting-cluster.ts';
 import { needGo } from '../../sim-go/support.ts';
 import { useProjects } from '../support.ts';
@@ -11,13 +12,18 @@ describe('real stepped nodes', () => {
   for (const language of ['typescript', 'go']) {
     it(`recover from their log behind proxies, in ${language}`, async function () {
       if (language === 'go') needGo(this);
-      const { dissent, schedule } = project(language);
+      const { cwd, dissent, schedule } = project(language);
       schedule({ at: 2000, for: 100, target: 'all', fault: { kind: 'kill' } });
       const output = await dissent(
         'test --world real --nodes 3 --workload counter --time 3 --rate 20 --schedule s.json',
       );
       assert.match(output, /fault kill +tested/);
       assert.match(output, /invariant state-machine-safety +tested/);
+      const { traffic, samples } = await evidenceWithCauses(
+        await readRecorded(join(cwd, 'store/latest')),
+      );
+      assert.ok(traffic.some(({ bytes }) => bytes[language === 'go' ? 'MsgApp' : 'Append'] > 0));
+      assert.ok(samples.every(({ tickMs }) => tickMs > 0));
     });
   }
 
