@@ -1,4 +1,4 @@
-/** The YAML adapter of a Maelstrom node. `test/integration/examples/matrix` runs its commands. */
+/** The YAML adapter of a Maelstrom node. `test/integration/matrix` runs its commands. */
 
 import assert from 'node:assert/strict';
 import { planRounds } from '#src/batch/compare/compare';

@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckResult } from '#checkers/checker';
+import { isMessageKey } from '#checkers/invariants/message-observations';
 import { ranksOf } from '#checkers/invariants/rank';
 import { logsInFolder } from '#checkers/log-pattern';
 import { withoutInvariantId } from '#packages/core/invariant-catalogue';
@@ -51,7 +52,11 @@ export const eventChecks = (
   offer: EventOffer | undefined,
   matches: ReadonlyMap<string, PatternMatches> | undefined,
 ): AdapterCheck[] =>
-  matches && offer ? offer.declared.map((one) => checkOf(one, matches.get(one.event))) : [];
+  matches && offer
+    ? offer.declared
+        .filter(({ key }) => !isMessageKey(key))
+        .map((one) => checkOf(one, matches.get(one.event)))
+    : [];
 
 export function invariantChecks(result: CheckResult | undefined): AdapterCheck[] {
   const names = (result?.['invariants'] ?? []) as readonly string[];

@@ -17,6 +17,7 @@ describe('a Maelstrom node with an adapter', () => {
     edit('dissent.yaml', / {2}messages:.*/s, '');
     const output = await dissent('adapter --save-mapping');
     assert.match(output, /events.leader matches.*checked for [^\n]*up-to-date-vote.*Saved/s);
+    assert.match(await dissent('adapter'), /these rules catch a violation/);
   });
 
   it('gets its options, and exits with 2 for a limit that it reports before it ends', async () => {
