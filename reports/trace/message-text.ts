@@ -1,7 +1,7 @@
 /** Names decoded messages, and formats their fields on one line. */
 
 import { isUtf8 } from 'node:buffer';
-import { shorten } from '../kit/text.ts';
+import { plain, shorten } from '../kit/text.ts';
 import type { DecodedMessage } from './event-log.ts';
 
 /** Undefined for anything but JSON. Integers beyond 2^53 become strings, to keep their digits. */
@@ -47,11 +47,33 @@ const isName = (value: unknown): value is string =>
 const asText = (value: unknown): unknown =>
   value instanceof Uint8Array && value.length <= 60 ? bytesText(value) : value;
 
-/** In order of preference. */
-const typeFields = [
-  /^(_?(msg|message|rpc)?_?type|kind|(service)?method|rpc)$/i,
-  /^(t|tag|op|action)$/i,
-];
+const typeField = /^(_?(msg|message|rpc)?_?type|kind|(service)?method|rpc)$/i;
+/** These fields often hold something else, so only an identifier in them is taken for a type. */
+const tagField = /^(t|tag|op|action)$/i;
+
+/** Returns the text of a short string, with its control characters escaped. */
+function shortText(value: unknown): string | undefined {
+  if (value instanceof Uint8Array && !isText(Buffer.from(value))) return undefined;
+  const text = asText(value);
+  return typeof text === 'string' && text.length <= 60 && text.trim() ? plain(text) : undefined;
+}
+
+function namedByField(record: Readonly<Record<string, unknown>>): DecodedMessage | undefined {
+  const entries = Object.entries(record);
+  const byIdentifier = (pattern: RegExp): DecodedMessage | undefined => {
+    const type = entries.find(([name, one]) => isName(asText(one)) && pattern.test(name));
+    if (type === undefined) return undefined;
+    const fields = Object.fromEntries(entries.filter((one) => one !== type));
+    return { label: asText(type[1]) as string, fields };
+  };
+  const named = byIdentifier(typeField);
+  if (named) return named;
+  const label = shortText(
+    entries.find(([name, one]) => typeField.test(name) && shortText(one))?.[1],
+  );
+  // A type such as `1a` stays among the fields, because a mapping may select it with `when`.
+  return label === undefined ? byIdentifier(tagField) : { label, fields: record };
+}
 
 /** The fields in which an envelope holds its message. */
 const contentField = /^(body|msg|message|payload|rpc|request|response|content|inner)$/i;
@@ -62,15 +84,9 @@ export function namedMessage(value: unknown, depth = 0): DecodedMessage | undefi
   if (depth > envelopesMax) return undefined;
   if (Array.isArray(value)) return namedList(value, depth);
   if (!isRecord(value)) return undefined;
+  const named = namedByField(value);
+  if (named) return named;
   const entries = Object.entries(value);
-  for (const pattern of typeFields) {
-    const type = entries.find(([name, one]) => isName(asText(one)) && pattern.test(name));
-    if (type)
-      return {
-        label: asText(type[1]) as string,
-        fields: Object.fromEntries(entries.filter((one) => one !== type)),
-      };
-  }
   const [[variant, content] = ['', undefined]] = entries;
   const isVariant = entries.length === 1 && /^(?!Ok$)[A-Z]\w*$/.test(variant);
   if (isVariant && typeof content === 'object') {
@@ -90,11 +106,18 @@ export function namedMessage(value: unknown, depth = 0): DecodedMessage | undefi
 
 /** Within a variant, such a field is the command's and not the message's. */
 const hasType = (record: object): boolean =>
-  Object.keys(record).some((name) => typeFields.some((pattern) => pattern.test(name)));
+  Object.keys(record).some((name) => typeField.test(name) || tagField.test(name));
+
+/** The first item of a tuple may be a node or a service, but these words name a message. */
+const phaseName =
+  /^p?[12][ab]$|^phase|prepare|promise|accept(?!or)|propos(?!er)|deci[ds]|learn(?!er)|commit|chosen|append|forward/i;
 
 /** A tuple such as that of MessagePack-RPC, or a batch. */
 function namedList(items: readonly unknown[], depth: number): DecodedMessage | undefined {
   const head = items.slice(0, 3).map(asText);
+  const first = shortText(items[0]);
+  if (first !== undefined && /^[\w -]+$/.test(first) && phaseName.test(first))
+    return { label: first, fields: items };
   const label =
     head
       .map((one) => (isRecord(one) ? namedMessage(one, depth + 1)?.label : undefined))

@@ -104,6 +104,23 @@ export class PaxosState {
     return steps.filter((step) => !this.#mayKnowChosen(node, step));
   }
 
+  /**
+   * Whether a response may refuse a lower ballot of its receiver by stating the ballot of another
+   * proposer, as in "Paxos Made Moderately Complex".
+   */
+  mayBePreemption({ kind, from, to, ballot, slot }: Step): boolean {
+    const { proposals } = this.slot(slot);
+    if (proposals.get(ballot)?.first.from === to || this.elections.of(to, ballot, slot))
+      return false;
+    if (kind === 'promise') return this.elections.of(from, ballot, slot) !== undefined;
+    return proposals
+      .values()
+      .some(
+        ({ first, requests }) =>
+          first.from === to && requests.has(from) && precedes(first.ballot, ballot),
+      );
+  }
+
   hasPromised({ from, ballot, slot }: Step): boolean {
     return this.#promised.has(`${from} ${ballot}\n${slot}`);
   }
@@ -154,7 +171,7 @@ export class PaxosState {
     } else if (kind === 'accept' && election)
       this.elections.completed('election', () => this.elections.supporters(from, election).length);
     else if (kind === 'promise') this.#promise(step);
-    else if (kind === 'accepted') {
+    else if (kind === 'accepted' && !this.mayBePreemption(step)) {
       const all = getOrCreate(this.#accepted, from, () => new Map<string, Step>());
       const known = all.get(slot ?? '');
       if (!known || precedes(known.ballot, ballot)) all.set(slot ?? '', step);

@@ -9,7 +9,7 @@ import {
   rolesOf,
 } from '../../system-kind/messages/mapping.ts';
 import { batchFields } from '../../system-kind/messages/message.ts';
-import { addendsOf, stepsOf } from '../../system-kind/messages/values.ts';
+import { addendsOf, entryKey, stepsOf } from '../../system-kind/messages/values.ts';
 
 type Fields = Protobuf.Type['fields'];
 
@@ -24,7 +24,7 @@ function alternatives(
   fields: Fields | undefined,
   [step, ...rest]: readonly string[],
 ): string[] | undefined {
-  if (fields === undefined || step === undefined) return undefined;
+  if (fields === undefined || step === undefined || step === entryKey) return undefined;
   if (/^\d+$/.test(step)) return alternatives(fields, rest);
   return Object.hasOwn(fields, step)
     ? alternatives(fieldsWithin(fields[step]), rest)

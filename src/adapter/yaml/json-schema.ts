@@ -39,6 +39,13 @@ function convert(schema: z.ZodType): Json {
   return converted;
 }
 
+const selector = {
+  type: z.string().describe('The type of the message, as diagrams name it.'),
+  when: z
+    .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
+    .describe('The values that fields must have.'),
+};
+
 function mappingSchema(kind: MessageKey): z.ZodType {
   const paths = z.union([z.string(), z.array(z.string())]);
   const fields = rolesOf(kind).map((role) => [
@@ -47,11 +54,7 @@ function mappingSchema(kind: MessageKey): z.ZodType {
       'The path of a field, such as body.term.',
     ),
   ]);
-  const type = z.string().describe('The type of the message, as diagrams name it.');
-  const when = z
-    .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
-    .describe('The values that fields must have.');
-  const mapping = z.strictObject({ type, when, ...Object.fromEntries(fields) }).partial();
+  const mapping = z.strictObject({ ...selector, ...Object.fromEntries(fields) }).partial();
   return z.union([mapping, z.array(mapping)]).describe('The type and the fields of this message.');
 }
 
@@ -90,7 +93,7 @@ function eventsSchema(): z.ZodType {
       })
       .describe('The fields in which a request and its response have the ID of the request.'),
     stateless: z
-      .array(z.string())
+      .array(z.union([z.string(), z.strictObject(selector)]))
       .describe('The types of unmapped messages that carry no state of the protocol.'),
     skipRules: z
       .array(z.enum([...protocolRules.keys()]))

@@ -16,6 +16,7 @@ import {
   type TrafficSettings,
   yieldOf,
 } from '../../system-kind/messages/mapping.ts';
+import { lineOf } from '../../system-kind/messages/reader.ts';
 import { checkedRules } from '../../system-kind/messages/rule-needs.ts';
 import type { EventOffer } from '../../system-kind/protocol.ts';
 import type { Proposal } from '../messages/propose/propose.ts';
@@ -108,12 +109,29 @@ const conflictCheck = (conflict: string): AdapterCheck => ({
   isOpen: true,
 });
 
+function contradictionChecks({ notes }: Proposal): AdapterCheck[] {
+  return [...notes].flatMap(([field, { cause, contradiction }]) => {
+    if (contradiction === undefined) return [];
+    const messages = contradiction.samples
+      .flatMap((one) => one?.message ?? [])
+      .map((one) => `${one.from} → ${one.to}: ${lineOf(one)}`);
+    const next = contradiction.isMapped
+      ? `next: check the code that sets it; if it means something else, remove ${field} from the mapping`
+      : `next: check the code that sets it; if it is meant as ${field}, add that to the mapping`;
+    return {
+      name: plain(`possible bug: ${cause}`),
+      details: [...messages, next].map(plain),
+      isOpen: true,
+    };
+  });
+}
+
 /** Never a failure: only a mapping in the adapter affects a verdict. */
 export function proposalChecks(
   proposal: Proposal,
   adoption = 'these lines belong in the adapter; --save-mapping writes them',
 ): AdapterCheck[] {
-  const { mappings, traffic, summary, conflict, omissions } = proposal;
+  const { mappings, traffic, summary, conflict, notes } = proposal;
   const mapped = mappedIn({ messages: mappings });
   if (mapped.length === 0) {
     if (summary.types.length === 0) return undecodedChecks(summary);
@@ -132,7 +150,9 @@ export function proposalChecks(
     ...mapped.map(
       ({ kind, key }) => `${kind}, ${summary.mappings[key]?.example ?? 'none in this run'}`,
     ),
-    ...omissions.entries().map(([field, cause]) => `omitted ${field}: ${cause}`),
+    ...[...notes].flatMap(([field, { cause, contradiction }]) =>
+      contradiction?.isMapped ? [] : `omitted ${field}: ${cause}`,
+    ),
     ...uncheckedLines(summary.uncheckedRules),
     ...unprovenLines(enabled, unproven),
     `next: if these examples are what their names say, ${adoption}`,
@@ -146,6 +166,7 @@ export function proposalChecks(
       isOpen: true,
       proposal: yamlOf(mappings, traffic).join('\n'),
     },
+    ...contradictionChecks(proposal),
     ...(conflict === undefined ? [] : [conflictCheck(conflict)]),
   ];
 }

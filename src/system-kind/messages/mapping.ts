@@ -40,6 +40,8 @@ export interface MessageMapping
   readonly when?: Readonly<Record<string, string | number | boolean>>;
 }
 
+export type Selector = Pick<MessageMapping, 'type' | 'when'>;
+
 export type MessageMappings = Partial<
   Readonly<Record<MessageKey, MessageMapping | readonly MessageMapping[] | undefined>>
 >;
@@ -123,7 +125,7 @@ export interface TrafficSettings {
   /**
    * The types of unmapped messages that carry no state of the protocol, such as client requests.
    */
-  readonly stateless?: readonly string[] | undefined;
+  readonly stateless?: readonly (string | Selector)[] | undefined;
   /** The fields in which a request and its response have the request's ID. */
   readonly pairing?: { readonly request: string; readonly response: string } | undefined;
 }
@@ -141,6 +143,14 @@ export interface Mapped {
   readonly isOptional: boolean;
   /** The same for all mappings. */
   readonly traffic: TrafficSettings;
+  /** Each group decides one value. The model treats it as a slot, so `slot` repeats `group`. */
+  readonly isSingleDecree: boolean;
+}
+
+/** Whether the mappings, which may be invalid, have values and groups but no slots. */
+function decidesOncePerGroup(messages: MessageMappings): boolean {
+  const all = Object.values(messages).flat();
+  return all.some((one) => one?.group && one.value) && !all.some((one) => one?.slot ?? one?.commit);
 }
 
 /** The later mappings of a list are for variants, which may be rare. */
@@ -159,12 +169,14 @@ export function mappedIn(
     pairing,
   } = typeof events === 'string' ? {} : events;
   const messages = typeof given === 'string' ? messagePresets[given] : given;
+  const isSingleDecree = decidesOncePerGroup(messages);
   return (Object.keys(messageKinds) as MessageKey[]).flatMap((kind) =>
     [messages[kind] ?? []].flat().map((mapping, i) => ({
       kind,
       path: ['messages', kind, ...(Array.isArray(messages[kind]) ? [i] : [])],
       key: `messages.${kind}${i > 0 ? `[${i}]` : ''}`,
-      mapping,
+      mapping: isSingleDecree && mapping?.group ? { ...mapping, slot: mapping.group } : mapping,
+      isSingleDecree,
       library: libraryOf(given),
       traffic: { stateless, pairing },
       isOptional: i > 0 || messageKinds[kind].isRare || optional.includes(`messages.${kind}`),

@@ -11,6 +11,8 @@ import {
   descending,
   fieldsIn,
   integerOf,
+  isWanted,
+  keyedEntries,
   opened,
   scalarText,
   stepsOf,
@@ -63,7 +65,9 @@ const oftenZero: readonly FieldRole[] = [
 /** The order of a structure's fields says nothing about how ballots are compared. */
 function identifierOf(value: unknown): string | undefined {
   if (!Array.isArray(value)) return scalarText(value);
-  const parts = value.map(scalarText);
+  const parts = value.map((one) =>
+    Array.isArray(one) ? one.map(scalarText).join(' ') : scalarText(one),
+  );
   return parts.includes(undefined) ? undefined : `(${parts.join(', ')})`;
 }
 
@@ -108,18 +112,17 @@ export class Matcher {
         Array.isArray(paths) ||
         (kind === 'promise' && role !== 'slot') ||
         (kind === 'rejected' && role !== 'term');
-      if (paths === undefined) continue;
+      if (paths === undefined || (role === 'slot' && mapped.isSingleDecree)) continue;
       const parts = [paths]
         .flat()
         .flatMap((one) => (indexRoles.includes(role) ? addendsOf(one) : one));
-      this.#fields[role] = parts.map((one) => fieldAt(one, mayStayZero, role));
+      this.#fields[role === 'group' && mapped.isSingleDecree ? 'slot' : role] = parts.map((one) =>
+        fieldAt(one, mayStayZero, role),
+      );
     }
     this.#conditions = Object.entries(mapping.when ?? {}).map(([path, wanted]) => [
       fieldAt(path, true, 'when', path),
-      (value) =>
-        wanted === '*'
-          ? value !== null && value !== undefined
-          : (!wanted && !value) || scalarText(value) === String(wanted),
+      (value) => isWanted(value, wanted),
       wanted,
     ]);
   }
@@ -240,7 +243,9 @@ export class Matcher {
     const { acceptedBallot, entries, entryIndex, entryBallot } = this.#fields;
     const reports = new Map<string, string>();
     if (acceptedBallot) reports.set('', this.#identifier(acceptedBallot, message) ?? '');
-    for (const entry of this.#read(entries?.[0], message, listOf) ?? []) {
+    const itemsOf = (value: unknown): readonly unknown[] | undefined =>
+      keyedEntries(value) ?? listOf(value);
+    for (const entry of this.#read(entries?.[0], message, itemsOf) ?? []) {
       const [slot, ballot] = [entryIndex, entryBallot].map((one) => this.#identifier(one, entry));
       if (slot && ballot) reports.set(slot, ballot);
     }

@@ -106,7 +106,7 @@ function omissions(mapped: Mapped, { kinds, hasGroups, proposesValues, all }: Ov
       ([role, ...others]) =>
         mapping[role] &&
         !others.some((one) => mapping[one]) &&
-        `has \`${role}\`, which needs \`${others.filter((one) => rolesOf(kind).includes(one)).join('` or `')}\``,
+        `has \`${role}\`, which needs \`${others.filter((one) => rolesOf(kind).includes(one)).join('` or `')}\`${role === 'value' && !hasGroups ? ', or `group` if each key decides one value' : ''}`,
     ),
     !respondsTo && !mapping.type && 'lacks `type`',
     !respondsTo && !mapping.group && hasGroups && 'lacks `group`, which other messages have',
@@ -138,12 +138,19 @@ function omissions(mapped: Mapped, { kinds, hasGroups, proposesValues, all }: Ov
   ].flatMap((text): Problem[] => (typeof text === 'string' ? [[path, text]] : []));
 }
 
+const isSelector = (given: unknown): boolean =>
+  isMapping(given) &&
+  Object.keys(given).length === 2 &&
+  typeof given['type'] === 'string' &&
+  isMapping(given['when']) &&
+  Object.entries(given['when']).every(isCondition);
+
 export const statelessProblems = (given: unknown): Problem[] =>
   unless(
-    Array.isArray(given) && given.every((type) => typeof type === 'string'),
+    Array.isArray(given) && given.every((type) => typeof type === 'string' || isSelector(type)),
     ['stateless'],
     given,
-    'a list of types, such as [ClientRequest]',
+    'a list of types, such as [ClientRequest] or [{type: message, when: {kind: 0}}]',
   );
 
 export const pairingProblems = (given: unknown): Problem[] =>

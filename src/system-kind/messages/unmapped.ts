@@ -2,9 +2,10 @@
 
 import { requestKinds } from '#checkers/protocol/step';
 import { getOrCreate } from '#packages/core/maps';
+import type { Selector } from './mapping.ts';
 import type { Matcher } from './matcher.ts';
 import type { SentMessage } from './message.ts';
-import { fieldsIn } from './values.ts';
+import { fieldsIn, meets } from './values.ts';
 
 /**
  * Forwarded client requests, also those of the labrpc wrapper, pre-votes, leadership transfers, and
@@ -16,7 +17,7 @@ export const isStatelessType = (type: string): boolean => statelessType.test(typ
 const refusalType = /reject|(?<![a-z])nack|refus|denied|preempt/i;
 
 export class UnmappedTypes {
-  readonly #stateless: ReadonlySet<string>;
+  readonly #stateless: readonly Selector[];
   readonly #responses: readonly Matcher[];
   readonly #campaigns: readonly Matcher[];
   readonly #requestTypes: readonly string[];
@@ -25,7 +26,9 @@ export class UnmappedTypes {
   readonly #hasIndex = new Map<string, boolean>();
 
   constructor(matchers: readonly Matcher[]) {
-    this.#stateless = new Set(matchers[0]?.mapped.traffic.stateless);
+    this.#stateless = (matchers[0]?.mapped.traffic.stateless ?? []).map((one) =>
+      typeof one === 'string' ? { type: one } : one,
+    );
     this.#responses = matchers.filter(({ mapped }) => requestKinds[mapped.kind]);
     this.#campaigns = matchers.filter(({ mapped }) => mapped.kind === 'requestVote');
     this.#types = matchers.map(({ mapped }) => mapped.mapping.type);
@@ -36,7 +39,11 @@ export class UnmappedTypes {
 
   /** A request for votes that its mapping excludes by a flag is a pre-vote. */
   isStateless(type: string, fields?: unknown): boolean {
-    if (this.#stateless.has(type) || isStatelessType(type)) return true;
+    const isDeclared = this.#stateless.some(
+      (one) =>
+        one.type === type && (!one.when || (fields !== undefined && meets(fields, one.when))),
+    );
+    if (isDeclared || isStatelessType(type)) return true;
     return this.#campaigns.some((one) => one.mapped.mapping.type === type && one.isRefusal(fields));
   }
 

@@ -54,6 +54,19 @@ export function scalarText(value: unknown): string | undefined {
   return value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : undefined;
 }
 
+/** Whether a field's value meets a condition of `when`. */
+export const isWanted = (value: unknown, wanted: string | number | boolean): boolean =>
+  wanted === '*'
+    ? value !== null && value !== undefined
+    : (!wanted && !value) || scalarText(value) === String(wanted);
+
+/** Whether a message meets all conditions of `when`. */
+export const meets = (
+  message: unknown,
+  when: Readonly<Record<string, string | number | boolean>> = {},
+): boolean =>
+  Object.entries(when).every(([path, wanted]) => isWanted(valueAt(message, stepsOf(path)), wanted));
+
 export function integerOf(value: unknown): number | undefined {
   const number = typeof value === 'number' ? value : Number(scalarText(value) || Number.NaN);
   return Number.isSafeInteger(number) ? number : undefined;
@@ -84,13 +97,34 @@ export function checksumOf(given: unknown, depth = 0): number {
   return sum >>> 0;
 }
 
+const tupleItemsMax = 12;
+
+/** Whether an array may be a tuple: it is short, and its items are not structures of one shape. */
+export function mayBeTuple(items: readonly unknown[]): boolean {
+  if (items.length < 2 || items.length > tupleItemsMax) return false;
+  if (items.some((one) => !one || scalarText(one) !== undefined)) return true;
+  return new Set(items.map((one) => Object.keys(one as object)[0])).size > 1;
+}
+
+/** The value of `entryIndex` for an entry whose slot is its key in a map, or its place in a list. */
+export const entryKey = '$key';
+
+/** Returns the entries of a list or a map, each with `entryKey`. Undefined for any other value. */
+export function keyedEntries(value: unknown): object[] | undefined {
+  const container = opened(value) || [];
+  if (scalarText(container) !== undefined) return undefined;
+  const items = Object.entries(container).map(([key, one]) => [key, opened(one)] as const);
+  if (items.some(([, one]) => scalarText(one) !== undefined)) return undefined;
+  return items.flatMap(([key, one]) => (one ? { ...one, [entryKey]: key } : []));
+}
+
 /** The paths of a message's fields with their values, the outermost first. */
 export function fieldsIn(root: unknown): Map<string, unknown> {
   const found = new Map<string, unknown>();
   const queue: [prefix: string, value: unknown, depth: number][] = [['', opened(root), 0]];
   for (const [prefix, value, depth] of queue) {
-    if (!value || scalarText(value) !== undefined || depth > 5) continue;
-    const fields = Array.isArray(value) ? value.slice(0, 4) : value;
+    if (!value || scalarText(value) !== undefined || depth > 6) continue;
+    const fields = Array.isArray(value) && !mayBeTuple(value) ? value.slice(0, 4) : value;
     for (const [name, field] of Object.entries(fields).slice(0, 64)) {
       if (found.size > 500) return found;
       const inner = opened(field);

@@ -46,7 +46,7 @@ function raft({
 }
 
 describe('proposed positions in a log', () => {
-  it("tell a candidate's last index from a length, and omit anything else", () => {
+  it("tell a candidate's last index from a length, and omit one that has another base", () => {
     const of = (stated) => propose(raft({ candidate: (last) => ({ lastLogIndex: stated(last) }) }));
     assert.deepEqual(of((last) => last).requestVote, {
       type: 'RequestVote',
@@ -55,9 +55,9 @@ describe('proposed positions in a log', () => {
       lastTerm: 'lastLogTerm',
     });
     assert.equal(of((last) => last + 1).requestVote.lastIndex, 'lastLogIndex - 1');
-    const { requestVote, text } = of(() => 0);
+    const { requestVote, text } = of((last) => last + 2);
     assert.equal(requestVote.lastIndex, undefined);
-    assert.match(text, /^omitted requestVote.lastIndex: lastLogIndex and lastLogTerm differ/m);
+    assert.match(text, /^omitted requestVote.lastIndex: n1 campaigned with lastLogIndex=5/m);
     assert.match(text, /^unchecked, since events.messages lacks requestVote.lastIndex: \w/m);
   });
 

@@ -1,7 +1,6 @@
 /** Recognizes messages and fields by their behaviour in the traffic, where names do not tell. */
 
-import type { Mapped, MessageMapping } from '../../../system-kind/messages/mapping.ts';
-import { isStatelessType } from '../../../system-kind/messages/unmapped.ts';
+import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { isBoolean, type MessageType, pathsIn, type Sample, sole } from './samples.ts';
 
 /** Whether each of these one-way messages follows its own request, and most requests get one. */
@@ -37,23 +36,4 @@ export function usualFlagIn(
     ),
   );
   return flag === undefined ? undefined : { [flag]: true };
-}
-
-const clientField = /^(\w+\.)?(key|client_?(id)?)$/i;
-const protocolField = /term|ballot|round|epoch|slot|instance|index|commit|snap/i;
-
-/** The unmapped types that carry a client's request, and no position in the protocol. */
-export function forwardedTypes(types: readonly MessageType[], mapped: readonly Mapped[]): string[] {
-  const byLabel = Map.groupBy(types, ({ selector }) => selector.type ?? '');
-  return [...byLabel].flatMap(([label, own]) => {
-    const paths = [
-      ...new Set(own.flatMap(({ fields }) => fields.flatMap((one) => [...one.keys()]))),
-    ];
-    const isForwarded =
-      paths.some((path) => clientField.test(path)) &&
-      ![label, ...paths].some((name) => protocolField.test(name)) &&
-      own.every(({ samples }) => samples.every(({ message }) => !message.request)) &&
-      mapped.every(({ mapping }) => mapping.type !== label);
-    return isForwarded && !isStatelessType(label) ? label : [];
-  });
 }

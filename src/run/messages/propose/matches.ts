@@ -15,8 +15,15 @@ export interface Matched {
   readonly content: Content;
 }
 
-/** Says why a field that seems to exist is not proposed. */
-export type NoteOmission = (field: string, cause: string) => void;
+/** The messages in which a field does not do what the protocol requires of it. */
+export interface Contradiction {
+  readonly samples: readonly (Sample | undefined)[];
+  /** False if a correct design could also explain them, so that the field must not be mapped. */
+  readonly isMapped: boolean;
+}
+
+/** Records why a field that seems to exist is not proposed, or how the run contradicts it. */
+export type NoteField = (field: string, cause: string, contradiction?: Contradiction) => void;
 
 /** A mapping without a type matches the responses to `requests`. */
 export function matchesOf(
@@ -32,5 +39,19 @@ export function matchesOf(
     const content =
       (mapping.type ? mapping.type === label : asked.has(request)) && matcher.match(fields);
     return content ? { sample, content } : [];
+  });
+}
+
+/** Returns the matched responses, each with the fields that it inherits from its request. */
+export function responsesOf(
+  kind: MessageKey,
+  mapping: MessageMapping,
+  samples: readonly Sample[],
+  requests: readonly Matched[],
+): Matched[] {
+  const asked = new Map<unknown, Content>(requests.map(({ sample, content }) => [sample, content]));
+  return matchesOf(kind, mapping, samples, requests).map(({ sample, content }) => {
+    const { group, ballot, slot } = asked.get(sample.message.request) ?? content;
+    return { sample, content: { ...content, group, ballot: content.ballot ?? ballot, slot } };
   });
 }

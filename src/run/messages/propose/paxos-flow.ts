@@ -1,19 +1,21 @@
 /** Names the messages of Paxos by their order, where types are numbers or have other names. */
 
-import { scalarText } from '../../../system-kind/messages/values.ts';
-import { ballotIn } from './paxos-fields.ts';
-import { commandIn, type MessageType, type Sample, valueIn } from './samples.ts';
+import { isPositional, textAt } from './columns.ts';
+import { ballotAt, ballotFieldOf, partsOfBallot } from './paxos-fields.ts';
+import { withLayouts } from './paxos-layout.ts';
+import { commandIn, type MessageType, pathsIn, type Sample, valueIn } from './samples.ts';
 
 /** By message. A paired response has that of its request. */
 type Ballots = ReadonlyMap<unknown, string>;
 
 function ballotsOf(types: readonly MessageType[]): Ballots {
   const ballots = new Map<unknown, string>();
+  const first = types.find(ballotFieldOf);
+  const parts = (first && partsOfBallot(first.samples, ballotFieldOf(first) as string)) ?? [];
   for (const type of types) {
-    const paths = [ballotIn(type) ?? []].flat();
+    const paths = [ballotAt(type.fields, ballotFieldOf(type), parts) ?? []].flat();
     if (paths.length === 0 || /term/i.test(paths.join())) continue;
-    for (const one of type.samples)
-      ballots.set(one, paths.map((path) => scalarText(valueIn(one.fields, path))).join());
+    for (const one of type.samples) ballots.set(one, textAt(one, paths));
   }
   for (const one of types.flatMap(({ samples }) => samples)) {
     const inherited = ballots.get(one.message.request);
@@ -46,15 +48,15 @@ function follows(
   return following.length > 0.9 * later.samples.length;
 }
 
-function carriesValues({ fields }: MessageType): boolean {
-  const paths = [commandIn(fields) ?? []].flat();
+function carriesValues({ fields, layout }: MessageType): boolean {
+  const paths = [layout?.value ?? commandIn(fields) ?? []].flat();
   return (
     2 * fields.filter((one) => paths.some((path) => valueIn(one, path))).length > fields.length
   );
 }
 
 /** The types must be in the order of their first messages. */
-export function withPaxosNames(all: readonly MessageType[]): MessageType[] {
+function namedByOrder(all: readonly MessageType[]): MessageType[] | undefined {
   const ballots = ballotsOf(all);
   const types = all.filter(({ samples }) => samples.some((one) => ballots.has(one)));
   /** The first later type that fits. A refusal appears only after the first contention. */
@@ -71,17 +73,39 @@ export function withPaxosNames(all: readonly MessageType[]): MessageType[] {
     const accept = next(promise, continues);
     const accepted = next(accept, responds);
     if (accepted === undefined) continue;
+    // A decision needs no ballot, and `paxosMappings` checks that it comes from the proposers.
+    const notice = all
+      .slice(all.indexOf(accepted) + 1)
+      .find(({ layout }) => layout?.value && !layout.ballot);
     const roles = Object.entries({
       prepare,
       promise,
       accept,
       accepted,
       decide: next(accepted, continues),
+      learn: notice,
     });
     return all.map((one) => ({
       ...one,
       name: roles.find(([, type]) => type === one)?.[0] ?? one.name,
     }));
   }
-  return [];
+  return undefined;
+}
+
+/** Both phases are among the first types of a run. */
+const searchedTypesMax = 6;
+
+/** Returns the types with the names of the phases, or none if they do not behave like Paxos. */
+export function withPaxosNames(all: readonly MessageType[]): MessageType[] {
+  const tuples = all
+    .filter(({ fields }) => pathsIn(fields, (_, path) => isPositional(path)).length > 0)
+    .slice(0, searchedTypesMax);
+  for (const [i, prepare] of tuples.entries()) {
+    for (const accept of tuples.slice(i + 2)) {
+      const named = namedByOrder(withLayouts(all, prepare, accept) ?? []);
+      if (named?.[all.indexOf(accept)]?.name === 'accept') return named;
+    }
+  }
+  return namedByOrder(all) ?? [];
 }

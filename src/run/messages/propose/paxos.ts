@@ -1,14 +1,15 @@
-/** Guesses the messages of Paxos from the names in its papers. */
+/** Guesses the messages of Paxos from the names in its papers, or else from their values. */
 
 import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
 import { integerOf, scalarText } from '../../../system-kind/messages/values.ts';
-import { usualFlagIn } from './behaviour.ts';
-import { matchesOf, type NoteOmission } from './matches.ts';
-import { ballotIn, names, overlaps } from './paxos-fields.ts';
+import { withBallotOrder, withTieBreaker } from './ballot-order.ts';
+import { matchesOf, type NoteField } from './matches.ts';
+import { ballotAt, ballotFieldOf, names, overlaps, partsOfBallot } from './paxos-fields.ts';
+import { withLayouts } from './paxos-layout.ts';
 import { checkedReports } from './paxos-reports.ts';
+import { echoesBallot, type Placed, successIn } from './paxos-responses.ts';
 import {
   commandIn,
-  consentIn,
   fieldNamed,
   groupIn,
   isScalar,
@@ -18,14 +19,19 @@ import {
   pathsIn,
   refusalWord,
   responseWord,
+  samplesOf,
   selected,
-  usualStatusIn,
   valueIn,
 } from './samples.ts';
+import { groupedByKey, type PaxosMappings } from './single-decree.ts';
 
 /** How the messages tell instances of Paxos apart. */
 interface Instances {
   readonly isPerKey: boolean;
+  /** Each key decides one value. Until `groupedByKey`, the key stands in for the slot. */
+  readonly isSingleDecree: boolean;
+  /** The paths within a compound ballot. */
+  readonly parts: readonly string[];
   /** The names that a slot may have. */
   readonly slots: readonly RegExp[];
 }
@@ -35,7 +41,7 @@ interface Instances {
  * requests repeat, and that is small enough to count slots.
  */
 function slotByBehaviour(prepare: MessageType, accept: MessageType): RegExp[] {
-  const ballot = ballotIn(prepare);
+  const ballot = ballotFieldOf(prepare);
   const lastName = (path: string): string => normalized(path.split('.').at(-1) ?? '');
   const valuesOf = ({ samples }: MessageType, path?: string): Set<string> =>
     new Set(
@@ -50,21 +56,27 @@ function slotByBehaviour(prepare: MessageType, accept: MessageType): RegExp[] {
     const prepared = valuesOf(prepare, path);
     const proposed = valuesOf(accept, fieldNamed(accept.fields, [pattern]));
     const varies = proposed.size > 2 * valuesOf(accept).size;
-    const isTaken = overlaps(path, ballot) || overlaps(path, groupIn(prepare));
+    const isTaken = overlaps(path, ballot) || overlaps(path, groupIn(prepare) ?? keyIn(prepare));
     return varies && !isTaken && proposed.isSubsetOf(prepared) ? pattern : [];
   });
   return patterns.length === 1 ? patterns : [];
 }
 
-function placeIn(type: MessageType, { isPerKey, slots }: Instances): MessageMapping {
-  const ballot = ballotIn(type);
-  const group = groupIn(type) ?? (isPerKey ? keyIn(type) : undefined);
-  const slot = fieldNamed(
-    type.fields,
-    slots,
-    (value, path) => isScalar(value) && !overlaps(path, ballot),
-  );
-  return { group, ballot, slot };
+function placeIn(
+  type: MessageType,
+  { isPerKey, isSingleDecree, slots, parts }: Instances,
+): MessageMapping {
+  const ballot = ballotAt(type.fields, ballotFieldOf(type), parts);
+  const { group, slot } = {
+    group: groupIn(type) ?? (isPerKey ? keyIn(type) : undefined),
+    slot: fieldNamed(
+      type.fields,
+      slots,
+      (value, path) => isScalar(value) && !overlaps(path, ballot),
+    ),
+    ...type.layout,
+  };
+  return isSingleDecree ? { group: undefined, ballot, slot: group } : { group, ballot, slot };
 }
 
 /** A prepare that names a key begins an instance of Paxos for that key. */
@@ -76,29 +88,44 @@ function withValue(type: MessageType, instances: Instances): MessageMapping {
   const isTaken = (path: string): boolean =>
     Object.hasOwn(type.selector.when ?? {}, path) ||
     [place.group, place.ballot, place.slot].some((one) => overlaps(path, one));
-  return { ...type.selector, ...place, value: place.slot && commandIn(type.fields, isTaken) };
+  const { value } = { value: commandIn(type.fields, isTaken), ...type.layout };
+  return { ...type.selector, ...place, value: place.slot && value };
 }
 
-/** Most requests of a calm run succeed. */
-const successIn = (type: MessageType): MessageMapping['when'] =>
-  consentIn(type) ?? usualFlagIn(type, type.samples);
+const responds = (own: RegExp, request: RegExp) => (name: string) =>
+  own.test(name) || (request.test(name) && responseWord.test(name));
+const isPromise = responds(names.promise, names.prepare);
+const isAccepted = responds(names.accepted, names.accept);
 
 function responseTo(
   request: MessageType,
+  [prepare, accept]: readonly [MessageType, MessageType],
   types: readonly MessageType[],
-  isNamed: (name: string) => boolean,
   instances: Instances,
 ): MessageMapping | undefined {
-  const paired = pairedWith(request, types).find(
-    (one) => successIn(one) ?? usualStatusIn(one) ?? one.selector.type,
-  );
+  const isNamed = request === prepare ? isPromise : isAccepted;
+  const placed = (type: MessageType): Placed => ({ type, place: placeIn(type, instances) });
+  const phases = [placed(prepare), placed(accept)] as const;
+  const conditionOf = (type: MessageType): MessageMapping['when'] =>
+    successIn(placed(type), placed(request), phases);
   const separate = types.find(
     (one) =>
-      isNamed(one.name) && ballotIn(one) && one.samples.some(({ message }) => !message.request),
+      isNamed(one.name) &&
+      ballotFieldOf(one) &&
+      one.samples.some(({ message }) => !message.request),
   );
   if (separate)
-    return { ...selected(separate, successIn(separate)), ...placeIn(separate, instances) };
-  return paired && selected(paired, successIn(paired) ?? usualStatusIn(paired));
+    return { ...selected(separate, conditionOf(separate)), ...placeIn(separate, instances) };
+  for (const paired of pairedWith(request, types)) {
+    const when = conditionOf(paired);
+    if (when) return selected(paired, when);
+    const ballot = echoesBallot(placed(paired), placed(request), phases)
+      ? placeIn(paired, instances).ballot
+      : undefined;
+    // An untyped response may also refuse by a field that this run never set.
+    if (paired.selector.type) return { ...paired.selector, ballot };
+  }
+  return undefined;
 }
 
 /** Acceptors tell learners what they accepted, which is no decision. */
@@ -140,45 +167,54 @@ function isOpenEnded(
   return 2 * unprepared.length > proposed.length && !reportsOne;
 }
 
-export function paxosMappings(all: readonly MessageType[], omit: NoteOmission): MessageMappings {
-  const types = all.filter(({ name }) => !refusalWord.test(name));
-  const responds = (own: RegExp, request: RegExp) => (name: string) =>
-    own.test(name) || (request.test(name) && responseWord.test(name));
-  const [isPromise, isAccepted] = [
-    responds(names.promise, names.prepare),
-    responds(names.accepted, names.accept),
-  ];
-  const requests = types
+/** The most frequent first. */
+const requestsIn = (types: readonly MessageType[]): MessageType[] =>
+  types
     .filter(({ name }) => !responseWord.test(name) && !isPromise(name) && !isAccepted(name))
     .toSorted((a, b) => b.samples.length - a.samples.length);
-  const named = (word: RegExp) => requests.find((one) => word.test(one.name) && ballotIn(one));
+
+/** Returns the requests of the two phases, among the types that satisfy `fits`. */
+function phasesIn(
+  types: readonly MessageType[],
+  fits: (type: MessageType) => unknown,
+): [prepare: MessageType, accept: MessageType] | undefined {
+  const named = (word: RegExp): MessageType | undefined =>
+    requestsIn(types).find((one) => word.test(one.name) && fits(one));
   // Types that are numbers appear in the order of the phases.
   const [first, ...later] = types.filter(
     (one) =>
       /^\d+$/.test(one.name) &&
-      ballotIn(one) &&
-      !/term/i.test(String(ballotIn(one))) &&
+      !/term/i.test(ballotFieldOf(one) ?? 'term') &&
       pairedWith(one, types).length > 0,
   );
   // Either phase may be called a proposal.
   const proposing = named(/propos(?!er)/);
   const prepare = named(names.prepare) ?? (named(names.accept) && proposing) ?? first;
+  const usual = { isPerKey: false, isSingleDecree: false, slots: names.slot, parts: [] };
   const accept =
-    named(names.accept) ??
-    proposing ??
-    later.find((one) => withValue(one, { isPerKey: false, slots: names.slot }).value);
-  if (prepare === undefined || accept === undefined) return {};
+    named(names.accept) ?? proposing ?? later.find((one) => withValue(one, usual).value);
+  return prepare && accept && [prepare, accept];
+}
+
+/** Undefined if the ballot has no round. */
+function instancesOf(prepare: MessageType, accept: MessageType): Instances | undefined {
+  const parts = partsOfBallot(prepare.samples, ballotFieldOf(prepare) as string);
+  if (parts === undefined) return undefined;
   const slots = [...names.slot, ...slotByBehaviour(prepare, accept)];
-  const instances = { isPerKey: keyIn(prepare) !== undefined, slots };
-  const promise = responseTo(prepare, types, isPromise, instances);
-  const asked = placeIn(prepare, instances);
-  const proposal = withValue(accept, instances);
-  // Unless both name the slot, it only says where the sender's log ends.
-  const namesOneSide = promise?.ballot !== undefined && !(promise.slot && asked.slot);
-  const forAllSlots = (namesOneSide ||
-    isOpenEnded({ ...prepare.selector, ...asked }, proposal, types)) && { slot: undefined };
-  const accepted = responseTo(accept, types, isAccepted, instances);
-  const decide = requests
+  const isPerKey = (prepare.layout?.group ?? keyIn(prepare)) !== undefined;
+  const instances = { isPerKey, isSingleDecree: false, slots, parts };
+  return {
+    ...instances,
+    isSingleDecree: isPerKey && !groupIn(prepare) && !placeIn(accept, instances).slot,
+  };
+}
+
+function decisionIn(
+  types: readonly MessageType[],
+  accept: MessageType,
+  instances: Instances,
+): MessageMapping | undefined {
+  const decide = requestsIn(types)
     .filter(
       (one) =>
         one !== accept &&
@@ -186,15 +222,52 @@ export function paxosMappings(all: readonly MessageType[], omit: NoteOmission): 
         (/deci|chosen/.test(one.name) || comesFromProposers(one, accept, instances)),
     )
     .map((one) => withValue(one, instances))
-    .find(({ slot, value, ballot }) => slot && (value ?? (ballot && proposal.value)));
-  const phase = promise && {
-    prepare: { ...prepare.selector, ...asked, ...forAllSlots },
-    promise: { ...promise, ...forAllSlots },
-  };
-  const reports = phase && checkedReports({ ...phase, accept: proposal }, types, omit);
+    .find(
+      ({ slot, value, ballot }) =>
+        slot && (value ?? (ballot && withValue(accept, instances).value)),
+    );
+  return decide?.value ? { ...decide, ballot: undefined } : decide;
+}
+
+/** Returns the mappings of both phases, still without what a promise reports. */
+function phaseMappings(
+  types: readonly MessageType[],
+  prepare: MessageType,
+  accept: MessageType,
+  instances: Instances,
+): PaxosMappings {
+  const promise = responseTo(prepare, [prepare, accept], types, instances);
+  const asked = { ...prepare.selector, ...placeIn(prepare, instances) };
+  const proposal = withValue(accept, instances);
+  // Unless both name the slot, it only says where the sender's log ends.
+  const namesOneSide = promise !== undefined && 'slot' in promise && !(promise.slot && asked.slot);
+  const forAllSlots = !instances.isSingleDecree &&
+    (namesOneSide || isOpenEnded(asked, proposal, types)) && { slot: undefined };
   return {
-    ...(phase && { ...phase, promise: { ...phase.promise, ...reports } }),
-    ...((accepted ?? proposal.value) && { accept: proposal, accepted }),
-    decide: decide?.value ? { ...decide, ballot: undefined } : decide,
+    ...(promise && {
+      prepare: { ...asked, ...forAllSlots },
+      promise: { ...promise, ...forAllSlots },
+    }),
+    accept: proposal,
+    accepted: responseTo(accept, [prepare, accept], types, instances),
+    decide: decisionIn(types, accept, instances),
   };
+}
+
+export function paxosMappings(all: readonly MessageType[], note: NoteField): MessageMappings {
+  const granting = all.filter(({ name }) => !refusalWord.test(name));
+  const named = phasesIn(granting, ballotFieldOf) ?? phasesIn(granting, () => true);
+  const types = (named && withLayouts(granting, ...named)) ?? granting;
+  const phases = phasesIn(types, ballotFieldOf);
+  const instances = phases && instancesOf(...phases);
+  if (!phases || !instances) return {};
+  const samples = samplesOf(types);
+  const found = withTieBreaker(phaseMappings(types, ...phases, instances), samples);
+  if (!(found.promise ?? found.accepted ?? found.accept?.value)) return {};
+  const reports = checkedReports(found, instances.parts, samples, note);
+  const mappings = withBallotOrder(
+    { ...found, promise: found.promise && { ...found.promise, ...reports } },
+    samples,
+  );
+  return instances.isSingleDecree ? groupedByKey(mappings, samples, note) : mappings;
 }

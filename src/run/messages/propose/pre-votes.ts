@@ -1,6 +1,7 @@
 /** Tells a pre-vote from a vote where both have one type. */
 
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
+import { meets } from '../../../system-kind/messages/values.ts';
 import {
   fieldNamed,
   isBoolean,
@@ -9,24 +10,20 @@ import {
   pathsIn,
   type Sample,
   sole,
-  valueIn,
 } from './samples.ts';
 
 type When = MessageMapping['when'];
 
 export const preVoteName = /pre(vote|elect)|^(is)?pre$|dryrun/;
 
-/** It also finds a flag that the run never sets. */
-function namedFlag({ fields }: MessageType): When {
+/** Returns the condition that a flag named like `preVote` is false, even if the run never sets it. */
+function namedPreVoteIsFalse({ fields }: MessageType): When {
   const flag = fieldNamed(fields, [preVoteName], isBoolean);
   return flag === undefined ? undefined : { [flag]: false };
 }
 
-const meets = ({ fields }: Sample, when: When = {}): boolean =>
-  Object.entries(when).every(([path, value]) => Boolean(valueIn(fields, path)) === value);
-
-/** The only condition on a flag that fits. */
-function flagWhere({ fields }: MessageType, fits: (when: When) => boolean): When {
+/** Returns the Boolean field and value that satisfy `fits`, or undefined unless exactly one does. */
+function soleFlagCondition({ fields }: MessageType, fits: (when: When) => boolean): When {
   const conditions = pathsIn(fields, isBoolean).flatMap((path) =>
     [false, true].map((value) => ({ [marked(fields, path) ?? path]: value })),
   );
@@ -34,39 +31,49 @@ function flagWhere({ fields }: MessageType, fits: (when: When) => boolean): When
 }
 
 /**
- * The condition for a real request: each winner's last request meets it, and an earlier one of that
- * node does not. `elected` has the first append of each leadership.
+ * Returns the condition that selects the real requests for votes, or undefined if there seem to be
+ * no pre-votes. A winner's last request before its first append is real, and pre-votes precede it.
  */
-export function realRequestIn(campaign: MessageType, elected: readonly Sample[]): When {
-  const campaigns = elected
+export function realRequestIn(campaign: MessageType, firstAppends: readonly Sample[]): When {
+  const requestsByWinner = firstAppends
     .map(({ message, order }) =>
       campaign.samples.filter((one) => one.message.from === message.from && one.order < order),
     )
     .filter((own) => own.length > 0);
   const fits = (when: When): boolean =>
-    campaigns.length > 0 &&
-    campaigns.every(
-      (own) => meets(own.at(-1) as Sample, when) && own.some((one) => !meets(one, when)),
+    requestsByWinner.length > 0 &&
+    requestsByWinner.every(
+      (own) =>
+        meets(own.at(-1)?.message.fields, when) &&
+        own.some((one) => !meets(one.message.fields, when)),
     );
-  return namedFlag(campaign) ?? flagWhere(campaign, fits);
+  return namedPreVoteIsFalse(campaign) ?? soleFlagCondition(campaign, fits);
 }
 
-/** The same for the response. Null if it also responds to pre-votes, and nothing tells which. */
+/**
+ * Returns the condition that selects the real votes, given that of the real requests. Undefined if
+ * none is needed. Null if the type also responds to pre-votes and no field tells them apart, so that
+ * it must not be mapped.
+ */
 export function realVoteIn(votes: MessageType, campaign: MessageType, real: When): When | null {
-  const named = namedFlag(votes);
+  const named = namedPreVoteIsFalse(votes);
   if (named !== undefined || real === undefined) return named;
   const [path = ''] = Object.keys(real);
-  const [same] = pathsIn(
+  const [echoedFlag] = pathsIn(
     votes.fields,
     (value, own) => isBoolean(value) && own === path.replace(/\?$/, ''),
   );
-  if (same !== undefined) return { [marked(votes.fields, same) ?? same]: real[path] as boolean };
-  const followsPreVote = ({ message: { from, to, request }, order }: Sample): boolean => {
+  if (echoedFlag !== undefined)
+    return { [marked(votes.fields, echoedFlag) ?? echoedFlag]: real[path] as boolean };
+  const isUnpairedPreVoteResponse = ({
+    message: { from, to, request },
+    order,
+  }: Sample): boolean => {
     const asked = campaign.samples.findLast(
       (one) =>
         one.message.from === to && one.message.to === from && one.order < order && !one.isLost,
     );
-    return !request && asked !== undefined && !meets(asked, real);
+    return !request && asked !== undefined && !meets(asked.message.fields, real);
   };
-  return votes.samples.some(followsPreVote) ? null : undefined;
+  return votes.samples.some(isUnpairedPreVoteResponse) ? null : undefined;
 }

@@ -18,7 +18,9 @@ import {
 import { type Recorded, replay } from './recording.ts';
 
 /** What to do with a matched message. Undefined keeps it. */
-type Edit = (match: Match) => { label?: string; fields: unknown } | 'lost' | 'omitted' | undefined;
+type Edit = (
+  match: Match,
+) => { label?: string; fields: unknown; isLost?: true } | 'lost' | 'omitted' | undefined;
 
 /** Some edits depend on the whole run. */
 type EditsOf = (steps: readonly Step[], all: readonly Mapped[]) => readonly Edit[];
@@ -110,6 +112,14 @@ const blankPromise: Edit = (match) => {
   return changing('promise', { acceptedBallot: () => 0, entries: () => [] })(match);
 };
 
+/** A promise may also tell of an acceptance, so duelling proposers need an edit that loses both. */
+const withLostPromises =
+  (edit: Edit): Edit =>
+  (match) =>
+    match.step.kind === 'promise'
+      ? { fields: match.fields, ...Object(edit(match)), isLost: true }
+      : edit(match);
+
 const ownValue: Edit = (match) => changing('accept', { value: () => match.step.ballot })(match);
 
 /** By rule: the edits of which any must violate it, and what the run needs for them. */
@@ -129,10 +139,16 @@ const proofs: Readonly<Record<string, readonly [EditsOf, needs: string]>> = {
   'commit-quorum': [() => [losing('appended')], 'an election and then a commit'],
   'commit-own-term': [oldEntries, 'a commit by a second leader'],
   'commit-within-match': [() => [losing('appended')], 'a commit'],
-  'complete-promise': [() => [blankPromise], 'a promise for a slot with an acceptance'],
+  'complete-promise': [
+    () => [withLostPromises(blankPromise)],
+    'a promise for a slot with an acceptance',
+  ],
   'proposal-quorum': [() => [losing('promise')], 'a proposal after a first phase'],
   'highest-value': [() => [ownValue], 'a proposal that repeats a reported value'],
-  'decision-quorum': [() => [losing('accepted')], 'a decision'],
+  'decision-quorum': [
+    () => [losing('accepted'), withLostPromises(losing('accepted'))],
+    'a decision',
+  ],
 };
 
 /** Undefined if the rule fires, and otherwise the excuses that it had instead. */

@@ -14,15 +14,21 @@ import { RequestIds } from '../../../system-kind/messages/request-ids.ts';
 import { messageProblems } from '../../../system-kind/messages/schema.ts';
 import { stepsOf } from '../../../system-kind/messages/values.ts';
 import type { LiveFormat } from '../live.ts';
-import { withBallotOrder } from './ballot-order.ts';
-import { forwardedTypes } from './behaviour.ts';
+import { forwardedTypes } from './forwarded.ts';
+import type { Contradiction, NoteField } from './matches.ts';
 import { paxosMappings } from './paxos.ts';
 import { withPaxosNames } from './paxos-flow.ts';
 import { unprovenRules } from './proof.ts';
 import { raftMappings } from './raft.ts';
+import { withTerms } from './raft-terms.ts';
 import { type Recording, recordingOf, replay, type Write } from './recording.ts';
 import { inferredPairing } from './request-ids.ts';
 import { type MessageType, type Sample, sampleOf, typesOf } from './samples.ts';
+
+export interface FieldNote {
+  readonly cause: string;
+  readonly contradiction: Contradiction | undefined;
+}
 
 export interface Proposal {
   /** Valid, or else empty. */
@@ -31,13 +37,13 @@ export interface Proposal {
   readonly summary: MessageSummary;
   /** The first invariant that this traffic would violate. */
   readonly conflict: string | undefined;
-  /** By field, why it is not mapped although it seems to exist. */
-  readonly omissions: ReadonlyMap<string, string>;
+  /** By field: why it is not mapped although it seems to exist, or how the run contradicts it. */
+  readonly notes: ReadonlyMap<string, FieldNote>;
   /** By rule, why it did not fire on an edited copy of the traffic. */
   unproven(): ReadonlyMap<string, string>;
 }
 
-type Guess = Pick<Proposal, 'mappings' | 'traffic' | 'omissions'>;
+type Guess = Pick<Proposal, 'mappings' | 'traffic' | 'notes'>;
 
 function tried(guess: Guess, recording: Recording): Proposal {
   const { mappings, traffic } = guess;
@@ -81,22 +87,33 @@ function samplesIn({ messages }: Recording): Sample[] {
   return [...samples.values()];
 }
 
+/** Tries the usual names of each protocol, and then the behaviour of the messages. */
+const strategies: readonly ((types: readonly MessageType[], note: NoteField) => MessageMappings)[] =
+  [
+    paxosMappings,
+    (types, note) => raftMappings(withTerms(types), note),
+    (types, note) => paxosMappings(withPaxosNames(types), note),
+  ];
+
+function recognized(types: readonly MessageType[]): Omit<Guess, 'traffic'> {
+  for (const strategy of strategies) {
+    const notes = new Map<string, FieldNote>();
+    const found = strategy(
+      types,
+      (field, cause, contradiction) => void notes.set(field, { cause, contradiction }),
+    );
+    // The round trip removes the fields that were not found.
+    const mappings: MessageMappings = JSON.parse(JSON.stringify(found));
+    if (Object.keys(mappings).length > 0) return { mappings, notes };
+  }
+  return { mappings: {}, notes: new Map() };
+}
+
 function guessFor(types: readonly MessageType[], pairing?: TrafficSettings['pairing']): Guess {
-  const omissions = new Map<string, string>();
-  const omit = (field: string, cause: string): void => void omissions.set(field, cause);
-  const named = paxosMappings(types, omit);
-  const raft = (named.accept ?? named.prepare) ? undefined : raftMappings(types, omit);
-  const unnamed =
-    raft && !raft.appendEntries && !raft.requestVote && paxosMappings(withPaxosNames(types), omit);
-  // Without the fields that were not found.
-  const found = JSON.parse(JSON.stringify(unnamed || raft || named));
-  const mappings = withBallotOrder(
-    found,
-    types.flatMap(({ samples }) => samples),
-  );
+  const { mappings, notes } = recognized(types);
   const stateless = forwardedTypes(types, mappedIn({ messages: mappings }));
   const traffic = { ...(pairing && { pairing }), ...(stateless.length > 0 && { stateless }) };
-  return { mappings, traffic, omissions };
+  return { mappings, traffic, notes };
 }
 
 /** Undefined if no field is an ID. One that also has a role, as a slot does, is none. */
@@ -112,7 +129,7 @@ function pairedGuess(types: readonly MessageType[], samples: readonly Sample[]):
   const paths = mappedIn({ messages: guess.mappings })
     .flatMap(({ kind, mapping }) => rolesOf(kind).flatMap((role) => mapping[role] ?? []))
     .map((path) => stepsOf(path).join('.'));
-  return paths.includes(pairing.request) ? undefined : guess;
+  return paths.some((path) => `${pairing.request}.`.startsWith(`${path}.`)) ? undefined : guess;
 }
 
 export function proposalFor(writes: readonly Write[], format: LiveFormat): Proposal {

@@ -2,7 +2,8 @@
 
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { integerOf } from '../../../system-kind/messages/values.ts';
-import type { NoteOmission } from './matches.ts';
+import { determines, fractionOf, textAt } from './columns.ts';
+import type { NoteField } from './matches.ts';
 import {
   commandIn,
   entriesIn,
@@ -12,8 +13,12 @@ import {
   isList,
   isNumeric,
   isStructure,
+  type MessageType,
   marked,
+  normalized,
   pathsIn,
+  preferred,
+  type Sample,
   sole,
   valueIn,
 } from './samples.ts';
@@ -47,7 +52,11 @@ export const withAbsence = (path: string, isMinusOne: boolean): string =>
   isMinusOne ? path.replace(/\?$/, ' ?? -1') : path;
 
 /** The field that often equals the leader's term, and never exceeds it. */
-function termOfEntries(all: readonly Fields[], entries: string, term: string): string | undefined {
+export function termOfEntries(
+  all: readonly Fields[],
+  entries: string,
+  term: string,
+): string | undefined {
   const sent = all.flatMap((one) =>
     entriesIn(one, entries).map((entry) => ({ entry, term: numberIn(one, term) })),
   );
@@ -82,16 +91,6 @@ function contentOf(
     commandIn(items, (path) => taken.includes(path)) ??
     marked(items, sole(pathsIn(items, isContent)))
   );
-}
-
-/** If an entry seems committed when it is first sent, the commit index counts from another base. */
-function isAligned(sent: readonly { index: number; commit: number }[], offset: number): boolean {
-  let highest = 0;
-  return sent.every(({ index, commit }) => {
-    const isNew = index > highest;
-    highest = Math.max(highest, index);
-    return !isNew || commit + offset < index;
-  });
 }
 
 /** Beside an explicit 0, or before an entry of index 0, an omitted index stands for -1. */
@@ -147,60 +146,184 @@ function prevTermByValue(
     : undefined;
 }
 
-export function logIn(fields: readonly Fields[], term: string, omit: NoteOmission): MessageMapping {
-  const entries =
+/** Returns the field that holds the entries. */
+export function listIn(fields: readonly Fields[], term: string): string | undefined {
+  const lists = pathsIn(fields, isList).filter((path) => !term.startsWith(`${path}.`));
+  return (
     fieldNamed(fields, names.entries, (value) => isList(value) || isStructure(value)) ??
-    marked(fields, sole(pathsIn(fields, isList)));
+    marked(
+      fields,
+      preferred(lists, (path) => !lists.some((one) => path.startsWith(`${one}.`))),
+    )
+  );
+}
+
+/** An append that has entries. */
+interface Batch {
+  readonly sample: Sample;
+  readonly length: number;
+  /** The index in its first entry, or 0. */
+  readonly ownIndex: number;
+}
+
+const batchesIn = (
+  samples: readonly Sample[],
+  entries: string,
+  entryIndex: string | undefined,
+): Batch[] =>
+  samples.flatMap((sample) => {
+    const [first] = entriesIn(sample.fields, entries);
+    const { length } = [valueIn(sample.fields, entries)].flat();
+    return first ? { sample, length, ownIndex: numberIn(first, entryIndex) } : [];
+  });
+
+/** Whether a field is the index before the entries: it begins at 0 or -1, and counts them. */
+function countsEntries(
+  batches: readonly Batch[],
+  path: string,
+  term: string,
+  entries: string,
+): boolean {
+  const indexOf = ({ sample }: Batch): number => numberIn(sample.fields, path);
+  if (batches.some(({ ownIndex }) => ownIndex > 0))
+    return batches.every((one) => indexOf(one) + 1 === one.ownIndex);
+  const placeOf = (one: Batch, offset = 0): string =>
+    `${textAt(one.sample, term)} ${indexOf(one) + offset}`;
+  const ends = new Set(batches.map((one) => placeOf(one, one.length)));
+  return (
+    batches.some((one) => indexOf(one) <= 0) &&
+    fractionOf(batches, (one) => ends.has(placeOf(one))) > 1 / 3 &&
+    // The commit index also counts entries, but not those that a lagging follower is sent.
+    determines(
+      batches,
+      (one) => placeOf(one),
+      ({ sample }) => textAt(sample, entries.replace(/\??$/, '.0')),
+    )
+  );
+}
+
+/** The indexes of a batch's first and last entry. */
+interface Span {
+  readonly sample: Sample;
+  readonly first: number;
+  readonly last: number;
+}
+
+/** Returns the appends whose commit index covers their last entry, which was never sent before. */
+function prematureCommits(spans: readonly Span[], commit: string, offset: number): Sample[] {
+  let highest = 0;
+  return spans.flatMap(({ sample, last }) => {
+    const isNew = last > highest;
+    highest = Math.max(highest, last);
+    return isNew && numberIn(sample.fields, commit) + offset >= last ? sample : [];
+  });
+}
+
+/** Whether a field behaves like a commit index: it often reaches the previous entry, but no new one. */
+function trailsEntries(spans: readonly Span[], path: string): boolean {
+  const reached = spans.filter(({ sample, first }) => numberIn(sample.fields, path) === first - 1);
+  const countOf = (all: readonly Span[]): number => new Set(all.map(({ first }) => first)).size;
+  return (
+    countOf(reached) > Math.max(3, countOf(spans) / 4) &&
+    prematureCommits(spans, path, 0).length === 0
+  );
+}
+
+/** Returns the commit index with its offset. */
+function checkedCommit(
+  { fields }: MessageType,
+  spans: readonly Span[],
+  commit: string,
+  note: NoteField,
+): string | undefined {
+  // In a log that starts at 0, it may count the committed entries.
+  const startsAtZero = spans.some(({ first }) => first === 0);
+  const offset = (startsAtZero ? [0, -1] : [0]).find(
+    (one) => prematureCommits(spans, commit, one).length === 0,
+  );
+  if (offset !== undefined) return shifted(commit, offset);
+  // A field that was once below the first index cannot be the next index to commit.
+  const isMapped = fields.some((one) => numberIn(one, commit) < (startsAtZero ? 0 : 1));
+  // The first leader may have committed entries alone, before the other nodes joined.
+  const sample = prematureCommits(spans, commit, 0).find((one) => one !== spans[0]?.sample);
+  note(
+    'appendEntries.commit',
+    `${commit} covers entries when they are first sent`,
+    sample && { samples: [sample], isMapped },
+  );
+  return sample && isMapped ? commit : undefined;
+}
+
+/** Whether the previous index precedes the first entry's own index, in most appends. */
+function precedesEntries(
+  batches: readonly Batch[],
+  prevIndex: string,
+  absent: number,
+  note: NoteField,
+): boolean {
+  const gaps = batches.map(
+    ({ sample, ownIndex }) => ownIndex - numberIn(sample.fields, prevIndex, absent),
+  );
+  const sample = batches.find((_, i) => gaps[i] !== 1)?.sample;
+  if (sample === undefined) return true;
+  const isMapped =
+    prevIndexName.test(normalized(prevIndex.split('.').at(-1) ?? '')) &&
+    fractionOf(gaps, (gap) => gap === 1) > 0.5;
+  note('appendEntries.prevIndex', `${prevIndex} is not the index before the first entry`, {
+    samples: [sample],
+    isMapped,
+  });
+  return isMapped;
+}
+
+export function logIn(type: MessageType, term: string, note: NoteField): MessageMapping {
+  const { fields, samples } = type;
+  const entries = listIn(fields, term);
   if (entries === undefined) return {};
   const items = fields.flatMap((one) => entriesIn(one, entries));
-  const prevIndex = fieldNamed(
-    fields,
-    names.prevIndex,
-    (value, path) => isNumeric(value) && !path.startsWith(entries.replace(/\??$/, '.')),
-  );
   const entryIndex = fieldNamed(items, names.entryIndex);
   const entryTerm = fieldNamed(items, names.entryTerm) ?? termOfEntries(fields, entries, term);
-  const commit = fieldNamed(fields, names.commit);
-  const isMinusOne = omitsMinusOne(fields, entries, prevIndex, entryIndex);
-  const batches = fields.flatMap((one) =>
-    entriesIn(one, entries)
-      .slice(0, 1)
-      .map((entry) => ({
-        counted: numberIn(one, prevIndex, isMinusOne ? -1 : 0) + 1,
-        own: numberIn(entry, entryIndex),
-        length: [valueIn(one, entries)].flat().length,
-        commit: numberIn(one, commit),
-      })),
-  );
-  const hasOwn = batches.some(({ own }) => own > 0);
+  const batches = batchesIn(samples, entries, entryIndex);
+  const isOuter = (value: unknown, path: string): boolean =>
+    isNumeric(value) && !path.startsWith(entries.replace(/\??$/, '.'));
+  const unnamed = (
+    taken: string | undefined,
+    fits: (path: string) => boolean,
+  ): string | undefined =>
+    sole(
+      pathsIn(fields, isOuter)
+        .map((path) => marked(fields, path) as string)
+        .filter((path) => path !== term && path !== taken && fits(path)),
+    );
+  const namedCommit = fieldNamed(fields, names.commit);
+  const prevIndex =
+    fieldNamed(fields, names.prevIndex, isOuter) ??
+    unnamed(namedCommit, (path) => countsEntries(batches, path, term, entries));
+  const absent = omitsMinusOne(fields, entries, prevIndex, entryIndex) ? -1 : 0;
+  const hasOwn = batches.some(({ ownIndex }) => ownIndex > 0);
   const follows =
-    prevIndex !== undefined && (!hasOwn || batches.every(({ counted, own }) => counted === own));
+    prevIndex !== undefined && (!hasOwn || precedesEntries(batches, prevIndex, absent, note));
   if (entryTerm === undefined || !(follows || hasOwn)) {
-    omit(
+    const what = entryTerm ? 'index, or the previous index,' : 'term';
+    note(
       'appendEntries.entries',
-      `no field was recognized as the ${entryTerm ? 'index, or the previous index,' : 'term'} of the items of ${entries}`,
+      `no field was recognized as the ${what} of the items of ${entries}`,
     );
     return {};
   }
-  if (prevIndex && !follows)
-    omit('appendEntries.prevIndex', `${prevIndex} is not the index before the first entry`);
-  const lasts = batches.map((one) => ({
-    ...one,
-    index: (follows ? one.counted : one.own) + one.length - 1,
-  }));
-  // In a log that starts at 0, it may count the committed entries.
-  const startsAtZero = follows && batches.some(({ counted }) => counted === 0);
-  const offset = (startsAtZero ? [0, -1] : [0]).find((one) => isAligned(lasts, one));
-  if (commit && offset === undefined)
-    omit('appendEntries.commit', `${commit} covers entries when they are first sent`);
+  const spans = batches.map(({ sample, ownIndex, length }) => {
+    const first = hasOwn ? ownIndex : numberIn(sample.fields, prevIndex, absent) + 1;
+    return { sample, first, last: first + length - 1 };
+  });
+  const commit = namedCommit ?? unnamed(prevIndex, (path) => trailsEntries(spans, path));
   return {
     ...(follows && {
-      prevIndex: withAbsence(prevIndex, isMinusOne),
+      prevIndex: withAbsence(prevIndex, absent < 0),
       prevTerm:
         prevTermIn(fields, prevIndex, term) ??
         prevTermByValue(fields, { term, prevIndex, entries, entryTerm }),
     }),
-    ...(commit && offset !== undefined && { commit: shifted(commit, offset) }),
+    commit: commit && checkedCommit(type, spans, commit, note),
     entries,
     ...(hasOwn && { entryIndex }),
     entryTerm,

@@ -5,7 +5,8 @@
 
 import type { Content } from '#checkers/protocol/step';
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
-import { type Matched, matchesOf, type NoteOmission } from './matches.ts';
+import { fractionOf } from './columns.ts';
+import { type Matched, matchesOf, type NoteField } from './matches.ts';
 import { numberIn, shifted, withAbsence } from './raft-log.ts';
 import {
   type Fields,
@@ -14,11 +15,13 @@ import {
   isNumeric,
   type MessageType,
   marked,
+  parentOf,
   pathsIn,
   type Sample,
+  samplesOf,
   sole,
-  valueIn,
 } from './samples.ts';
+import { statusesAt } from './statuses.ts';
 
 const names = {
   lastIndex: [
@@ -28,7 +31,7 @@ const names = {
   lastTerm: [
     /^(candidates?|c|my)?(last|latest|log)(log)?(entry)?(id|identifier)?(term|epoch|t)$|^llt$/,
   ],
-  match: /^(last)?(match(ed)?|ack(ed)?)(log)?(index|idx|ind|len|length)?$|^mi$/,
+  match: /^(last)?(match(ed)?|ack(ed)?|accepted)(log)?(index|idx|ind|len|length)?$|^mi$/,
   /** Beside a paired request, these are usually the end of the log, whether or not it matches. */
   end: /^(last|current|next)?(log|appended|entry)?(index|idx)$|^next$/,
   /** A type that needs no flag, because rejections have another. */
@@ -53,8 +56,31 @@ function numbersIn(matches: readonly Matched[], { term }: MessageMapping): strin
 const leadershipOf = ({ sample, content }: Matched, leader = sample.message.from): string =>
   `${leader} ${content.group} ${content.ballot}`;
 
+/** The request of a candidate that was elected, and the append that shows where its log ended. */
+interface Win {
+  readonly request: Sample;
+  readonly append: Sample;
+  readonly end: number;
+  /** Of the entry at `end`, if an append shows it. */
+  readonly term: number | undefined;
+}
+
+/** Compares two fields of each winner's request with the end of its log. */
+const statedEnds = (wins: readonly Win[], index: string, lastTerm: string) =>
+  wins.map((win) => {
+    const term = numberIn(win.request.fields, lastTerm);
+    const offset = win.end - numberIn(win.request.fields, index);
+    return {
+      win,
+      offset,
+      hasTerm: (win.term ?? term) === term,
+      isEmpty: win.term === undefined && (term <= 0 || win.end < 0),
+    };
+  });
+
 interface Exchange {
   readonly response: Sample;
+  readonly request: Sample;
   readonly append: Content;
   /** The last index that the leader had sent on this link. */
   readonly highest: number;
@@ -95,13 +121,13 @@ function positionIn(all: readonly Fields[], { term }: MessageMapping): string[] 
 
 export class Positions {
   readonly #samples: readonly Sample[];
-  readonly #omit: NoteOmission;
+  readonly #note: NoteField;
   readonly #appends: ReadonlyMap<string, readonly Matched[]>;
   readonly #startsAtZero: boolean;
 
-  constructor(types: readonly MessageType[], append: MessageMapping, omit: NoteOmission) {
-    this.#samples = types.flatMap(({ samples }) => samples).sort((a, b) => a.order - b.order);
-    this.#omit = omit;
+  constructor(types: readonly MessageType[], append: MessageMapping, note: NoteField) {
+    this.#samples = samplesOf(types);
+    this.#note = note;
     const appends = matchesOf('appendEntries', append, this.#samples);
     this.#appends = Map.groupBy(appends, (one) => leadershipOf(one));
     this.#startsAtZero = appends.some(({ content }) => content.prevIndex === -1);
@@ -114,61 +140,77 @@ export class Positions {
     const [index, lastTerm] = [names.lastIndex, names.lastTerm].map((one) =>
       fieldNamed(fields, one),
     );
-    if (index && lastTerm) return this.#endOfLog(requests, index, lastTerm, this.#omit);
+    const wins = this.#wins(requests);
+    if (index && lastTerm) return this.#namedEndOfLog(wins, index, lastTerm);
     const others = numbersIn(requests, mapping);
     const fitting = (index ? [index] : others).flatMap((one) =>
-      (lastTerm ? [lastTerm] : others)
-        .filter((other) => other !== one)
-        .map((other) => this.#endOfLog(requests, one, other, () => undefined, true))
-        .filter(({ lastIndex }) => lastIndex),
+      (lastTerm ? [lastTerm] : others).flatMap((other) => {
+        const filled = statedEnds(wins, one, other).filter(({ isEmpty }) => !isEmpty);
+        const offset = sole([...new Set(filled.map((end) => end.offset))]) ?? Infinity;
+        const fits = other !== one && Math.abs(offset) <= 1 && filled.every((end) => end.hasTerm);
+        return fits ? this.#endOfLog(one, offset, other) : [];
+      }),
     );
     return sole(fitting) ?? {};
   }
 
   /** A winner's log ended just before the first entry of its term. */
-  #endOfLog(
-    requests: readonly Matched[],
-    index: string,
-    lastTerm: string,
-    omit: NoteOmission,
-    needsEntries = false,
-  ): MessageMapping {
-    // A later copy may have been composed after the election.
-    const won = [...Map.groupBy(requests, (one) => leadershipOf(one)).values()].flatMap(
-      ([first]) => {
-        const { sample, content } = first as Matched;
-        const terms = this.#termsOf(first as Matched);
+  #wins(requests: readonly Matched[]): Win[] {
+    return [...Map.groupBy(requests, (one) => leadershipOf(one))].flatMap(
+      ([leadership, copies]) => {
+        // A later copy may have been composed after the election.
+        const first = copies[0] as Matched;
+        const terms = this.#termsOf(first);
         const end = terms
           .entries()
           .reduce(
             (least, [at, term]) =>
-              String(term) === content.ballot ? Math.min(least, at - 1) : least,
+              String(term) === first.content.ballot ? Math.min(least, at - 1) : least,
             Infinity,
           );
-        const term = numberIn(sample.fields, lastTerm);
-        const offset =
-          (terms.get(end) ?? term) === term ? end - numberIn(sample.fields, index) : Number.NaN;
-        return end < Infinity ? { offset, isEmpty: term <= 0 } : [];
+        const append = this.#appends
+          .get(leadership)
+          ?.find(({ content }) => (content.lastIndex ?? 0) > end);
+        return append
+          ? { request: first.sample, append: append.sample, end, term: terms.get(end) }
+          : [];
       },
     );
+  }
+
+  #endOfLog(index: string, offset: number, lastTerm: string): MessageMapping {
+    const lastIndex = offset
+      ? shifted(index, offset)
+      : withAbsence(index, this.#startsAtZero && index.includes('.'));
+    return { lastIndex, lastTerm };
+  }
+
+  #namedEndOfLog(wins: readonly Win[], index: string, lastTerm: string): MessageMapping {
+    const ends = statedEnds(wins, index, lastTerm);
     // An empty log may be stated as 0 in any convention, so it justifies no offset.
-    const filled = won.filter(({ isEmpty }) => !isEmpty);
-    const offset = sole([
-      ...new Set((filled.length > 0 || needsEntries ? filled : won).map((one) => one.offset)),
-    ]);
-    if (offset === 0 || (filled.length > 0 && Math.abs(offset ?? 0) === 1))
-      return {
-        lastIndex: offset
-          ? shifted(index, offset)
-          : withAbsence(index, this.#startsAtZero && index.includes('.')),
-        lastTerm,
-      };
-    const cause =
-      won.length > 0
-        ? 'differ from the end of the log that the winner then sent'
-        : 'could not be compared with the log of a winner';
-    omit('requestVote.lastIndex', `${index} and ${lastTerm} ${cause}`);
-    return {};
+    const filled = ends.filter(({ isEmpty }) => !isEmpty);
+    if (filled.length === 0 && ends[0]?.offset !== 0) {
+      this.#note(
+        'requestVote.lastIndex',
+        `${index} and ${lastTerm} could not be compared with the log of a winner`,
+      );
+      return {};
+    }
+    const offset = [0, -1, 1].find((one) => filled.some((end) => end.offset === one)) ?? 0;
+    const wrong = filled.find((one) => one.offset !== offset || !one.hasTerm);
+    if (wrong === undefined) return this.#endOfLog(index, offset, lastTerm);
+    const { request, append, end, term } = wrong.win;
+    // An index that is always off by the same amount may count from another base.
+    const isMapped = wrong.offset === offset || ends.some((one) => one.offset !== wrong.offset);
+    const stated = [index, lastTerm]
+      .map((path) => `${path}=${numberIn(request.fields, path)}`)
+      .join(' and ');
+    this.#note(
+      'requestVote.lastIndex',
+      `${request.message.from} campaigned with ${stated}, but its log ended at index ${end}${term ? ` of term ${term}` : ''}`,
+      { samples: [request, append], isMapped },
+    );
+    return isMapped ? this.#endOfLog(index, offset, lastTerm) : {};
   }
 
   /** An acknowledgement mostly names the last entry that was sent, and never a later one. */
@@ -183,7 +225,7 @@ export class Positions {
     if (!isSuccess && !excludesRejections) return {};
     const exchanges = this.#exchanges(responses);
     const named = index && matchIndexOf([index], exchanges);
-    // A paired response needs none, so a guess is not worth its risk.
+    // A paired response needs no index, so a guess is not worth its risk.
     const paths = named || isPaired ? [] : numbersIn(responses, mapping);
     const sums = paths.flatMap((one, i) => paths.slice(i + 1).map((other) => [one, other]));
     const [single, sum] = [paths.map((one) => [one]), sums].map((all) =>
@@ -191,12 +233,21 @@ export class Positions {
     );
     const found = named ?? single ?? sum;
     if (found !== undefined) return { index: found };
-    if (index !== undefined)
-      this.#omit(
-        'appended.index',
-        `${index} differs from the last index of the appends that it acknowledges`,
-      );
-    return {};
+    if (index === undefined) return {};
+    const excessOf = ({ response, append }: Exchange): number =>
+      numberIn(response.fields, index) - (append.lastIndex ?? 0);
+    const wrong =
+      exchanges.find((one) => numberIn(one.response.fields, index) > one.highest) ??
+      exchanges.find((one) => excessOf(one) !== 0);
+    // Under a name such as `lastIndex`, the field may rightly be the end of the follower's log.
+    const isMatch = index === fieldNamed(fieldsOf(responses), [names.match]);
+    const isMapped = isMatch && fractionOf(exchanges, (one) => excessOf(one) === 0) > 0.5;
+    this.#note(
+      'appended.index',
+      `${index} differs from the last index of the append that it acknowledges`,
+      wrong && { samples: [wrong.request, wrong.response], isMapped },
+    );
+    return wrong && isMapped ? { index } : {};
   }
 
   /** The opposite of the condition for success. Its indexes are often mere hints. */
@@ -206,13 +257,23 @@ export class Positions {
     const [flag, value] = conditions.find(([, one]) => isBoolean(one)) ?? conditions.at(-1) ?? [];
     if (flag === undefined) return undefined;
     const { [flag]: _, ...selector } = when;
-    const all = fieldsOf(this.#responses({ ...others, when: selector }));
+    const responses = this.#responses({ ...others, when: selector });
+    const path = value === '*' ? parentOf(flag) : flag.replace(/\?$/, '');
+    const mappingOf = (status: MessageMapping['when']): MessageMapping => ({
+      ...appended,
+      when: { ...selector, ...status },
+    });
+    const statuses = statusesAt(
+      responses.map(({ sample }) => sample),
+      path,
+    ).filter((one) => one[flag] !== value);
     const opposite = isBoolean(value)
-      ? !value
-      : all.map((one) => valueIn(one, flag)).find((one) => names.conflict.test(String(one)));
+      ? { [marked(fieldsOf(responses), path) ?? flag]: !value }
+      : (sole(
+          statuses.filter((one) => this.#makesLeaderRetreat(this.#responses(mappingOf(one)))),
+        ) ?? statuses.find((one) => names.conflict.test(Object.values(one).join())));
     if (opposite === undefined) return undefined;
-    const path = marked(all, flag.replace(/\?$/, '')) ?? flag;
-    const rejected = { ...appended, when: { ...selector, [path]: opposite as boolean | string } };
+    const rejected = mappingOf(opposite);
     if (this.#responses(appended).some(({ sample }) => sample.message.request)) return rejected;
     // Without its request, it must say which append it rejects.
     const prevIndex = this.#rejectedIndex(rejected);
@@ -225,15 +286,7 @@ export class Positions {
     appended: MessageMapping,
   ): Record<'appended' | 'rejected', MessageMapping> | undefined {
     const own = this.#responses(mapping);
-    // A later sample adds nothing, and each takes a search.
-    const exchanges = this.#exchanges(own.filter(({ sample }) => !sample.isLost).slice(0, 50));
-    const retreats = exchanges.filter(({ response: { message, order }, append }) => {
-      const next = this.#appends
-        .get(`${message.to} ${append.group} ${append.ballot}`)
-        ?.find(({ sample }) => sample.message.to === message.from && sample.order > order);
-      return (next?.content.prevIndex ?? Infinity) < (append.prevIndex ?? 0);
-    });
-    if (2 * retreats.length <= exchanges.length) return undefined;
+    if (!this.#makesLeaderRetreat(own)) return undefined;
     const rejections = new Set(own.map(({ sample }) => sample));
     const successes = this.#responses(appended).filter(({ sample }) => !rejections.has(sample));
     const type = sole([...new Set(successes.map(({ sample }) => sample.message.label))]);
@@ -241,6 +294,21 @@ export class Positions {
     const prevIndex = isPaired ? undefined : this.#rejectedIndex(mapping);
     if (type === undefined || !(isPaired || prevIndex)) return undefined;
     return { appended: { type, ...appended }, rejected: { ...mapping, prevIndex } };
+  }
+
+  /** Whether the leader mostly goes back in its log after these responses. */
+  #makesLeaderRetreat(responses: readonly Matched[]): boolean {
+    // A later sample adds nothing, and each takes a search.
+    const exchanges = this.#exchanges(
+      responses.filter(({ sample }) => !sample.isLost).slice(0, 50),
+    );
+    const retreats = exchanges.filter(({ response: { message, order }, append }) => {
+      const next = this.#appends
+        .get(`${message.to} ${append.group} ${append.ballot}`)
+        ?.find(({ sample }) => sample.message.to === message.from && sample.order > order);
+      return (next?.content.prevIndex ?? Infinity) < (append.prevIndex ?? 0);
+    });
+    return 2 * retreats.length > exchanges.length;
   }
 
   /** A hint may equal the previous index of a later append, but not always of an earlier one. */
@@ -271,22 +339,28 @@ export class Positions {
     const named = [names.snapshotIndex, names.snapshotTerm].map((one) => fieldNamed(all, one));
     const [lastIndex, lastTerm] = named[0] ? named : positionIn(all, mapping);
     if (lastIndex === undefined) {
-      this.#omit('installSnapshot', 'no field is known to be its last index');
+      this.#note('installSnapshot', 'no field is known to be its last index');
       return undefined;
     }
-    const fits = Map.groupBy(requests, (one) => leadershipOf(one))
-      .values()
-      .every((own) => {
+    const misfit = (offset: number): Matched | undefined =>
+      [...Map.groupBy(requests, (one) => leadershipOf(one)).values()].flatMap((own) => {
         const terms = this.#termsOf(own[0] as Matched);
         const end = terms.keys().reduce((a, b) => Math.max(a, b), 0) || Infinity;
-        return own.every(({ sample: { fields } }) => {
-          const [index, term] = [numberIn(fields, lastIndex), numberIn(fields, lastTerm)];
-          return index <= end && (lastTerm === undefined || (terms.get(index) ?? term) === term);
+        return own.filter(({ sample: { fields } }) => {
+          const [index, term] = [numberIn(fields, lastIndex) + offset, numberIn(fields, lastTerm)];
+          return index > end || (lastTerm !== undefined && (terms.get(index) ?? term) !== term);
         });
-      });
-    if (fits) return { ...mapping, lastIndex, lastTerm };
-    this.#omit('installSnapshot', `${lastIndex} does not name an entry of the leader's log`);
-    return undefined;
+      })[0];
+    const wrong = misfit(0);
+    // An index that fits with an offset may be a length, or count from another base.
+    const isMapped = !wrong || Boolean(named[0] && misfit(-1) && misfit(1));
+    if (wrong)
+      this.#note(
+        'installSnapshot',
+        `${[lastIndex, lastTerm ?? []].flat().join(' with ')} does not name an entry of the leader's log`,
+        { samples: [wrong.sample], isMapped },
+      );
+    return isMapped ? { ...mapping, lastIndex, lastTerm } : undefined;
   }
 
   /** By index, in the log that the sender showed as the leader of that term. */
@@ -309,7 +383,7 @@ export class Positions {
     const contents = new Map<unknown, Content>(
       appends.map(({ sample, content }) => [sample, content]),
     );
-    const links = new Map<string, { append: Content; highest: number }>();
+    const links = new Map<string, { request: Sample; append: Content; highest: number }>();
     return [...appends, ...responses]
       .sort((a, b) => a.sample.order - b.sample.order)
       .flatMap((one) => {
@@ -318,6 +392,7 @@ export class Positions {
         if (contents.has(sample)) {
           const key = `${to} ${leadershipOf(one)}`;
           links.set(key, {
+            request: sample,
             append: content,
             highest: Math.max(links.get(key)?.highest ?? 0, content.lastIndex ?? 0),
           });
@@ -328,7 +403,12 @@ export class Positions {
           `${from} ${leadershipOf({ sample, content: paired ?? content }, to)}`,
         );
         return link
-          ? { response: sample, append: paired ?? link.append, highest: link.highest }
+          ? {
+              response: sample,
+              request: paired ? (request as Sample) : link.request,
+              append: paired ?? link.append,
+              highest: link.highest,
+            }
           : [];
       });
   }

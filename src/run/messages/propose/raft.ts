@@ -2,15 +2,15 @@
 
 import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
 import { respondsTo, usualFlagIn } from './behaviour.ts';
-import type { NoteOmission } from './matches.ts';
+import type { NoteField } from './matches.ts';
 import { preVoteName, realRequestIn, realVoteIn } from './pre-votes.ts';
 import { logIn, prevIndexName } from './raft-log.ts';
 import { Positions } from './raft-positions.ts';
+import { termIn } from './raft-terms.ts';
 import {
   consentIn,
   fieldNamed,
   groupIn,
-  isNumeric,
   type MessageType,
   pairedWith,
   refusalWord,
@@ -20,31 +20,9 @@ import {
   sole,
   valueIn,
 } from './samples.ts';
+import { usualStatusIn } from './statuses.ts';
 
-const names = {
-  term: [
-    /^(current|curr?|candidates?|leaders?|sender|voter|follower|my|c)?(term|epoch)(id|number|num|no)?$/,
-    /^(?!.*(last|prev?|log|snap|commit|conflict|entry|after|base)).{2,}term$/,
-    /^(t|tm|trm|gen|generation)$/,
-  ],
-  candidate: [/^candidate(id)?$/],
-};
-
-/** Under an abbreviated name, a larger number is probably a time. */
-const termMax = 10_000;
-
-function termIn({ fields, selector }: MessageType): MessageMapping['term'] {
-  const isOwn = (value: unknown, path: string): boolean =>
-    isNumeric(value) &&
-    (Number(value) < termMax || /term|epoch/i.test(path)) &&
-    selector.when?.[path] === undefined &&
-    !/(last|prev|after)[^.]*\./i.test(path);
-  const term = fieldNamed(fields, names.term, isOwn)?.replace(/\?$/, '');
-  if (!term?.endsWith('leader_id.term')) return term;
-  // In openraft, a term may have several leaders, in the order of their IDs.
-  const owner = term.replace(/term$/, 'node_id');
-  return fields.some((one) => one.has(owner)) ? [term, owner] : term;
-}
+const candidateName = /^candidate(id)?$/;
 
 const isResponse = (type: MessageType): boolean =>
   responseWord.test(type.name) ||
@@ -81,6 +59,13 @@ function votesForWinners(votes: MessageType, campaign: MessageType, append: Mess
       request ? ofRequest(request as Sample, node) : ofVote(vote, node);
     return leaders.has(inTerm(to)) && !candidates.has(inTerm(from));
   });
+}
+
+/** Returns the later half of the responses on each link in each term, when the logs mostly match. */
+function lastResponses(responses: MessageType): Sample[] {
+  const inTerm = inTermOf(responses);
+  const byLink = Map.groupBy(responses.samples, (one) => `${one.message.to} ${inTerm(one)}`);
+  return [...byLink.values()].flatMap((own) => own.slice(Math.ceil(own.length / 2)));
 }
 
 /** Whether every leader sent this in its term, and only before it led. */
@@ -144,17 +129,20 @@ function electionMappings(
   campaign: MessageType,
   append: MessageType | undefined,
   types: readonly MessageType[],
-  omit: NoteOmission,
+  note: NoteField,
 ): MessageMappings {
   const real = realRequestIn(campaign, append ? firstOfEachLeader(append) : []);
   const conditionsOf = (votes: MessageType): MessageMapping['when'] | null => {
     const isReal = realVoteIn(votes, campaign, real);
     if (isReal === null) {
-      omit('vote', `${votes.name} also responds to pre-votes, and no field tells which`);
+      note('vote', `${votes.name} also responds to pre-votes, and no field tells which`);
       return null;
     }
     const granted = append ? votesForWinners(votes, campaign, append) : [];
-    const consent = consentIn(votes) ?? usualFlagIn(votes, granted, isReal);
+    const consent =
+      consentIn(votes) ??
+      usualFlagIn(votes, granted, isReal) ??
+      usualStatusIn(votes, granted, termIn(votes));
     return consent && { ...consent, ...isReal };
   };
   return {
@@ -178,10 +166,10 @@ function withEtcdName(type: MessageType): MessageType {
   return { ...type, name: (isEtcd && /^\d$/.test(type.name) && etcdNames[type.name]) || type.name };
 }
 
-function appendMapping(type: MessageType, omit: NoteOmission): MessageMapping {
+function appendMapping(type: MessageType, note: NoteField): MessageMapping {
   const term = termIn(type);
   // With a compound term, an index and a term do not identify an entry.
-  const log = typeof term === 'string' && logIn(type.fields, term, omit);
+  const log = typeof term === 'string' && logIn(type, term, note);
   return { ...type.selector, group: groupIn(type), term, ...log };
 }
 
@@ -213,7 +201,7 @@ function responsesWithPositions(
 function withPositions(
   mappings: MessageMappings,
   types: readonly MessageType[],
-  omit: NoteOmission,
+  note: NoteField,
 ): MessageMappings {
   const [requestVote, append, appended] = [
     mappings.requestVote,
@@ -221,10 +209,10 @@ function withPositions(
     mappings.appended,
   ].map((one) => [one].flat()[0]);
   if (append?.entries === undefined) return mappings;
-  const positions = new Positions(types, append, omit);
+  const positions = new Positions(types, append, note);
   const snapshot = types.find((one) => /snap/.test(one.name) && termIn(one) && !isResponse(one));
   if (snapshot === undefined)
-    omit('installSnapshot', 'this run had no snapshot; add it if the system sends any');
+    note('installSnapshot', 'this run had no snapshot; add it if the system sends any');
   return {
     ...mappings,
     requestVote: requestVote && { ...requestVote, ...positions.ofCandidate(requestVote) },
@@ -239,14 +227,14 @@ function withPositions(
   };
 }
 
-export function raftMappings(all: readonly MessageType[], omit: NoteOmission): MessageMappings {
+export function raftMappings(all: readonly MessageType[], note: NoteField): MessageMappings {
   const types = all.map(withEtcdName).filter(({ name }) => !preVoteName.test(name));
   const requests = types.filter((one) => termIn(one) !== undefined && !isResponse(one));
   const has = ({ fields }: MessageType, patterns: readonly RegExp[]): boolean =>
     fieldNamed(fields, patterns, Boolean) !== undefined;
   const named =
     requests.find(({ name }) => /vote/.test(name)) ??
-    requests.find((one) => has(one, names.candidate));
+    requests.find((one) => has(one, [candidateName]));
   const others = requests.filter((one) => one !== named);
   const byName = others.filter(
     (one) =>
@@ -255,7 +243,7 @@ export function raftMappings(all: readonly MessageType[], omit: NoteOmission): M
   );
   const unnamed = byName.some(carriesEntries) ? undefined : sole(others.filter(carriesEntries));
   const appends = [...byName, ...(unnamed ? [unnamed] : [])]
-    .map((type) => ({ type, mapping: appendMapping(type, omit) }))
+    .map((type) => ({ type, mapping: appendMapping(type, note) }))
     .sort((a, b) => Number(!a.mapping.entries) - Number(!b.mapping.entries))
     // Some followers send heartbeats too, and a rejection may repeat the previous index.
     .filter(
@@ -270,7 +258,7 @@ export function raftMappings(all: readonly MessageType[], omit: NoteOmission): M
     precedesLeading(one, append.type);
   const campaign = named ?? sole(requests.filter(isCampaign));
   const mappings = {
-    ...(campaign && electionMappings(campaign, append?.type, types, omit)),
+    ...(campaign && electionMappings(campaign, append?.type, types, note)),
     ...(append && {
       appendEntries: appends.length > 1 ? appends.map(({ mapping }) => mapping) : append.mapping,
       appended: responseTo(
@@ -278,11 +266,14 @@ export function raftMappings(all: readonly MessageType[], omit: NoteOmission): M
         types,
         /app(end|resp)|replicat|logresp/,
         true,
-        (type) => consentIn(type) ?? usualFlagIn(type, type.samples),
+        (type) =>
+          consentIn(type) ??
+          usualFlagIn(type, type.samples) ??
+          usualStatusIn(type, lastResponses(type), termIn(type)),
       ),
     }),
   };
-  return withPositions(mappings, types, omit);
+  return withPositions(mappings, types, note);
 }
 
 function hasOneSenderPerTerm(types: readonly MessageType[]): boolean {

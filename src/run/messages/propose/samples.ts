@@ -1,9 +1,10 @@
 /** Sorts the messages of a run into types, and finds their fields by name. */
 
+import { getOrCreate } from '#packages/core/maps';
 import { isRecord } from '#reports/trace/message-text';
-import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
+import type { MessageMapping, Selector } from '../../../system-kind/messages/mapping.ts';
 import type { Receipt, SentMessage } from '../../../system-kind/messages/message.ts';
-import { fieldsIn, scalarText } from '../../../system-kind/messages/values.ts';
+import { fieldsIn, mayBeTuple, scalarText } from '../../../system-kind/messages/values.ts';
 
 export type Fields = ReadonlyMap<string, unknown>;
 
@@ -20,9 +21,11 @@ export interface Sample extends Receipt {
 export interface MessageType {
   /** Its label and its tag, as `normalized` gives them. */
   readonly name: string;
-  readonly selector: Pick<MessageMapping, 'type' | 'when'>;
+  readonly selector: Selector;
   readonly samples: readonly Sample[];
   readonly fields: readonly Fields[];
+  /** The fields that were found by their values. They take precedence over names. */
+  readonly layout?: Pick<MessageMapping, 'term' | 'ballot' | 'group' | 'slot' | 'value'>;
 }
 
 export const sampleOf = (message: SentMessage, order: number): Sample => ({
@@ -33,6 +36,7 @@ export const sampleOf = (message: SentMessage, order: number): Sample => ({
 });
 
 export const normalized = (name: string): string => name.toLowerCase().replace(/[^a-z\d]/g, '');
+export const parentOf = (path: string): string => path.replace(/\.?[^.]*$/, '');
 export const isScalar = (value: unknown): boolean => scalarText(value) !== undefined;
 export const isNumeric = (value: unknown): boolean =>
   /^-?\d+(\.\d+)?$/.test(scalarText(value) ?? '');
@@ -43,24 +47,55 @@ export const isBoolean = (value: unknown): boolean => typeof value === 'boolean'
 export const sole = <T>(items: readonly T[]): T | undefined =>
   items.length === 1 ? items[0] : undefined;
 
+/** Returns the only item that remains after each preference that some item meets was applied. */
+export function preferred<T>(
+  items: readonly T[],
+  ...preferences: ((item: T) => boolean)[]
+): T | undefined {
+  return sole(
+    preferences.reduce((left, holds) => (left.some(holds) ? left.filter(holds) : left), items),
+  );
+}
+
 /** Within a list or a command, a name means something else. */
-const payload =
-  /(?<!params|args|msg|message|body)\.\d+(\.|$)|(^|\.)(command|cmd|value|op|operation)\./i;
+const listItem = /(?<!params|args|msg|message|body)\.\d+(?=\.|$)/gi;
+const inCommand = /(^|\.)(command|cmd|value|op|operation)\./i;
 const header = /^(from|to|src|source|de?st|sender|type|kind|msg|request)?(id)?$/;
 
 type Fits = (value: unknown, path: string) => boolean;
 
-/** The fields that fit in some message. An envelope may have any name for its only content. */
+/** Whether a field is a tuple of one length in all messages that have it. */
+function isTupleIn(all: readonly Fields[], path: string): boolean {
+  const values = all.map((one) => one.get(path)).filter(Boolean);
+  const { length } = Object(values[0]);
+  return values.every((one) => Array.isArray(one) && one.length === length && mayBeTuple(one));
+}
+
+/** The paths of some messages, without those within their lists and commands. */
+function ownPathsIn(all: readonly Fields[]): string[] {
+  const paths = new Set<string>();
+  for (const fields of all) for (const path of fields.keys()) paths.add(path);
+  // An envelope may have any name for its only content.
+  const isEnvelope =
+    [...paths].filter((path) => !path.includes('.') && !header.test(normalized(path))).length === 1;
+  const tuples = new Map<string, boolean>();
+  const isTuple = (path: string): boolean => getOrCreate(tuples, path, () => isTupleIn(all, path));
+  return [...paths].filter((path) => {
+    const start = isEnvelope ? path.indexOf('.') + 1 : 0;
+    return (
+      !inCommand.test(path.slice(start)) &&
+      path.matchAll(listItem).every(({ index }) => index < start || isTuple(path.slice(0, index)))
+    );
+  });
+}
+
+const ownPaths = new WeakMap<readonly Fields[], string[]>();
+
+/** Returns the paths of the fields that fit in some message. */
 export function pathsIn(all: readonly Fields[], fits: Fits): string[] {
-  const [paths, outer] = [new Set<string>(), new Set<string>()];
-  for (const fields of all) {
-    for (const [path, value] of fields) {
-      if (!path.includes('.')) outer.add(path);
-      if (fits(value, path)) paths.add(path);
-    }
-  }
-  const isEnvelope = [...outer].filter((name) => !header.test(normalized(name))).length === 1;
-  return [...paths].filter((path) => !payload.test(isEnvelope ? path.replace(/^\w+\./, '') : path));
+  const paths = ownPaths.get(all) ?? ownPathsIn(all);
+  ownPaths.set(all, paths);
+  return paths.filter((path) => all.some((one) => one.has(path) && fits(one.get(path), path)));
 }
 
 /** With `?` if some messages omit it. */
@@ -93,14 +128,16 @@ export function fieldNamed(
   return undefined;
 }
 
-export const valueIn = (fields: Fields, path = ''): unknown => fields.get(path.replace(/\?$/, ''));
+export const valueIn = (fields: Fields, path = ''): unknown =>
+  fields.get(path.endsWith('?') ? path.slice(0, -1) : path);
 
 export const entriesIn = (fields: Fields, path: string | undefined): Fields[] =>
   [valueIn(fields, path) ?? []].flat().slice(0, 8).map(fieldsIn);
 
 export const isList = (value: unknown): boolean => Array.isArray(value) && value.length > 0;
 
-const protocolWord = /vote|append|heartbeat|prepare|promise|accept|decide|learn|commit/;
+const protocolWord =
+  /vote|append|heartbeat|prepare|promise|accept|deci[ds]|learn|commit|^(p|phase)?[12][ab]$/;
 const tagField = /^((msg|message|rpc)?(type|kind)|method|rpc)$/;
 const telltales = [/^(lastlogindex|prevlogindex|votegranted)$/, /^(candidateid|leaderid|success)$/];
 
@@ -113,13 +150,19 @@ const namesMessage = (value: unknown): boolean =>
 function conditionOf({ message, fields }: Sample): [string, string | number] | undefined {
   const label = normalized(message.label);
   if (protocolWord.test(label) || label.includes('snap')) return undefined;
+  const alone = [fields];
   const tag =
-    fieldNamed([fields], [tagField], isScalar) ??
-    (message.request ? undefined : pathsIn([fields], namesMessage)[0]);
+    fieldNamed(alone, [tagField], isScalar) ??
+    (message.request ? undefined : pathsIn(alone, namesMessage)[0]);
   const text = scalarText(valueIn(fields, tag)) ?? '';
+  if (text === message.label) return undefined;
   if (tag !== undefined) return [tag, isNumeric(text) ? Number(text) : text];
+  const isVariant = (value: unknown, path: string): boolean =>
+    isStructure(value) ||
+    (Array.isArray(value) &&
+      Object.keys(fields.get(parentOf(path)) ?? Object(message.fields)).length === 1);
   const variant =
-    fieldNamed([fields], [protocolWord], isStructure) ?? fieldNamed([fields], telltales, isScalar);
+    fieldNamed(alone, [protocolWord], isVariant) ?? fieldNamed(alone, telltales, isScalar);
   return variant === undefined ? undefined : [variant, '*'];
 }
 
@@ -149,6 +192,10 @@ export function typesOf(samples: readonly Sample[]): MessageType[] {
   });
 }
 
+/** In the order of sending. */
+export const samplesOf = (types: readonly MessageType[]): Sample[] =>
+  types.flatMap(({ samples }) => samples).sort((a, b) => a.order - b.order);
+
 export const responseWord =
   /repl(y|ied)|resp|res$|result|answer|(?<![bprt])ack|(accept|beat)ack|ok$/;
 const refusalFlag = /reject|nack|refus|denied|deny|fail|error|preempt/;
@@ -158,14 +205,17 @@ export const refusalWord = new RegExp(`${refusalFlag.source}|conflict|mismatch`)
 /** What the transport pairs with these requests, as the types that the responses have. */
 export function pairedWith(requests: MessageType, types: readonly MessageType[]): MessageType[] {
   const asked = new Set<Receipt | undefined>(requests.samples);
-  return types.flatMap(({ name, selector, samples }) => {
+  return types.flatMap(({ name, selector, samples, layout }) => {
     const own = samples.filter(({ message }) => asked.has(message.request));
     const isNamed =
       protocolWord.test(normalized(selector.type ?? '')) && !selector.type?.endsWith(' reply');
     const isTagged = Object.values(selector.when ?? {}).some((value) => value !== '*');
     const isUseful = own.length > 0 && !refusalWord.test(name) && !/^http[^2]/.test(name);
     return isUseful
-      ? typeOf(name, isNamed || isTagged || own[0]?.needsType ? selector : {}, own)
+      ? {
+          ...typeOf(name, isNamed || isTagged || own[0]?.needsType ? selector : {}, own),
+          ...(layout && { layout }),
+        }
       : [];
   });
 }
@@ -195,18 +245,6 @@ export function consentIn({ fields }: MessageType): MessageMapping['when'] {
   }
   const refusal = fieldNamed(fields, [refusalFlag], isBoolean);
   return refusal === undefined ? undefined : { [refusal]: false };
-}
-
-/** A numeric status, with the value that most responses of a calm run have. */
-export function usualStatusIn({ fields, selector }: MessageType): MessageMapping['when'] {
-  const field = fieldNamed(
-    fields,
-    [/^(status|code|result|type|reply|response)$/],
-    (value, path) => typeof value === 'number' && selector.when?.[path] === undefined,
-  );
-  if (field === undefined) return undefined;
-  const values = fields.map((one) => Number(valueIn(one, field) ?? 0)).sort((a, b) => a - b);
-  return { [field]: values[values.length >> 1] ?? 0 };
 }
 
 export function selected({ selector }: MessageType, more: MessageMapping['when']): MessageMapping {

@@ -1,0 +1,83 @@
+/** Finds the number or the variant of an enum with which a response says that it succeeded. */
+
+import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
+import { meets, scalarText } from '../../../system-kind/messages/values.ts';
+import { fractionOf, isData, isFixedBy, isPositional, textAt } from './columns.ts';
+import { overlaps, type Paths } from './paxos-fields.ts';
+import {
+  isNumeric,
+  isStructure,
+  type MessageType,
+  marked,
+  normalized,
+  pathsIn,
+  preferred,
+  type Sample,
+  valueIn,
+} from './samples.ts';
+
+type Condition = NonNullable<MessageMapping['when']>;
+
+const statusesMax = 6;
+const statusName = /(status|code|result|outcome|verdict)$|^(type|reply|response|vote|err(or|no)?)$/;
+const positionName = /term|epoch|ballot|round|index|idx|len|slot|val|accepted|^[nv]a$|id$/;
+
+/** Returns one condition for each value of a field. None if it has too many to be an enum. */
+export function statusesAt(samples: readonly Sample[], path: string): Condition[] {
+  const field = marked(
+    samples.map(({ fields }) => fields),
+    path,
+  ) as string;
+  const found = new Map<string, Condition>();
+  for (const { fields } of samples) {
+    const value = valueIn(fields, path) ?? 0;
+    // serde writes a variant with data as an object with one key.
+    const variant = isStructure(value) ? Object.keys(value).join() : '';
+    const text = /^[A-Z]\w*$/.test(variant) ? variant : scalarText(value);
+    if (text === undefined) return [];
+    found.set(
+      text,
+      variant
+        ? { [`${path}.${variant}`]: '*' }
+        : { [field]: isNumeric(text) ? Number(text) : text },
+    );
+    if (found.size > statusesMax) return [];
+  }
+  return [...found.values()];
+}
+
+/**
+ * Returns the condition on a status that most of `granted` meet. These are the responses that the
+ * protocol expects to succeed. `taken` are the fields that have another role.
+ */
+export function usualStatusIn(
+  { fields, samples, selector }: MessageType,
+  granted: readonly Sample[],
+  taken: Paths,
+): Condition | undefined {
+  const nameOf = (path: string): string => normalized(path.split('.').at(-1) ?? '');
+  const paths = pathsIn(fields, isData).filter(
+    (path) => !overlaps(path, taken) && selector.when?.[path] === undefined,
+  );
+  const candidates = paths.flatMap((path) => {
+    const statuses = statusesAt(samples, path);
+    const usual = statuses.find(
+      (when) => fractionOf(granted, ({ message }) => meets(message.fields, when)) > 0.5,
+    );
+    if (usual === undefined) return [];
+    if (statusName.test(nameOf(path))) return { usual, isNamed: true };
+    if (positionName.test(nameOf(path)) || fields.some((one) => !isData(one.get(path) ?? null)))
+      return [];
+    // Without a name, a constant may be a version, and a field that varies may be a node or a hint.
+    const isStatus =
+      statuses.length > 1
+        ? !isFixedBy('from', samples, path) &&
+          !isFixedBy('to', samples, path) &&
+          fractionOf(granted, ({ message }) => meets(message.fields, usual)) > 0.9
+        : isPositional(path) &&
+          textAt(samples[0] as Sample, path) !== samples[0]?.message.label &&
+          new Set(samples.map(({ message }) => message.to)).size > 1;
+    return isStatus ? { usual, isNamed: false } : [];
+  });
+  return preferred(candidates, ({ isNamed }) => isNamed)?.usual;
+}
