@@ -17,6 +17,16 @@ function textOf({ node, line, message }: LogEvent): string {
   return line === undefined ? `${node} started` : `${node} logged: ${line}`;
 }
 
+/** Returns the time and the text with which an explanation lists a line or a message. */
+function citationOf(event: LogEvent, time: (ns: number) => string): { ns: number; text: string } {
+  const { node, timeNs, transitNs, message, line } = event;
+  if (transitNs === undefined) return { ns: timeNs, text: textOf(event) };
+  return {
+    ns: timeNs + transitNs,
+    text: `${message?.to} received from ${node}: ${line} (sent at ${time(timeNs)})`,
+  };
+}
+
 const isOfElection = ({ ev }: LogEvent): boolean =>
   ev === 'voteGranted' || ev === 'becomeCandidate';
 
@@ -89,6 +99,7 @@ export function anomalyOf(
     .filter(
       ({ node, timeNs }) => isInvolved(node) && timeNs >= first.timeNs && timeNs <= second.timeNs,
     )
+    .filter((one) => !events.includes(one))
     .filter((one) =>
       [first, second].every(
         ({ node, timeNs, seq, line }, i) =>
@@ -105,7 +116,9 @@ export function anomalyOf(
   const omitted = between.length - 2 * stepsAtEachEnd;
   const gap = { ns: between[stepsAtEachEnd]?.ns ?? 0, line: `${' '.repeat(14)}… ${omitted} more` };
   if (omitted > 1) between.splice(stepsAtEachEnd, omitted, gap);
-  const cited = events.map((one) => ({ ns: one.timeNs, line: step(one.timeNs, textOf(one)) }));
+  const cited = events
+    .map((one) => citationOf(one, time))
+    .map(({ ns, text }) => ({ ns, line: step(ns, text) }));
   const earlier = [...cited.slice(0, -1), ...between].sort((a, b) => a.ns - b.ns);
   const lines = [
     `${explanation}.`,
@@ -118,6 +131,7 @@ export function anomalyOf(
   ];
   return {
     name,
+    ...(conflict.variant && { signature: `${name} (${conflict.variant})` }),
     explanation: lines.map(plain).join('\n'),
     operations: [],
     events: events.map((event) => ({ ...event, timeNs: event.timeNs - originNs })),

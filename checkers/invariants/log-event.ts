@@ -79,6 +79,8 @@ export interface Matched extends Captured {
   readonly ev: string;
   /** `line` then has its text. */
   readonly message?: MessageOrigin;
+  /** Of a message that is cited for its arrival: how long after its sending that was. */
+  readonly transitNs?: number;
   /** In `ruleViolated`. */
   readonly violation?: RuleViolation;
   /** Of the log entry at `index`. */

@@ -15,11 +15,14 @@ import type { LogEvent, RuleViolation } from './log-event.ts';
 import { Tally } from './observations.ts';
 import { isBelow } from './rank.ts';
 import { Rollbacks } from './rollbacks.ts';
+import { type SecondVote, SecondVotes } from './second-votes.ts';
 import { WonTerms } from './won-terms.ts';
 
 export interface Conflict {
   /** Such as `I1 election-safety`, or the name of a protocol rule or a custom invariant. */
   readonly name: string;
+  /** A kind of violation that has its own signature. */
+  readonly variant?: string | undefined;
   /** Omitted for a protocol rule. */
   readonly rule?: Rule;
   readonly explanation: string;
@@ -95,7 +98,7 @@ function firstContradicted(facts: readonly Fact[], later: Fact): Fact | undefine
 }
 
 export class LogInvariants {
-  /** The first of each invariant. */
+  /** The first of each invariant, and the first of its other violations after a variant. */
   readonly conflicts: Conflict[] = [];
   /** The invariants to which any event was subject. */
   readonly checked = new Set<string>();
@@ -108,6 +111,7 @@ export class LogInvariants {
   readonly #disturbances: readonly Disturbance[];
   readonly #cluster: Records = new Map();
   readonly #decided = new DecidedSlots();
+  readonly #secondVotes = new SecondVotes();
   readonly #rollbacks = new Rollbacks();
   readonly #nodes = new Map<string, NodeState>();
 
@@ -138,6 +142,7 @@ export class LogInvariants {
       tally.add(fact, this.#check(node, fact));
     }
     this.#decided.observe(event);
+    this.#secondVotes.observe(event);
     if (erasedBy) return;
     const { won = [], conflict } = node.terms.observe(event, node.kept) ?? {};
     node.pending.push(...won);
@@ -253,18 +258,23 @@ export class LogInvariants {
   #report(earlier: Kept, fact: Fact): void {
     const { rule, event } = fact;
     const name = nameOf(fact);
-    if (this.conflicts.some((known) => known.name === name)) return;
+    const { events, role, variant }: SecondVote =
+      rule.value === 'candidate'
+        ? this.#secondVotes.classify(earlier.event, event)
+        : { events: [earlier.event, event], role: '' };
+    if (this.conflicts.some((known) => known.name === name && (!known.variant || variant))) return;
     if (this.#decided.excuses(fact)) return this.#excuse(name, excuse('decided-slot'));
     if (event.mayBeStale && rule.value === 'candidate')
       return this.#excuse(name, excuse('stale-grant', event.node));
     const erasure = rule.per !== 'cluster' && this.#erasureBefore(event);
     if (erasure) return this.#excuse(name, excuse('damaged-disk', erasure.kind));
-    const explanation = `${rule.explain(earlier.event, event)}${inGroup(event)}`;
+    const explanation = `${rule.explain(events[0], event)}${role}${inGroup(event)}`;
     this.conflicts.push({
       name,
       rule,
       explanation,
-      events: [earlier.event, event],
+      events,
+      ...(variant && { variant }),
       basis: earlier.basis,
     });
   }

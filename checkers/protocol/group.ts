@@ -18,6 +18,7 @@ import { commitOwnTerm, commitQuorum } from './raft/commit-rules.ts';
 import { candidateLog } from './raft/election-rules.ts';
 import { RaftState } from './raft/state.ts';
 import { Truncations } from './raft/truncations.ts';
+import type { Arrival } from './rule.ts';
 import type { RuleChecker } from './rule-checker.ts';
 import { Statements } from './statements.ts';
 import { type Entry, isPaxos, type MessageKey, requestKinds, type Step } from './step.ts';
@@ -99,12 +100,12 @@ export class Group {
       : events;
   }
 
-  /** `now`: how many messages have been sent. */
-  arrived(step: Step, now: number): void {
-    const { kind, from, to, ballot, slot, arrivedAfter = now } = step;
+  arrived(arrival: Arrival): void {
+    const { step, after } = arrival;
+    const { kind, from, to, ballot, slot, arrivedAfter = after } = step;
     this.#elections.arrived(step);
     if (isPaxos(kind)) this.paxos.arrived(step);
-    else this.raft.arrived(step, now);
+    else this.raft.arrived(arrival);
     if (requestKinds[kind] !== undefined) return;
     if ((kind === 'appendEntries' || kind === 'accept') && !this.#hasSeenHigher(to, step))
       this.#highest.set(to, ballot);

@@ -32,12 +32,22 @@ function eventOf({ rule, step, found }: Violated, nowNs: number): Matched {
     line: describeStep(one),
     message: { to: one.to, label: one.label, number: one.number, composedAfter: 0 },
   });
-  const shown = new Set([contentOf(step)]);
+  const cite = (one: Step) => ({
+    ...messageOf(one),
+    ev: one.kind,
+    node: one.from,
+    ageNs: nowNs - one.timeNs,
+  });
+  const { arrivals = [] } = found;
+  const shown = new Set([step, ...arrivals.map((one) => one.step)].map(contentOf));
   const evidence = found.evidence
     .filter((one) => one !== undefined)
     .sort((a, b) => a.number - b.number)
     .filter((one) => shown.size < shown.add(contentOf(one)).size)
-    .map((one) => ({ ...messageOf(one), ev: one.kind, node: one.from, ageNs: nowNs - one.timeNs }));
+    .map(cite)
+    .concat(
+      arrivals.map((one) => ({ ...cite(one.step), transitNs: one.timeNs - one.step.timeNs })),
+    );
   const text = `${found.text} (${rule.source})`;
   const violation = { rule: rule.name, text, evidence, ageNs: nowNs - step.timeNs };
   return {
@@ -144,7 +154,13 @@ export class RuleChecker {
   }
 
   #excuse(tally: RuleTally, ...more: Excuse[]): void {
-    tally.excuses = sumOfExcuses([...(tally.excuses ?? []), ...more]);
+    // With `tolerates: minority`, the only quorum below a majority that passes is exactly half.
+    const named = more.map((one) =>
+      one.name === 'flexible-quorum' && this.#uncertainty.toleratesMinority
+        ? excuse('half-quorum')
+        : one,
+    );
+    tally.excuses = sumOfExcuses([...(tally.excuses ?? []), ...named]);
   }
 
   #release(nowNs: number): void {

@@ -6,10 +6,19 @@ import type { MessageKey, Step } from './step.ts';
 /** Why a rule cannot decide. */
 export type Doubt = 'voters' | 'terms';
 
+/** A message that is evidence by the time at which it, or a duplicate of it, arrived. */
+export interface Arrival {
+  readonly step: Step;
+  readonly timeNs: number;
+  /** How many messages had been sent by then. */
+  readonly after: number;
+}
+
 export interface Violation {
   readonly text: string;
   /** The earlier messages that prove it. */
   readonly evidence: readonly (Step | undefined)[];
+  readonly arrivals?: readonly Arrival[];
 }
 
 /** Undefined if the message says nothing that the rule could contradict. */

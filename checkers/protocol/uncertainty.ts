@@ -17,6 +17,8 @@ const nobody: ReadonlySet<string> = new Set();
 export class Uncertainty {
   /** If so, no quorum is larger than a majority. */
   readonly toleratesMinority: boolean;
+  /** Whether a mapping would match a follower's rejection of an append. */
+  readonly seesRejections: boolean;
   /** While it is set, `reconfigured` is empty. */
   assumesFixedMembers = false;
   /** Why a message of an unknown type was not decoded. It may have been any message. */
@@ -27,7 +29,8 @@ export class Uncertainty {
   /** Within `assuming`: what was relied on. */
   #assumed: Map<string, Excuse> | undefined;
 
-  constructor(toleratesMinority: boolean) {
+  constructor(toleratesMinority: boolean, seesRejections: boolean) {
+    this.seesRejections = seesRejections;
     this.toleratesMinority = toleratesMinority;
   }
 

@@ -23,6 +23,12 @@ export const excuseTable = {
     cause: 'less than a majority sufficed, which is safe only with flexible quorums',
     remedy: 'if the system has none, declare `tolerates: minority` or test with partitions',
   },
+  'half-quorum': {
+    cause:
+      'half of an even cluster sufficed in one phase, which is safe while the other needs a majority',
+    remedy:
+      'if that is unintended, require more than half; otherwise list odd sizes in `hunt.nodes`',
+  },
   'reconfigured-node': {
     cause: 'a smaller quorum or an erased log was justified only by a membership change',
     remedy: 'this is usual; invariants and checkers still cover those steps',

@@ -54,6 +54,9 @@ export function parseSignature(signature: string): FailureIdentity {
   if (checker !== undefined) return { ...anomalyIdentity(checker, anomaly), signature };
   const [, label, rule = ''] = /^(\w+): ?(.*)$/s.exec(signature) ?? [];
   if (label === 'crash') return { ...crashIdentity(rule), signature };
+  // A variant, as in `I26 promise-respected (defeated candidate)`, is no part of the rule.
+  const [, invariant] = /^invariant: (I\d+ \S+) \(/.exec(signature) ?? [];
+  if (invariant !== undefined) return { detector: 'invariant', rule: invariant, signature };
   const isKnown = label === 'assertion' || label === 'invariant' || label === 'liveness';
   return { detector: isKnown ? label : 'unknown', rule, signature };
 }

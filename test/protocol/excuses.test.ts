@@ -195,6 +195,24 @@ const rows: Record<
     'commit-quorum: flexible-quorum ()',
     'commit-quorum',
   ],
+  'half-quorum': [
+    (isBug) =>
+      played(
+        ({ elect }) => {
+          const n1 = elect('n1', 1, '', ['n2', 'n3', 'n4']);
+          n1('n2', '1', 0)();
+          n1('n2', '1', 1, 1);
+        },
+        {
+          size: isBug ? 5 : 4,
+          isFounded: false,
+          toleratesMinority: true,
+          skipRules: ['commit-own-term'],
+        },
+      ),
+    'commit-quorum: half-quorum ()',
+    'commit-quorum',
+  ],
   'reconfigured-node': [
     (isBug) =>
       played(({ n1, elect, recorder }) => {

@@ -51,10 +51,21 @@ export const commitQuorum: ProtocolRule<RaftState> = {
     if (found !== 'none') return found;
     const { from, ballot, commit = 0 } = step;
     const own = state.leadership(from, ballot) as Leadership;
-    const holders = outOf(state.holders(own, commit), state.elections.count(own.voters));
+    const holders = state.holders(own, commit);
+    const discounted = [...state.replica(from).outdated.values()].filter(
+      ({ step: one, after }) =>
+        after >= own.first.number &&
+        !holders.includes(one.from) &&
+        (one.lastIndex ?? one.request?.lastIndex ?? commit) >= commit,
+    );
+    const notes = discounted.map(
+      ({ step: one }) =>
+        `; the acknowledgement of ${one.from} was for term ${one.request?.ballot ?? one.ballot}`,
+    );
     return {
-      text: `${from} committed index ${commit} in term ${ballot}, but only ${holders} had confirmed that entry`,
+      text: `${from} committed index ${commit} in term ${ballot}, but only ${outOf(holders, state.elections.count(own.voters))} had confirmed that entry${notes.join('')}`,
       evidence: evidenceFor(own, commit),
+      arrivals: discounted,
     };
   },
 };

@@ -1,6 +1,6 @@
 /** The rules of a follower's log. For the sections, see `election-rules.ts`. */
 
-import type { Finding, ProtocolRule } from '../rule.ts';
+import type { Arrival, Finding, ProtocolRule } from '../rule.ts';
 import type { Step } from '../step.ts';
 import { endsBefore, entryText, otherIndex, statesLog } from './election-rules.ts';
 import type { Mark } from './progress.ts';
@@ -44,11 +44,33 @@ export const acknowledgedMatch: ProtocolRule<RaftState> = {
   },
 };
 
-/** The acknowledgement, and the stale message that may have truncated the log since. */
-function lossEvidence({ step }: Mark, state: RaftState): Step[] {
-  const stale = state.leadershipFor(step)?.followers.get(step.from)?.stale;
+/**
+ * Returns the stale message that most likely truncated the log after this acknowledgement: one that
+ * ends where the log now does, or else one with entries, or else the last.
+ */
+function truncationAfter(
+  { step, index }: Mark,
+  end: number | undefined,
+  state: RaftState,
+): Arrival[] {
   const since = step.request?.arrivedAfter ?? step.number;
-  return stale && (stale.arrivedAfter ?? 0) >= since ? [step, stale] : [step];
+  const suspicionOf = ({ step: { prevIndex, lastIndex } }: Arrival): number =>
+    2 * Number(lastIndex === end) + Number(lastIndex !== prevIndex);
+  return [...(state.leadershipFor(step)?.followers.get(step.from)?.stale.values() ?? [])]
+    .filter((one) => one.after >= since && (one.step.lastIndex ?? 0) < index)
+    .sort((a, b) => suspicionOf(a) - suspicionOf(b) || a.after - b.after)
+    .slice(-1);
+}
+
+/**
+ * A follower that accepts the append after its acknowledged entries still has them. Without this
+ * evidence, a run in which nothing is lost would leave the rule unchecked.
+ */
+function checkRetention(step: Step, state: RaftState): Finding {
+  if (!step.isSuccess || !state.uncertainty.seesRejections) return undefined;
+  const progress = state.leadershipFor(step)?.followers.get(step.from);
+  const { prevIndex = 0 } = step.request ?? progress?.latest ?? {};
+  return prevIndex > 0 && prevIndex === progress?.acknowledged.index ? 'holds' : undefined;
 }
 
 function checkCandidacy(step: Step, state: RaftState): Finding {
@@ -58,7 +80,8 @@ function checkCandidacy(step: Step, state: RaftState): Finding {
   if (!endsBefore(step, held)) return 'holds';
   return {
     text: `${from} acknowledged ${entryText(held.index, held.term)}, but then campaigned in term ${ballot} with a log that ends at ${entryText(lastIndex, lastTerm)}`,
-    evidence: lossEvidence(held, state),
+    evidence: [held.step],
+    arrivals: truncationAfter(held, lastIndex, state),
   };
 }
 
@@ -74,7 +97,8 @@ function checkRejection(step: Step, state: RaftState): Finding {
     return undefined;
   const lost = (symptom: string): Finding => ({
     text: `${from} acknowledged index ${held.index} in term ${ballot}, but then rejected the append after index ${prevIndex}${symptom}`,
-    evidence: [...lossEvidence(held, state), append],
+    evidence: [held.step, append],
+    arrivals: truncationAfter(held, lastIndex, state),
   });
   if (prevIndex > held.index && lastIndex === undefined) return 'holds';
   // A follower may reject an append that overlaps an earlier one, or its compacted log.
@@ -93,11 +117,14 @@ function checkRejection(step: Step, state: RaftState): Finding {
 export const acknowledgedDurable: ProtocolRule<RaftState> = {
   name: 'acknowledged-durable',
   source: 'Raft, 5.3 and Figure 2',
-  on: ['requestVote', 'rejected'],
+  on: ['requestVote', 'appended', 'rejected'],
   needs: ['appendEntries.entries', 'appended.when', 'requestVote.lastIndex|rejected'],
   causes: [
     '`rejected` also matches a follower that is only busy, or its `lastIndex` is only a hint.',
     'A follower may accept a part of an append: map `appended.index`.',
   ],
-  check: (step, state) => (step.kind === 'rejected' ? checkRejection : checkCandidacy)(step, state),
+  check(step, state) {
+    if (step.kind === 'appended') return checkRetention(step, state);
+    return (step.kind === 'rejected' ? checkRejection : checkCandidacy)(step, state);
+  },
 };

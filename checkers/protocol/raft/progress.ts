@@ -1,6 +1,7 @@
 /** What one follower has received from one leader, and what it has acknowledged to it. */
 
 import { partitionPoint } from '#packages/core/search';
+import type { Arrival } from '../rule.ts';
 import type { Step } from '../step.ts';
 import type { Uncertainty } from '../uncertainty.ts';
 
@@ -44,8 +45,8 @@ export class Progress {
   newest = 0;
   /** The last append with a previous index that has arrived. */
   latest: Step | undefined;
-  /** The last append or snapshot that arrived after one that reached further. */
-  stale: Step | undefined;
+  /** By range of indexes: the last append or snapshot that arrived after one that reached further. */
+  readonly stale = new Map<string, Arrival>();
   /** The appends and snapshots that it may have accepted. */
   readonly received = new HighWater();
   /** At least this much was acknowledged. */

@@ -6,6 +6,7 @@
 import { getOrCreate, pushTo } from '#packages/core/maps';
 import type { Elections, Sufficiency } from '../elections.ts';
 import { LeaderLog, type LogChange } from '../leader-log.ts';
+import type { Arrival } from '../rule.ts';
 import type { Entry, Step } from '../step.ts';
 import type { Uncertainty } from '../uncertainty.ts';
 import { HighWater, type Mark, Progress } from './progress.ts';
@@ -31,6 +32,8 @@ class Replica {
   readonly parked = new Map<number, Step[]>();
   /** By sender and previous index: the first such append. Null if there were several terms. */
   readonly appendsAfter = new Map<string, Step | null>();
+  /** By follower: its last acknowledgement that arrived after this node had left that term. */
+  readonly outdated = new Map<string, Arrival>();
   readonly snapshots = new HighWater();
   /** How many messages had been sent when its last snapshot arrived. */
   snapshotAt = 0;
@@ -280,12 +283,15 @@ export class RaftState {
     }
   }
 
-  arrived(step: Step, now: number): void {
+  arrived(arrival: Arrival): void {
+    const { step, after } = arrival;
     const { kind, from, to, ballot, prevIndex, lastIndex } = step;
     this.#raiseTerm(to, ballot);
     if (kind === 'appended') {
       const progress = this.leadershipFor(step)?.followers.get(from);
       progress?.delivered.raise(this.#bounds.get(step) ?? 0, step);
+      const { term, outdated } = this.replica(to);
+      if (Number(step.request?.ballot ?? ballot) < term) outdated.set(from, arrival);
     }
     if (kind !== 'appendEntries' && kind !== 'installSnapshot') return;
     const [replica, leadership] = [this.replica(to), this.leadership(from, ballot) as Leadership];
@@ -293,9 +299,10 @@ export class RaftState {
     replica.commit = Math.max(replica.commit, step.commit ?? 0);
     const progress = this.#progress(leadership, to);
     progress.newest = Math.max(progress.newest, step.number);
-    if (lastIndex && lastIndex < progress.received.index) progress.stale = step;
+    if (lastIndex && lastIndex < progress.received.index)
+      progress.stale.set(`${prevIndex} ${lastIndex}`, arrival);
     if (kind === 'installSnapshot') {
-      replica.snapshotAt = now;
+      replica.snapshotAt = after;
       replica.unpark();
       if (lastIndex && step.lastTerm) replica.add(lastIndex, step.lastTerm);
       replica.snapshots.raise(lastIndex ?? Infinity, step);

@@ -37,7 +37,7 @@ import {
 
 function identityOf(checker: string, anomaly: Anomaly): FailureIdentity {
   const { name, signature = name, explanation } = anomaly;
-  if (checker === 'invariants') return ruleIdentity('invariant', name);
+  if (checker === 'invariants') return { ...ruleIdentity('invariant', signature), rule: name };
   if (checker === 'assertions')
     return ruleIdentity('assertion', asLine(/^"(.*?)" was /s.exec(explanation)?.[1]));
   return anomalyIdentity(checker, signature);
@@ -64,6 +64,8 @@ function symptomsOf(checker: string, result: CheckResult): Symptom[] {
         name: by === 'invariant' ? anomaly.name : checker,
         explanation: anomaly.explanation,
         ...signed(identityOf(checker, anomaly)),
+        ...(by === 'invariant' &&
+          anomaly.signature && { formerSignature: ruleIdentity(by, anomaly.name).signature }),
         ...(checker === oldDataSurvives.name && { formerSignature: signatureInHistory(anomaly) }),
       }),
     ),

@@ -26,7 +26,9 @@ export type Phases = readonly [prepares: Placed, accepts: Placed];
  * prepared, and won its first phase. The order of ballots is not yet known.
  */
 function uncontested(responses: Placed, requests: Placed, [prepares, accepts]: Phases): Sample[] {
-  const won = valuesAt(accepts.type.samples, accepts.place.ballot ?? []);
+  const won = new Set(
+    accepts.type.samples.map((one) => `${one.message.from} ${textAt(one, accepts.place.ballot)}`),
+  );
   const instanceOf = (one: Sample, { group, slot }: MessageMapping): string =>
     `${textAt(one, group)} ${prepares.place.slot && textAt(one, slot)}`;
   const isPrepare = new Set(prepares.type.samples);
@@ -41,7 +43,9 @@ function uncontested(responses: Placed, requests: Placed, [prepares, accepts]: P
     const [instance, ballot] = [instanceOf(source, place), textAt(source, place.ballot)];
     const known = latest.get(instance);
     if (!isPrepare.has(one))
-      return !known || (known.owner === to && known.ballot === ballot && won.has(ballot));
+      return (
+        !known || (known.owner === to && known.ballot === ballot && won.has(`${to} ${ballot}`))
+      );
     latest.set(instance, { ballot, owner: from });
     return false;
   });
