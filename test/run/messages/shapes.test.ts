@@ -102,7 +102,7 @@ describe('a proposal for Paxos', () => {
   const withBallot =
     (fieldsOf) =>
     (phase, { ok, ballot, slot, value, log }) => ({
-      type: phases[phase],
+      type: ['1a', '1b', '2a', '2b', 'Decide'][phase],
       ...fieldsOf(ballot),
       ...(phase > 1 && { slot, value }),
       ...(phase === 1 && {
@@ -119,7 +119,7 @@ describe('a proposal for Paxos', () => {
   ] as const) {
     it(`finds the ballot ${ballot.join()}, an enum, and listed acceptances of any name`, () => {
       assert.deepEqual(proposePaxos(withBallot(fieldsOf)).promise, {
-        type: 'Promise',
+        type: '1b',
         when: { mood: 'Glad' },
         ballot,
         entries: 'past',

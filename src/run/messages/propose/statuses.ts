@@ -2,7 +2,7 @@
 
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { meets, scalarText } from '../../../system-kind/messages/values.ts';
-import { fractionOf, isData, isFixedBy, isPositional, textAt } from './columns.ts';
+import { fractionOf, isData, isFixedBy, isPositional } from './columns.ts';
 import { overlaps, type Paths } from './paxos-fields.ts';
 import {
   isNumeric,
@@ -57,7 +57,10 @@ export function usualStatusIn(
 ): Condition | undefined {
   const nameOf = (path: string): string => normalized(path.split('.').at(-1) ?? '');
   const paths = pathsIn(fields, isData).filter(
-    (path) => !overlaps(path, taken) && selector.when?.[path] === undefined,
+    (path) =>
+      !overlaps(path, taken) &&
+      selector.when?.[path] === undefined &&
+      fields[0]?.get(path) !== samples[0]?.message.label,
   );
   const candidates = paths.flatMap((path) => {
     const statuses = statusesAt(samples, path);
@@ -74,9 +77,7 @@ export function usualStatusIn(
         ? !isFixedBy('from', samples, path) &&
           !isFixedBy('to', samples, path) &&
           fractionOf(granted, ({ message }) => meets(message.fields, usual)) > 0.9
-        : isPositional(path) &&
-          textAt(samples[0] as Sample, path) !== samples[0]?.message.label &&
-          new Set(samples.map(({ message }) => message.to)).size > 1;
+        : isPositional(path) && new Set(samples.map(({ message }) => message.to)).size > 1;
     return isStatus ? { usual, isNamed: false } : [];
   });
   return preferred(candidates, ({ isNamed }) => isNamed)?.usual;
