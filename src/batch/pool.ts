@@ -1,10 +1,11 @@
 /** A pool of worker threads that run one job at a time each. */
 
-// A default import: Node 20 lacks flushCompileCache, and must load far enough to report that.
 import module from 'node:module';
 import { parentPort, Worker } from 'node:worker_threads';
 import { HarnessFailure } from '#packages/core/errors';
 import { skipBuilds } from '../adapter/build.ts';
+// A default import: Node 20 lacks flushCompileCache, and must load far enough to report that.
+import { skipGlueNotices } from '../adapter/sdk/notice.ts';
 import { reapChildren } from '../cluster/unreaped.ts';
 import { fromSentError, type SentError, toSentError } from '../run/execute/sent-error.ts';
 
@@ -21,6 +22,7 @@ const graceMs = { busy: 200, idle: 5000 };
 /** The worker's side: call it once in its module. */
 export function serveJobs(respond: (job: never) => Promise<unknown>): void {
   skipBuilds();
+  skipGlueNotices();
   // The cache is otherwise written at exit, and a thread may be terminated.
   module.flushCompileCache();
   const send = (reply: Reply<unknown>): void => parentPort?.postMessage(reply);

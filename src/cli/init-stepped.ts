@@ -1,39 +1,30 @@
-/** `dissent init` for a library: the glue, a node to fill in, and their adapter. */
+/** `dissent init` for a node: writes its glue, a starter and their adapter, or updates the glue. */
 
-import { nodeFolder } from '../adapter/stepped/starter.ts';
-import { type Glue, glues } from './draft/glues.ts';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { parse } from 'yaml';
+import { BadInput } from '#packages/core/errors';
+import { pickFields } from '#packages/core/fields';
+import { printLine } from '#packages/core/invocation';
+import { readUserYaml } from '#packages/core/user-files/yaml';
+import { plain } from '#reports/kit/text';
+import { nodeFolder } from '../adapter/sdk/files.ts';
+import { copiesInAny, copiesOfAdapter } from '../adapter/sdk/find.ts';
+import { steppedSystem } from '../adapter/stepped/system.ts';
+import { adapterJsonSchema } from '../adapter/yaml/json-schema.ts';
+import { maelstromSchema } from '../adapter/yaml/maelstrom.ts';
+import { steppedSchema } from '../adapter/yaml/stepped.ts';
+import { maelstromAdapter } from '../systems/maelstrom/adapter.ts';
+import type { MaelstromDraft } from './draft/glues.ts';
+import { type Glue, glues, languages, threadsNode } from './draft/glues.ts';
+import { nameOfFolder, treeAt } from './draft/inspect.ts';
 import { chooseGlue, pythonThreadsIn } from './draft/library.ts';
+import { maelstromText, steppedText } from './draft/node-text.ts';
+import { fields } from './draft/text.ts';
 import type { Tree } from './draft/toolchain.ts';
-
-export interface SteppedDraft {
-  /** Which glue was chosen, and why. */
-  readonly notes: readonly string[];
-  /** A Maelstrom node has none, but a command that hunts it. */
-  readonly adapter?: string;
-  readonly command?: string;
-  /** By their path from the adapter's folder. */
-  readonly files: ReadonlyMap<string, string>;
-}
-
-const adapterOf = (
-  { page, evidence, electionTimeoutMs = 1000 }: Glue,
-  name: string,
-  program: string,
-  build?: string,
-): string =>
-  [
-    `# See docs/${page} in Dissent's manual.`,
-    `name: ${JSON.stringify(name)}`,
-    'repros: repros',
-    ...(build ? [`build: ${build}`] : []),
-    'stepped:',
-    `  ${program}`,
-    "  operations: [read, write, cas, delete, add, append]     # those of the glue's Store",
-    `electionTimeoutMs: ${electionTimeoutMs}     # ${evidence ? "set it to the library's shortest election timeout" : 'ten ticks'}`,
-    'hunt: { faults: [power-loss, clock] }     # remove clock if safety depends on leases',
-    '# excludeFaults: [kill]     # if the node writes nothing',
-    '',
-  ].join('\n');
+import { checkAdapterFile, checkCommand, refuseToReplace, writeAdapter } from './init-files.ts';
+import { updateGlue } from './init-update.ts';
+import { projectFile, projectFiles } from './project.ts';
 
 function notesOn(glue: Glue, reason: string, tree: Tree): readonly string[] {
   const threads = glue.language === 'python' && pythonThreadsIn(tree);
@@ -49,20 +40,97 @@ function notesOn(glue: Glue, reason: string, tree: Tree): readonly string[] {
   ];
 }
 
+/** Throws BadInput, before it writes anything, for a name that is invalid or a file that exists. */
+function writeNode(
+  file: string,
+  adapter: string,
+  sources: readonly (readonly [path: string, text: string])[] = [],
+): void {
+  checkAdapterFile(file);
+  const value = parse(adapter);
+  const [kind, schema, validate] =
+    'stepped' in value
+      ? (['stepped', steppedSchema, steppedSystem] as const)
+      : (['maelstrom', maelstromSchema, maelstromAdapter] as const);
+  validate(value, file, file);
+  for (const [path] of sources) refuseToReplace(path, 'edit it, or remove it');
+  for (const [path, text] of sources) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text);
+    printLine(`wrote ${path}`);
+  }
+  writeAdapter(file, adapter, adapterJsonSchema(schema), `dissent-${kind}.schema.json`);
+}
+
 /** `wanted` is a value of `--stepped`. Throws BadInput. */
-export function steppedDraft(wanted: string, name: string, tree: Tree): SteppedDraft {
-  const { glue, reason } = chooseGlue(wanted, tree);
-  const { build, program, files: own } = glue.draft(tree);
-  const files = new Map(Object.entries(own).map(([path, text]) => [`${nodeFolder}/${path}`, text]));
-  const notes = reason === undefined ? [] : notesOn(glue, reason, tree);
-  if (typeof program === 'string')
-    return { notes, files, adapter: adapterOf(glue, name, program, build) };
-  return {
-    notes: [
-      ...notes,
-      'note: threads cannot be stepped, so it is a Maelstrom node, whose hunts are slower',
-    ],
-    files,
-    command: `${build} && npx dissent hunt maelstrom --bin ${program.bin} --durable --workload lin-kv --events ${nodeFolder}/events.yaml --world sim`,
-  };
+export function writeStepped(file: string, wanted: string, name: string): void {
+  const tree = treeAt(dirname(file));
+  const { glue, reason, folder } = chooseGlue(wanted, tree);
+  const { build, program, files } = glue.draft(tree, folder);
+  const sources = Object.entries(files).map(
+    ([path, text]) => [join(dirname(file), nodeFolder, path), text] as const,
+  );
+  checkAdapterFile(file);
+  if (folder !== '.') printLine(plain(`found the algorithm in ${folder}`));
+  for (const note of reason ? notesOn(glue, reason, tree) : []) printLine(plain(note));
+  const isStepped = typeof program === 'string';
+  if (!isStepped)
+    printLine('note: threads cannot be stepped, so it is a Maelstrom node, whose hunts are slower');
+  writeNode(
+    file,
+    isStepped ? steppedText(glue, name, program, build) : maelstromText(name, program),
+    sources,
+  );
+  const [node, source] = sources.at(-1) ?? [];
+  const edit = source?.includes('TODO')
+    ? `edit the lines marked TODO in ${node}`
+    : `check electionTimeoutMs in ${file}`;
+  printLine(`next: ${edit}, then run: ${checkCommand(file)} --save-mapping`);
+}
+
+/** The adapter of a Maelstrom node that exists already. */
+export function writeMaelstrom(file: string, name: string, node: MaelstromDraft): void {
+  writeNode(file, maelstromText(name, node));
+  const flag = node.workload === 'lin-kv' ? ' --save-mapping' : '';
+  printLine(`next: check ${file}, then run: ${checkCommand(file)}${flag}`);
+}
+
+/**
+ * Release 0.9.0 gave a node with threads no adapter, but a file of events that its user extends.
+ */
+function writeThreadsAdapter(file: string, name = nameOfFolder(dirname(file))): void {
+  const own = join(dirname(file), nodeFolder, 'events.yaml');
+  const events =
+    existsSync(own) &&
+    `${fields(pickFields(Object(readUserYaml(own, 'the events')), ['events', 'logs']))}\n`;
+  if (events) printLine(`copying ${own} into ${file}; keep it for your stored repros`);
+  writeMaelstrom(file, name, { ...threadsNode(), ...(events && { events }) });
+}
+
+/**
+ * Updates the glue of an existing node, and gives one with threads the adapter that it lacks.
+ * Returns false if the arguments ask for a new draft instead. Throws BadInput.
+ */
+export function updateNode(given: string | undefined, wanted?: string, name?: string): boolean {
+  const file = given ?? projectFiles.find((one) => existsSync(one)) ?? projectFile;
+  const [root, hasAdapter] = [dirname(file), existsSync(file)];
+  const glue = glues.find((one) => one.name === wanted || one.language === wanted);
+  const isOtherDraft = !hasAdapter && !projectFiles.includes(basename(file));
+  if (!/\.ya?ml$/i.test(file) || (!glue && (wanted !== undefined || isOtherDraft))) return false;
+  const used = hasAdapter ? copiesOfAdapter(file) : [];
+  const copies = used.length > 0 ? used : copiesInAny([root, join(root, nodeFolder)]);
+  if (!copies.some(({ path }) => !glue || languages[glue.language].sources.test(path)))
+    return false;
+  const isUpdated = updateGlue(copies, file);
+  if (
+    !hasAdapter &&
+    existsSync(join(root, nodeFolder, 'src/dissent_threads.rs')) &&
+    (isUpdated || !given || glue)
+  ) {
+    writeThreadsAdapter(file, name);
+    return true;
+  }
+  if (!isUpdated && used.length > 0)
+    throw new BadInput(`${file} is there already, and its glue is up to date`);
+  return isUpdated;
 }

@@ -1,14 +1,7 @@
 /** `dissent init`: writes an adapter file, from a project's manifest, flags or a few questions. */
 
-import {
-  copyFileSync,
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  readFileSync,
-  writeFileSync,
-} from 'node:fs';
-import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { type Command, Option } from 'commander';
 import { parse } from 'yaml';
@@ -20,14 +13,14 @@ import { readUserJson } from '#packages/core/user-files/json';
 import { plain } from '#reports/kit/text';
 import { describedSystem } from '../adapter/described.ts';
 import { setIfEqual } from '../adapter/resp.ts';
-import { steppedSystem } from '../adapter/stepped/system.ts';
 import { adapterJsonSchema } from '../adapter/yaml/json-schema.ts';
-import { steppedSchema } from '../adapter/yaml/stepped.ts';
 import { exampleFile, withPages } from '../batch/example-file.ts';
 import { eventKinds } from '../system-kind/events/events.ts';
 import { newCommand } from './command.ts';
 import { inspectForCommand, inspectProject, type Project, treeAt } from './draft/inspect.ts';
 import { glueNames, libraryIn } from './draft/library.ts';
+import { maelstromNodeIn } from './draft/maelstrom.ts';
+import { nestedProjects } from './draft/nested.ts';
 import { clusterList, deleteLine, projectLines } from './draft/text.ts';
 import {
   type ClientTemplate,
@@ -37,7 +30,15 @@ import {
   clientTemplate,
   withClient,
 } from './init-client.ts';
-import { steppedDraft } from './init-stepped.ts';
+import {
+  checkAdapterFile,
+  checkCommand,
+  isTaken,
+  refuseToReplace,
+  writeAdapter,
+  writeIfNew,
+} from './init-files.ts';
+import { updateNode, writeMaelstrom, writeStepped } from './init-stepped.ts';
 import { projectFile, projectFiles } from './project.ts';
 
 type Flags = Partial<Answers> & {
@@ -173,14 +174,6 @@ function textOf(head: readonly string[], { protocol, path }: Answers, project?: 
   ].join('\n');
 }
 
-/** Also by a dangling link, which a write would follow. */
-const isTaken = (file: string): boolean => lstatSync(file, { throwIfNoEntry: false }) !== undefined;
-
-function refuseToReplace(file: string, next = 'name another file, or remove it'): void {
-  if (!isTaken(file)) return;
-  throw new BadInput(`${file} is there already.\nnext: ${next}`);
-}
-
 /**
  * Whether the nearest package.json, the one that Node.js obeys, declares `.js` files to be
  * CommonJS, as `npm init` does.
@@ -205,15 +198,6 @@ function writeExample(file: string): string {
   return adapter
     .replaceAll('kv-server.js', name)
     .replace(/^client:/m, (client) => [...huntLines(), client].join('\n'));
-}
-
-/** Beside the adapter, because the path of Dissent's installation differs between machines. */
-const schemaFile = 'dissent.schema.json';
-
-function writeIfNew(file: string, text: string, purpose: string): void {
-  if (isTaken(file)) return;
-  writeFileSync(file, text);
-  printLine(`wrote ${file}, for ${purpose}`);
 }
 
 const exampleAdapter = 'kv.yaml';
@@ -253,14 +237,6 @@ function printProject({ manifest, server, others, isUnknown }: Project): void {
   if (server.preset) printLine(`found a Raft library: its events have the preset ${server.preset}`);
 }
 
-/** `build`: a command that the adapter does not run itself. */
-function checkCommand(file: string, build: string | undefined): string {
-  const argument =
-    file === projectFile ? '' : ` ${shellWord(isAbsolute(file) ? file : `./${file}`)}`;
-  const check = `npx dissent adapter${argument}`;
-  return build === undefined ? check : `${build} && ${check}`;
-}
-
 /** Beside the project's sources, client.go would join their package. */
 const projectClientFolder = 'dissent-client';
 
@@ -282,46 +258,39 @@ function addClient(adapter: string, client: ClientTemplate): void {
   if (build !== undefined) printLine(`and add to its \`build\`: ${build}`);
 }
 
-function checkAdapterFile(file: string): void {
-  if (!/\.ya?ml$/i.test(file)) throw new BadInput(`${file}: allowed are names that end with .yaml`);
-  refuseToReplace(file);
-}
+const describesServer = (flags: Flags): boolean =>
+  Object.keys(flags).some((flag) => flag !== 'name' && flag !== 'stepped');
 
-function writeAdapter(file: string, text: string, schema: object, name = schemaFile): void {
-  writeFileSync(file, `# yaml-language-server: $schema=./${name}\n${text}`);
-  printLine(`wrote ${file}`);
-  writeIfNew(join(dirname(file), name), `${JSON.stringify(schema)}\n`, 'completion in editors');
-}
-
-function writeStepped(file: string, language: string, name = usual.name): void {
-  const { notes, adapter, command, files } = steppedDraft(language, name, treeAt(dirname(file)));
-  const located = [...files].map(([path, text]) => [join(dirname(file), path), text] as const);
-  if (adapter) {
-    checkAdapterFile(file);
-    steppedSystem(parse(adapter), file);
-  }
-  for (const [path] of located) refuseToReplace(path, 'edit it, or remove it');
-  for (const note of notes) printLine(plain(note));
-  for (const [path, text] of located) {
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
-    printLine(`wrote ${path}`);
-  }
-  if (adapter)
-    writeAdapter(file, adapter, adapterJsonSchema(steppedSchema), 'dissent-stepped.schema.json');
-  const enter = dirname(file) === '.' ? '' : `cd ${shellWord(dirname(file))} && `;
-  const [node, source] = located.at(-1) ?? [];
-  const edit = source?.includes('TODO')
-    ? `edit the lines marked TODO in ${node}`
-    : `check electionTimeoutMs in ${file}`;
-  printLine(
-    `next: ${edit}, then run: ${command ? enter + command : checkCommand(file, undefined)}`,
+/** Names the projects in subfolders. Throws BadInput if a draft here would evidently miss them. */
+function pointToNested(project: Project | undefined): void {
+  const nested = nestedProjects(project?.manifest);
+  const [first] = nested;
+  if (first === undefined || (project && !first.hasAlgorithm)) return;
+  const found = first.hasAlgorithm
+    ? `${first.manifest} seems to have the algorithm`
+    : `there is a project in ${nested.map(({ folder }) => folder).join(', ')}`;
+  const command = `cd ${shellWord(first.folder)} && npx dissent init`;
+  if (project || !(first.hasAlgorithm || existsSync('.git')))
+    return printLine(plain(`note: ${found}; to test it, run: ${command}`));
+  throw new BadInput(
+    `this folder has no manifest, but ${found}.\nnext: ${command}\nFor an example store, use --example.`,
   );
 }
 
-/** Returns whether the project is a library. Every flag but `--name` describes a server. */
-function writeIfLibrary(project: Project, { name = project.name, ...others }: Flags): boolean {
-  const library = Object.keys(others).length === 0 && libraryIn(project, treeAt('.'));
+/** Returns whether the project is a Maelstrom node or a library. */
+function writeIfNode(project: Project, name = project.name): boolean {
+  const tree = treeAt('.');
+  const node = maelstromNodeIn(project, tree);
+  if (node) {
+    printLine(
+      plain(
+        `found a Maelstrom node for the workload ${node.workload}; for a server, use \`init ${projectFile}\``,
+      ),
+    );
+    writeMaelstrom(projectFile, name, node);
+    return true;
+  }
+  const library = libraryIn(project, tree);
   if (!library) return false;
   const { language, hasServer } = library;
   if (hasServer) {
@@ -338,8 +307,9 @@ function writeIfLibrary(project: Project, { name = project.name, ...others }: Fl
 }
 
 async function run(given: string | undefined, flags: Flags): Promise<void> {
+  if (!describesServer(flags) && updateNode(given, flags.stepped, flags.name)) return;
   if (flags.stepped !== undefined)
-    return writeStepped(given ?? projectFile, flags.stepped, flags.name);
+    return writeStepped(given ?? projectFile, flags.stepped, flags.name ?? usual.name);
   const client = flags.client === undefined ? undefined : clientTemplate(flags.client);
   if (client !== undefined && (flags.protocol ?? flags.path) !== undefined) {
     throw new BadInput('--client replaces --protocol and --path: edit the program that it writes');
@@ -348,7 +318,10 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
   if (client && existing && (given ?? flags.command ?? flags.example) === undefined)
     return addClient(existing, client);
   const project = projectFor(given, flags);
-  if (project && given === undefined && writeIfLibrary(project, flags)) return;
+  if (given === undefined && !describesServer(flags)) {
+    pointToNested(project);
+    if (project && writeIfNode(project, flags.name)) return;
+  }
   const isTalking =
     process.stdin.isTTY && flags.command === undefined && !project && !flags.example;
   const protocol = project?.server.protocol ?? usual.protocol;
@@ -392,7 +365,7 @@ export const initCommand = (): Command =>
   )
     .argument(
       '[file]',
-      'the adapter file to write (default: dissent.yaml in a project; with --command, <name>.yaml)',
+      'the adapter file to write, or an existing one whose glue to update (default: dissent.yaml in a project; with --command, <name>.yaml)',
     )
     .option('--name <name>', 'the name of the system (default: mine; in a project, its name)')
     .option(

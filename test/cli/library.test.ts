@@ -1,7 +1,7 @@
 /** The glue that `dissent init` chooses for a library. */
 
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { dissentInProcess } from '#test/support/command';
@@ -18,7 +18,7 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
   [
     'threads for a program without a network',
     { ...crate, 'src/main.rs': spawns },
-    /threads and channels, because.*slower.*hunt maelstrom/s,
+    /threads and channels, because.*slower.*wrote dissent.yaml/s,
   ],
   [
     'no threads for those of comments, tests and examples',
@@ -60,6 +60,8 @@ describe('init in a library', () => {
   });
   afterEach(() => rmSync(cwd, { recursive: true }));
 
+  const read = (file: string): string => readFileSync(join(cwd, file), 'utf8');
+
   async function dissent(line: string, files: Record<string, string> = {}, expected = 0) {
     for (const [file, text] of Object.entries(files)) {
       mkdirSync(dirname(join(cwd, file)), { recursive: true });
@@ -75,9 +77,71 @@ describe('init in a library', () => {
 
   it('obeys the name of a glue, depends on the crate, and keeps repros', async () => {
     await dissent('init --stepped rust-sync', { ...crate, 'src/lib.rs': spawns });
-    const read = (file: string): string => readFileSync(join(cwd, file), 'utf8');
     assert.match(read('dissent-node/Cargo.toml'), /^"my-paxos" = \{ path = ".." \}/m);
     assert.match(read('dissent.yaml'), /^repros: repros$/m);
+  });
+
+  it('lets the crate with the algorithm decide, and depends on it', async () => {
+    const output = await dissent('init', {
+      'Cargo.toml': '[workspace]\nmembers = ["crates/*"]',
+      'crates/api/Cargo.toml': '[package]\nname = "api"',
+      'crates/api/src/lib.rs': 'async fn request_vote() {}',
+      'crates/core/Cargo.toml': crate['Cargo.toml'],
+      'crates/core/src/lib.rs': 'fn request_vote() { voted_for }',
+    });
+    assert.match(output, /algorithm in crates.core\nchose the glue for a stepped node/);
+    assert.match(read('dissent-node/Cargo.toml'), /"my-paxos" = \{ path = "..\/crates\/core"/);
+  });
+
+  it('names the subfolder with the algorithm', async () => {
+    const files = { 'app/package.json': '{}', 'backend/go.mod': '', 'backend/a.go': 'RequestVote' };
+    assert.match(await dissent('init', files, 254), /next: cd backend && /);
+    assert.match(await dissent('init', { Makefile: '' }), /note: .*cd backend && /);
+  });
+
+  it('follows links, also circular and broken ones, or says that it saw no source', async () => {
+    const files = { 'shared/core.py': 'import asyncio', 'app/pyproject.toml': '' };
+    assert.match(
+      await dissent('init app/go.yaml --stepped go', files),
+      /no source in this language/,
+    );
+    for (const [link, target] of Object.entries({
+      raft: '../shared',
+      up: '..',
+      own: '.',
+      gone: 'x',
+    }))
+      symlinkSync(target, join(cwd, 'app', link));
+    assert.match(
+      await dissent('init app/dissent.yaml --stepped python'),
+      /asyncio, because raft.core.py/,
+    );
+  });
+
+  for (const [expected, files] of [
+    [
+      /cargo build.*workload: lin-kv/s,
+      { ...crate, 'src/main.rs': 'enum Body { InitOk, EchoOk, CasOk }' },
+    ],
+    [/python3 node.py\n +workload: echo/, { 'node.py': '"init_ok", "echo_ok"' }],
+    [
+      /go build.*workload: broadcast/s,
+      {
+        'go.mod': 'module gossip',
+        'main.go':
+          'package main\nimport "github.com/jepsen-io/maelstrom/demo/go"\nfunc main() { "broadcast_ok" }',
+      },
+    ],
+  ] as const) {
+    it(`drafts the adapter of a Maelstrom node, from ${Object.keys(files)[0]}`, async () => {
+      assert.match(await dissent('init', files), /found a Maelstrom node/);
+      assert.match(read('dissent.yaml'), expected);
+    });
+  }
+
+  it("declares the option of the lab's glue", async () => {
+    await dissent('init --stepped go-mit-lab', { 'go.mod': 'module lab', 'labrpc/labrpc.go': '' });
+    await dissent('test --dry-run --system-options {"snapshotEvery":0}');
   });
 
   for (const glue of [
@@ -85,6 +149,7 @@ describe('init in a library', () => {
     'python',
     'python-async',
     'rust',
+    'rust-threads',
     'rust-tokio',
     'typescript',
     'typescript-async',

@@ -1,7 +1,11 @@
 /** The files of the SDK of which projects have copies. */
 
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { withStamp } from './stamp.ts';
+
+/** Beside the project's sources, the node would join their package. */
+export const nodeFolder = 'dissent-node';
 
 interface SdkFile {
   /** The folder of its source in the package. */
@@ -11,6 +15,8 @@ interface SdkFile {
 }
 
 const [go, python, rust] = ['sdk/go', 'sdk/python', 'sdk/rust/src'];
+/** TypeScript is imported from the package, so its former copies become these re-exports. */
+const reexports = 'examples/libraries/typescript';
 
 const sdkFiles: Readonly<Record<string, SdkFile>> = {
   'dissent.go': { folder: go },
@@ -24,6 +30,9 @@ const sdkFiles: Readonly<Record<string, SdkFile>> = {
   'dissent_clock.py': { folder: python },
   'dissent_loop.py': { folder: python },
   'dissent_patches.py': { folder: python },
+  'dissent.ts': { folder: reexports },
+  'dissent-async.ts': { folder: reexports },
+  'dissent-runtime.ts': { folder: reexports },
   'dissent.rs': { folder: rust },
   'dissent_calls.rs': { folder: rust },
   'dissent_libc.rs': { folder: rust },
@@ -34,8 +43,14 @@ const sdkFiles: Readonly<Record<string, SdkFile>> = {
   },
 };
 
-export const packageText = (path: string): string =>
-  readFileSync(new URL(path, import.meta.resolve('dissent/package.json')), 'utf8');
+export const sdkFileNames: readonly string[] = Object.keys(sdkFiles).flatMap((name) =>
+  name.endsWith('.ts') ? [name, name.replace(/\.ts$/, '.mts')] : name,
+);
+
+export const packagePath = (path: string): string =>
+  fileURLToPath(new URL(path, import.meta.resolve('dissent/package.json')));
+
+export const packageText = (path: string): string => readFileSync(packagePath(path), 'utf8');
 
 /** These file names, after those of the files that they need. */
 export const withNeeded = (...names: readonly string[]): readonly string[] => [
@@ -43,5 +58,7 @@ export const withNeeded = (...names: readonly string[]): readonly string[] => [
 ];
 
 /** The stamped text that a project's file of this name should have. */
-export const copyOf = (name: string): string =>
-  withStamp(name, packageText(`${sdkFiles[name]?.folder}/${name}`));
+export function copyOf(name: string): string {
+  const source = name.replace(/\.mts$/, '.ts');
+  return withStamp(name, packageText(`${sdkFiles[source]?.folder}/${source}`));
+}

@@ -3,9 +3,7 @@
 // A default import, because Node 20 lacks globSync.
 import fs, { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-
-/** Beside the project's sources, the node would join their package. */
-export const nodeFolder = 'dissent-node';
+import { nodeFolder } from '../sdk/files.ts';
 
 const marker = 'TODO: delete this line once the node runs your algorithm';
 

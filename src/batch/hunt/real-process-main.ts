@@ -5,12 +5,14 @@
 
 import { HarnessFailure, Interrupted, Undecided } from '#packages/core/errors';
 import { skipBuilds } from '../../adapter/build.ts';
+import { skipGlueNotices } from '../../adapter/sdk/notice.ts';
 import { toSentError } from '../../run/execute/sent-error.ts';
 import { isStartFailure } from '../../run/execute/start-failure.ts';
 import type { RealJob, RealReply } from './real-process.ts';
 import { runReal } from './run-real.ts';
 
 skipBuilds();
+skipGlueNotices();
 
 const stopped = new AbortController();
 const stop = (): void => stopped.abort(new Interrupted('the hunt was stopped'));

@@ -1,9 +1,10 @@
 /** The glue that `init` can write for a library, and the evidence that selects each. */
 
+import { join } from 'node:path';
 import { parse } from 'smol-toml';
-import { copyOf, packageText, withNeeded } from '../../adapter/sdk/files.ts';
-import { nodeFolder as folder } from '../../adapter/stepped/starter.ts';
+import { copyOf, nodeFolder as folder, packageText, withNeeded } from '../../adapter/sdk/files.ts';
 import { labMain } from './mit-lab.ts';
+import { fields, lineOf } from './text.ts';
 import { has, type Tree, tableAt, tableIn } from './toolchain.ts';
 
 export const languages = {
@@ -15,10 +16,19 @@ export const languages = {
 
 export type Language = keyof typeof languages;
 
+export interface MaelstromDraft {
+  readonly build?: string | undefined;
+  readonly command: string;
+  readonly workload: string;
+  /** The fields `events` and `logs` of a durable node, in YAML. */
+  readonly events?: string | undefined;
+  readonly isDurable: boolean;
+}
+
 export interface Draft {
   readonly build?: string;
-  /** The field of `stepped` that names the program, or the binary of a durable Maelstrom node. */
-  readonly program: string | { readonly bin: string };
+  /** The field of `stepped` that names the program, or a Maelstrom node. */
+  readonly program: string | MaelstromDraft;
   /** Their contents, by their path within the folder. The last is the node to fill in. */
   readonly files: Readonly<Record<string, string>>;
 }
@@ -35,7 +45,10 @@ export interface Glue {
   readonly evidence?: RegExp;
   /** If its libraries have a usual one. */
   readonly electionTimeoutMs?: number;
-  draft(tree: Tree): Draft;
+  /** The adapter's `options` that it reads, in YAML. */
+  readonly options?: string;
+  /** `library` is the folder of the package that has the algorithm. */
+  draft(tree: Tree, library: string): Draft;
 }
 
 const example = (path: string): string => packageText(`examples/libraries/${path}`);
@@ -49,12 +62,13 @@ const goDraft = (glue: string, main: string): Draft => ({
   files: { ...copies(glue), 'main.go': main },
 });
 
-function cargoManifest(tree: Tree, dependencies: readonly string[] = []): string {
-  const { name } = tableAt(tableIn(tree, 'Cargo.toml', parse), 'package');
+function cargoManifest(tree: Tree, library: string, dependencies: readonly string[] = []): string {
+  const manifest = tableIn(tree, join(library, 'Cargo.toml'), parse);
+  const { name } = tableAt(manifest, 'package');
   return [
     `[package]\nname = "${folder}"\nversion = "0.1.0"\nedition = "2021"\n\n[dependencies]`,
-    typeof name === 'string' && has(tree, 'src/lib.rs')
-      ? `${JSON.stringify(name)} = { path = ".." }`
+    typeof name === 'string' && ('lib' in manifest || has(tree, join(library, 'src/lib.rs')))
+      ? `${JSON.stringify(name)} = { path = ${JSON.stringify(join('..', library))} }`
       : '# TODO: add your crate, such as my-raft = { path = ".." }',
     'serde = { version = "1", features = ["derive"] }\nserde_json = "1"',
     ...dependencies,
@@ -65,14 +79,27 @@ function cargoManifest(tree: Tree, dependencies: readonly string[] = []): string
 const cargoBuild = `cargo build --manifest-path ${folder}/Cargo.toml --target-dir ${folder}/target`;
 const cargoBinary = `${folder}/target/debug/${folder}`;
 
+export const threadsNode = (): MaelstromDraft => ({
+  build: cargoBuild,
+  command: cargoBinary,
+  workload: 'lin-kv',
+  isDurable: true,
+  events: example('starters/rust-threads/events.yaml'),
+});
+
 const rustSources = (starter: string, glue: string): Draft['files'] => ({
   ...copies(glue, 'src/'),
   'src/main.rs': example(`starters/${starter}/main.rs`),
 });
 
-function pythonProgram(tree: Tree): string {
+function pythonProgram(tree: Tree, library: string): string {
   const python = ['.venv/bin/python', 'venv/bin/python'].find((one) => has(tree, one)) ?? 'python3';
-  return `command: env PYTHONPATH=${has(tree, 'src') ? '.:src' : '.'} ${python} ${folder}/node.py`;
+  const paths = [...new Set(['.', 'src', library, join(library, 'src')])].filter(
+    (one) => one === '.' || has(tree, one),
+  );
+  return fields({
+    command: `env PYTHONPATH=${lineOf([paths.join(':')])} ${python} ${folder}/node.py`,
+  });
 }
 
 const stepped = { purpose: 'a stepped node', page: 'stepped-nodes.md' };
@@ -87,6 +114,8 @@ export const glues: readonly Glue[] = [
     page: 'async-go.md',
     evidence: /\[\]\*labrpc\.ClientEnd/,
     electionTimeoutMs: 300,
+    options:
+      '{ snapshotEvery: -1 }     # entries between snapshots: -1 varies them, and 0 takes none',
     draft: (tree) => goDraft('dissent_lab.go', labMain(tree)),
   },
   {
@@ -109,8 +138,8 @@ export const glues: readonly Glue[] = [
     purpose: 'an async node on asyncio',
     page: asyncPage,
     evidence: /\b(?:import|from) asyncio\b|\basync def\b/,
-    draft: (tree) => ({
-      program: pythonProgram(tree),
+    draft: (tree, library) => ({
+      program: pythonProgram(tree, library),
       files: {
         ...copies('dissent_async.py'),
         'node.py': example('starters/python-async/node.py'),
@@ -121,8 +150,8 @@ export const glues: readonly Glue[] = [
     ...stepped,
     name: 'python-sync',
     language: 'python',
-    draft: (tree) => ({
-      program: pythonProgram(tree),
+    draft: (tree, library) => ({
+      program: pythonProgram(tree, library),
       files: {
         ...copies('dissent.py'),
         'node.py': example('starters/python/node.py'),
@@ -135,11 +164,11 @@ export const glues: readonly Glue[] = [
     purpose: 'an async node on tokio',
     page: asyncPage,
     evidence: /\btokio::\w*|\basync fn\b/,
-    draft: (tree) => ({
+    draft: (tree, library) => ({
       build: `RUSTFLAGS="$RUSTFLAGS --cfg tokio_unstable" ${cargoBuild}`,
       program: `command: ${cargoBinary}`,
       files: {
-        'Cargo.toml': cargoManifest(tree, [
+        'Cargo.toml': cargoManifest(tree, library, [
           'libc = "0.2"',
           'tokio = { version = "1", features = ["rt", "sync", "test-util", "time"] }',
         ]),
@@ -153,12 +182,10 @@ export const glues: readonly Glue[] = [
     purpose: 'a node with threads and channels',
     page: asyncPage,
     evidence: /\bthread::(?:spawn|sleep|scope|Builder)\b|\.recv(?:_timeout)?\(/,
-    draft: (tree) => ({
-      build: cargoBuild,
-      program: { bin: cargoBinary },
+    draft: (tree, library) => ({
+      program: threadsNode(),
       files: {
-        'Cargo.toml': cargoManifest(tree, ['crc32fast = "1"', 'libc = "0.2"']),
-        'events.yaml': example('starters/rust-threads/events.yaml'),
+        'Cargo.toml': cargoManifest(tree, library, ['crc32fast = "1"', 'libc = "0.2"']),
         ...rustSources('rust-threads', 'dissent_threads.rs'),
       },
     }),
@@ -167,10 +194,10 @@ export const glues: readonly Glue[] = [
     ...stepped,
     name: 'rust-sync',
     language: 'rust',
-    draft: (tree) => ({
+    draft: (tree, library) => ({
       build: cargoBuild,
       program: `command: ${cargoBinary}`,
-      files: { 'Cargo.toml': cargoManifest(tree), ...rustSources('rust', 'dissent.rs') },
+      files: { 'Cargo.toml': cargoManifest(tree, library), ...rustSources('rust', 'dissent.rs') },
     }),
   },
   {

@@ -26,14 +26,18 @@ const isMain = (text: string): boolean =>
 /** Badger compiles for WebAssembly, but cannot open its files there. */
 const nativeOnly = /github\.com\/dgraph-io\/badger\b/;
 
-function programOf(tree: Tree, folder: string): Omit<Candidate, 'source'> {
-  const [path, name] = [folder === '.' ? '.' : `./${folder}`, basename(resolve(tree.root, folder))];
-  if (!nativeOnly.test(moduleOf(tree, folder))) return { go: path, words: [name] };
+export function nativeGo(path: string, name: string): Omit<Candidate, 'source'> {
   const binary = join(output, name);
   return {
     words: [binary],
     build: `go build -C ${shellWord(path)} -o "$PWD"/${shellWord(binary)}`,
   };
+}
+
+function programOf(tree: Tree, folder: string): Omit<Candidate, 'source'> {
+  const [path, name] = [folder === '.' ? '.' : `./${folder}`, basename(resolve(tree.root, folder))];
+  if (!nativeOnly.test(moduleOf(tree, folder))) return { go: path, words: [name] };
+  return nativeGo(path, name);
 }
 
 export const go: Toolchain = {

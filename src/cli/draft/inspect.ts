@@ -1,7 +1,17 @@
 /** Finds a project's programs, and guesses which of them is the server. */
 
-import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
-import { basename, dirname, extname, join, resolve } from 'node:path';
+import {
+  accessSync,
+  constants,
+  type Dirent,
+  existsSync,
+  readdirSync,
+  realpathSync,
+  type Stats,
+  statSync,
+} from 'node:fs';
+import { basename, dirname, extname, join, resolve, sep } from 'node:path';
+import { upFrom } from '#packages/core/ancestors';
 import { systems } from '../../systems/index.ts';
 import { cargo } from './cargo.ts';
 import { cmake } from './cmake.ts';
@@ -41,23 +51,36 @@ function isSkipped(root: string, folder: string): boolean {
   // Java packages may have any name.
   if (/(?:^|\/)src\/main\//.test(folder)) return false;
   return (
-    /^(?:target|build|dist|vendor|node_modules|tests?|testdata|fuzz)$/.test(basename(folder)) ||
-    ['pyvenv.cfg', 'conda-meta'].some((marker) => existsSync(join(root, folder, marker)))
+    /^(?:target|bazel-.*|build|dist|vendor|node_modules|tests?|testdata|fuzz)$/.test(
+      basename(folder),
+    ) || ['pyvenv.cfg', 'conda-meta'].some((marker) => existsSync(join(root, folder, marker)))
   );
 }
 
-const filesIn = (root: string, folder = '.'): string[] =>
-  readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
-    if (entry.name.startsWith('.') || !isReadable(join(root, path))) return [];
-    if (entry.isFile()) return [path];
-    return entry.isDirectory() && !isSkipped(root, path) ? filesIn(root, path) : [];
-  });
+/** Follows symbolic links last, so that a file in the tree is listed once, under its own path. */
+function filesIn(root: string, maxDepth = Infinity): string[] {
+  const [files, links]: [string[], string[]] = [[], ['.']];
+  const seen = new Set(upFrom(realpathSync(root)).slice(1));
+  function visit(path: string, real: string, kind: Dirent | Stats): void {
+    if (seen.has(real)) return;
+    seen.add(real);
+    if (kind.isFile()) files.push(path);
+    if (!kind.isDirectory()) return;
+    if (path !== '.' && (path.split(sep).length >= maxDepth || isSkipped(root, path))) return;
+    for (const entry of readdirSync(real, { withFileTypes: true })) {
+      if (entry.name.startsWith('.') || !isReadable(join(real, entry.name))) continue;
+      if (entry.isSymbolicLink()) links.push(join(path, entry.name));
+      else visit(join(path, entry.name), join(real, entry.name), entry);
+    }
+  }
+  for (const path of links) visit(path, realpathSync(join(root, path)), statSync(join(root, path)));
+  return files;
+}
 
 /** Empty if the folder does not exist yet. */
-export const treeAt = (root: string): Tree => ({
+export const treeAt = (root: string, maxDepth?: number): Tree => ({
   root,
-  files: isReadable(`${root}/`) ? filesIn(root) : [],
+  files: isReadable(`${root}/`) ? filesIn(root, maxDepth) : [],
 });
 
 /** Words in the path of an entry point, and how much they suggest a key-value server. */
@@ -88,6 +111,8 @@ function systemName(given: string): string {
   return /^\d/.test(name) || systems.has(name) ? `my-${name}` : name;
 }
 
+export const nameOfFolder = (root: string): string => systemName(basename(resolve(root)));
+
 const servicesIn = (tree: Tree): string[] =>
   tree.files.filter(
     (file) => file.endsWith('.proto') && /^[ \t]*service\s/m.test(sourceText(tree, file)),
@@ -113,7 +138,7 @@ function unknownProject(root: string): Project | undefined {
   const manifest = names.find((one) => projectMarker.test(one));
   if (manifest === undefined) return undefined;
   const build = names.some((one) => /makefile$/i.test(one)) ? 'make' : undefined;
-  const name = systemName(basename(resolve(root)));
+  const name = nameOfFolder(root);
   return { manifest, isUnknown: true, name, server: { words: ['./server'], build }, others: [] };
 }
 
@@ -142,11 +167,16 @@ function inspect(root: string, toolchains: readonly Toolchain[]): Project | unde
   return library;
 }
 
+const allToolchains = [cargo, go, maven, gradle, cmake, python, npm];
+
+/** One list for each build system. */
+export const manifestNames = allToolchains.map(({ manifests }) => manifests);
+
 /**
  * Undefined if the folder holds no project. Throws BadInput for a manifest that cannot be parsed.
  */
 export const inspectProject = (root: string): Project | undefined =>
-  inspect(root, [cargo, go, maven, gradle, cmake, python, npm]) ?? unknownProject(root);
+  inspect(root, allToolchains) ?? unknownProject(root);
 
 /**
  * For `--command`. Scripts run its adapter unedited, so a further build system must not start to

@@ -1,6 +1,7 @@
 /** Reads a library's sources, to choose its glue. */
 
 import { BadInput } from '#packages/core/errors';
+import { algorithmPackage } from './algorithm.ts';
 import { type Glue, glues, type Language, languages } from './glues.ts';
 import type { Project } from './inspect.ts';
 import { isMitLab } from './mit-lab.ts';
@@ -10,7 +11,7 @@ import { sourceText, type Tree } from './toolchain.ts';
 const isAuxiliary = (file: string): boolean =>
   /(?:^|[/_.-])(?:tests?|spec|examples?|demos?|bench\w*|docs?|scripts)[/_.-]/.test(file);
 
-const withoutAuxiliaries = (tree: Tree): Tree => ({
+export const withoutAuxiliaries = (tree: Tree): Tree => ({
   ...tree,
   files: tree.files.filter((file) => !isAuxiliary(file)),
 });
@@ -61,19 +62,26 @@ export const pythonThreadsIn = (tree: Tree): string | undefined =>
 
 export const glueNames = [...Object.keys(languages), ...glues.map(({ name }) => name)].join(', ');
 
-/** `wanted` is a language, or the name of a glue, which needs no reason. Throws BadInput. */
+/**
+ * `wanted` is a language, or the name of a glue, which needs no reason. Only the package with the
+ * algorithm decides, and `folder` is its folder. Throws BadInput.
+ */
 export function chooseGlue(
   wanted: string,
   tree: Tree,
-): { readonly glue: Glue; readonly reason?: string } {
-  const library = withoutAuxiliaries(tree);
-  for (const glue of glues) {
-    if (glue.name === wanted) return { glue };
-    if (glue.language !== wanted) continue;
-    const reason = glue.evidence
-      ? search(library, glue.language, glue.evidence)
-      : 'no source shows a need for other glue';
-    if (reason !== undefined) return { glue, reason };
+): { readonly glue: Glue; readonly folder: string; readonly reason?: string } {
+  const candidates = glues.filter(({ name, language }) => wanted === name || wanted === language);
+  const last = candidates.at(-1);
+  if (!last) throw new BadInput(`--stepped ${wanted} is not known; allowed: ${glueNames}`);
+  const [all, language] = [withoutAuxiliaries(tree), languages[last.language]];
+  const { folder, ...library } = algorithmPackage(all, language) ?? { ...all, folder: '.' };
+  if (last.name === wanted) return { glue: last, folder };
+  for (const glue of candidates) {
+    const reason = glue.evidence && search(library, glue.language, glue.evidence);
+    if (reason) return { glue, folder, reason };
   }
-  throw new BadInput(`--stepped ${wanted} is not known; allowed: ${glueNames}`);
+  const reason = library.files.some((file) => language.sources.test(file))
+    ? 'no source shows a need for other glue'
+    : 'no source in this language was found';
+  return { glue: last, folder, reason };
 }

@@ -7,7 +7,7 @@ import type { Project } from './inspect.ts';
 
 const othersMax = 5;
 
-const fields = (values: object): string =>
+export const fields = (values: object): string =>
   stringify(values, { lineWidth: 0, singleQuote: true }).trimEnd();
 
 export const lineOf = (words: readonly string[]): string =>

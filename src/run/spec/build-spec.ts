@@ -15,6 +15,7 @@ import { type Regions, timeoutAcross } from '#packages/core/regions';
 import { regionsSchema } from '#packages/core/regions-schema';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { WorkloadKind } from '#workloads/workload';
+import { noteOldGlueOfBinary } from '../../adapter/sdk/notice.ts';
 import { offeredByAll, type SystemKind, systems } from '../../systems/index.ts';
 import { refuseUnthrottleable } from '../load/node-cpu.ts';
 import { refuseUnobservable } from '../triggers/observable.ts';
@@ -185,6 +186,7 @@ function systemOf(asked: TestRequest) {
     kind.name,
     checkedOptions(`options of ${kind.name}`, kind.options, wanted),
   );
+  if (kind.name === 'maelstrom') noteOldGlueOfBinary(systemOptions['bin']);
   refuseOnRunningCluster(kind, systemOptions, [
     ...(asked.nemesis ?? []),
     ...(asked.schedule ?? []).map(({ fault }) => fault.kind),

@@ -5,6 +5,7 @@ import { dirname, resolve } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { buildOnce, forgetBuild } from '../../adapter/build.ts';
 import { describedSystem } from '../../adapter/described.ts';
+import { noteOldGlue } from '../../adapter/sdk/notice.ts';
 import { readAdapterYaml } from '../../adapter/yaml/read.ts';
 import {
   adapterOf,
@@ -33,6 +34,7 @@ export async function registerSystemFile(path: string): Promise<string> {
 /** Also runs the adapter's `build`, unless this process has. For anything that starts nodes. */
 export async function prepareSystemFile(path: string): Promise<string> {
   const name = await registerSystemFile(path);
+  noteOldGlue(path);
   const adapter = adapterOf(name);
   if (adapter !== undefined) await buildOnce(adapter, path, systems.get(name)?.buildVariables);
   return name;

@@ -1,4 +1,4 @@
-# What the glue logs. For the protocol rules, add the `messages` that `maelstrom test` proposes.
+# What the glue logs. `dissent adapter --save-mapping` adds `messages`, for the protocol rules.
 events:
   # Remove these three, also from `optional`, if the algorithm has no leader.
   leader: '^event: leader in term (?<term>\d+)$'

@@ -8,6 +8,7 @@ import { BadInput } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import { shellWord } from '#packages/core/shell-word';
 import { shortPath } from '#packages/core/short-path';
+import { noteOldGlueOfBinary } from '../../../adapter/sdk/notice.ts';
 import { refuseUnthrottleable } from '../../../run/load/node-cpu.ts';
 import { withDefaults } from '../../../run/spec/build-spec.ts';
 import { concealed } from '../../../run/spec/credentials.ts';
@@ -82,6 +83,7 @@ export async function loadStoredTest(
     ...concealed(stored.system, overrides.systemOptions ?? {}),
     ...pickFields(overrides, ['bin']),
   };
+  if (stored.system === 'maelstrom') noteOldGlueOfBinary(systemOptions.bin);
   const spec = await withAdapter({ ...stored, systemOptions }, source, overrides.adapter);
   const { env, world = spec.world } = overrides;
   if (env !== undefined && !worldKindOf({ world }).hasHosts && algorithmOf(spec.system)) {

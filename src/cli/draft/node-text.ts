@@ -1,0 +1,47 @@
+/** The adapters that `init` drafts for stepped and Maelstrom nodes. */
+
+import type { Draft, Glue, MaelstromDraft } from './glues.ts';
+import { fields } from './text.ts';
+
+const headOf = (page: string, name: string, build?: string): readonly string[] => [
+  `# See docs/${page} in Dissent's manual.`,
+  `name: ${JSON.stringify(name)}`,
+  'repros: repros',
+  ...(build ? [fields({ build })] : []),
+];
+
+const faultLines = [
+  'hunt: { faults: [power-loss, clock] }     # remove clock if safety depends on leases',
+  '# excludeFaults: [kill]     # if the node writes nothing',
+];
+
+export const steppedText = (
+  { page, evidence, options, electionTimeoutMs = 1000 }: Glue,
+  name: string,
+  program: string,
+  build: Draft['build'],
+): string =>
+  [
+    ...headOf(page, name, build),
+    'stepped:',
+    `  ${program}`,
+    "  operations: [read, write, cas, delete, add, append]     # those of the glue's Store",
+    `electionTimeoutMs: ${electionTimeoutMs}     # ${evidence ? "set it to the library's shortest election timeout" : 'ten ticks'}`,
+    ...(options ? [`options: ${options}`] : []),
+    ...faultLines,
+    '',
+  ].join('\n');
+
+export const maelstromText = (
+  name: string,
+  { build, command, workload, events = '', isDurable }: MaelstromDraft,
+): string =>
+  [
+    ...headOf('maelstrom.md', name, build),
+    fields({ maelstrom: { command, workload } }),
+    `  durable: ${isDurable}     # whether it keeps its state in $DISSENT_DATA_DIR, and may be restarted`,
+    `${events ? '' : '# '}tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down`,
+    "# electionTimeoutMs: 300     # the nodes' shortest election timeout",
+    ...(isDurable ? faultLines : []),
+    events,
+  ].join('\n');
