@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import { dependenciesFor, nodePackages } from '../../../tools/archive/packages.ts';
 import { assertRunsTypeScriptAdapter, binIn, install, newProject, runIn } from './archive.ts';
+import { assertHasGlue } from './glue.ts';
 import { describeSite } from './site.ts';
 
 const action = parse(readFileSync('action.yml', 'utf8'));
@@ -54,6 +55,8 @@ describe('the archive', () => {
       assert.deepEqual(compilers, [`node_modules/@esbuild/${platform}`]);
     }
   });
+
+  it('has the SDK, also at its released paths', () => assertHasGlue(join(bin, '..')));
 
   it('simulates a TypeScript adapter that imports the package', () =>
     assertRunsTypeScriptAdapter(at('project'), '--world sim --nodes 1 --time 1'));

@@ -10,6 +10,7 @@ import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
 import { mustRun, olderNode, run, tool } from '#checkers/porcupine-ts/test/support/installed';
 import { skip } from '#test/support/skip';
+import { assertHasGlue } from './glue.ts';
 import { example, installations, runInstalled } from './install.ts';
 
 interface Manifest {
@@ -116,8 +117,12 @@ describe('the package', () => {
       'examples/libraries/typescript/dissent-runtime.ts',
       'examples/libraries/typescript/dissent.ts',
       'examples/libraries/typescript/raft.ts',
+      ...globSync('sdk/typescript/**/*.ts').sort(),
     ]);
   });
+
+  it('has the SDK, also at its released paths', () =>
+    assertHasGlue(join(app, 'node_modules/dissent')));
 
   it('needs no install script, nor do its dependencies', () => {
     const modules = join(app, 'node_modules');

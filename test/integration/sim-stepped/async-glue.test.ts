@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { shareCrates, useProjects } from './support.ts';
 
@@ -17,10 +16,6 @@ const marker = /.*TODO: delete this line.*/;
 const size = '--seed 1 --nodes 3 --time 1 --rate 20';
 const inLoop = '--sim-options {"stepLoop":{}}';
 const powerLoss = { at: 600, for: 10, target: 'all', fault: { kind: 'power-loss' } };
-const cargoBuild = (cwd: string) =>
-  execa({
-    cwd,
-  })`cargo build --manifest-path dissent-node/Cargo.toml --target-dir dissent-node/target`;
 
 for (const [glue, file] of Object.entries(glues)) {
   describe(`the glue ${glue}`, () => {
@@ -112,15 +107,14 @@ describe('a library that init connects', () => {
 
   it('may have threads, and then keeps its records and is told of a socket', async function () {
     const project = create();
-    const { cwd, dissent, edit, schedule } = project;
-    const [, flags] = /hunt (maelstrom .*)/.exec(await dissent('init --stepped rust-threads'));
+    const { dissent, edit, schedule } = project;
+    await dissent('init --stepped rust-threads');
     shareCrates(this, project);
-    await assert.rejects(cargoBuild(cwd), marker);
+    edit('dissent.yaml', 'tolerates: minority', 'tolerates: none');
     schedule(powerLoss);
-    async function testWith(old: string | RegExp, replacement: string, expected: number) {
+    function testWith(old: string | RegExp, replacement: string, expected: number) {
       edit('dissent-node/src/main.rs', old, replacement);
-      await cargoBuild(cwd);
-      return dissent(`test ${flags} ${size} --schedule s.json`, expected);
+      return dissent(`test ${size} --schedule s.json`, expected);
     }
     edit('dissent-node/src/main.rs', marker, '');
     const calls =
@@ -129,6 +123,6 @@ describe('a library that init connects', () => {
     assert.match(passed, /power-loss +tested/);
     assert.match(await testWith('write(&request);', '', 1), /✗/);
     const binds = 'drop(std::net::TcpListener::bind("127.0.0.1:0"));';
-    assert.match(await testWith(calls, binds, 254), /opened its own socket.*as a server/);
+    assert.match(await testWith(calls, binds, 2), /opened its own socket.*as a server/);
   });
 });
