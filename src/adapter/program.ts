@@ -10,6 +10,7 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { all } from '#nemesis/world/serial';
 import { type Operator, Unavailable } from '#nemesis/world/world';
+import { withCode } from '#packages/core/error-code';
 import { HarnessFailure } from '#packages/core/errors';
 import { type FixedAddress, hostNamesOf } from '#packages/core/fixed-addresses';
 import type { Roles } from '#packages/core/roles';
@@ -466,8 +467,11 @@ class Nodes implements UserProgram, OperatorHooks {
     const files = missing.some((one) => one.includes('no such file'))
       ? '\nnext: name them in `files`, and they are copied there'
       : '';
-    throw new HarnessFailure(
-      `not every host has what the nodes need:\n  ${missing.join('\n  ')}${files}`,
+    throw withCode(
+      'missing-program',
+      new HarnessFailure(
+        `not every host has what the nodes need:\n  ${missing.join('\n  ')}${files}`,
+      ),
     );
   }
 

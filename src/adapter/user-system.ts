@@ -3,6 +3,7 @@
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { logsInFolder } from '#checkers/log-pattern';
+import { codeOf, withCode } from '#packages/core/error-code';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { storeRequests } from '#packages/core/kv/probes';
 import { isLargeInteger } from '#packages/core/large-integers';
@@ -77,7 +78,8 @@ const explainStartFailure =
   ) =>
   (error: unknown): never => {
     if (!(error instanceof HarnessFailure)) throw error;
-    const isMissing = /no such program|not found|not every host has/.test(error.message);
+    // A shell or a container engine reports a missing program only in its own words.
+    const isMissing = codeOf(error) === 'missing-program' || error.message.includes('not found');
     if (!isMissing && !(error.cause instanceof NodeNotReady)) throw error;
     const advice = commandAdvice(program, nodes);
     if (advice !== undefined) throw adapterError(file, `${error.message}\n${advice}`, error);
@@ -149,6 +151,7 @@ async function untilServing(
       cluster.exits.length === 0
     ) {
       error.message += `\n  ${namespacesAdvice}`;
+      throw withCode('unformed-behind-proxies', error);
     }
     throw error;
   }

@@ -127,10 +127,10 @@ async function startOrDiagnose(start: Start, { network }: Flags, shell: Shell): 
     if (
       network === undefined &&
       error instanceof BadInput &&
-      error.message.endsWith(namespacesAdvice)
+      codeOf(error) === 'unformed-behind-proxies'
     ) {
       shell.line('✗ the cluster does not form behind proxies');
-      const reason = error.message.slice(0, -namespacesAdvice.length).trimEnd();
+      const reason = error.message.replace(namespacesAdvice, '').trimEnd();
       error.message = `${reason}\n${await tryNamespaces(start, shell)}`;
     }
     throw error;

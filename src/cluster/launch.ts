@@ -8,6 +8,7 @@ import { createWriteStream, openSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { execa } from 'execa';
+import { withCode } from '#packages/core/error-code';
 import { HarnessFailure } from '#packages/core/errors';
 import { executableIn, isExecutable } from '#packages/core/executable';
 import { eventually, hasProc } from '#packages/process-clock/proc';
@@ -84,7 +85,10 @@ function spawn(node: string, command: NodeCommand, logFile: string, pipes?: Pipe
     });
     const { pid, stdin } = child;
     if (pid === undefined) {
-      throw new HarnessFailure(`cannot start node ${node}: no such program: ${command.file}`);
+      throw withCode(
+        'missing-program',
+        new HarnessFailure(`cannot start node ${node}: no such program: ${command.file}`),
+      );
     }
     // The other end of this pipe is how the node notices that the harness is gone.
     stdin.on('error', () => undefined);

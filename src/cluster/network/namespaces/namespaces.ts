@@ -7,6 +7,7 @@
  */
 
 import type { Node, World } from '#nemesis/world/world';
+import { withCode } from '#packages/core/error-code';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { exists } from '../../launch.ts';
 import { limits } from '../../limits.ts';
@@ -58,7 +59,10 @@ const machineIn = (
   async launch(node, command, logFile) {
     // `nsenter` would report it only in the node's log.
     if (!exists(command)) {
-      throw new HarnessFailure(`cannot start node ${node}: no such program: ${command.file}`);
+      throw withCode(
+        'missing-program',
+        new HarnessFailure(`cannot start node ${node}: no such program: ${command.file}`),
+      );
     }
     await power.on(node);
     await ports.expectStart();
