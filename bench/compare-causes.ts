@@ -20,6 +20,7 @@ import { withFixedMix } from '#src/batch/compare/same-mix';
 import { withSpareClients } from '#src/batch/compare/same-rate';
 import { systemsGiven } from '#src/batch/system-argument';
 import { evidenceWithCauses, readRecorded } from '#src/run/folder/recorded';
+import { SharedWorker } from '#src/run/programs/shared-worker';
 import { simulateIntoFolder } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { type Twin, twins, writeTwin } from './compare/twins.ts';
@@ -85,6 +86,7 @@ const { values } = parseArgs({
   },
 });
 try {
+  using _ = new SharedWorker().use();
   await systemsGiven([{ name: original, edits: [] }, ...twins].map((one) => writeTwin(store, one)));
   const counts = twins.map((twin) => ({ twin, right: 0, wrong: 0, missed: 0, rounds: 0 }));
   for (let done = 1; done <= Number(values.comparisons); done += 1) {

@@ -15,6 +15,7 @@ import { faultFree } from '#packages/core/metrics/episodes';
 import type { HarnessEffect, TitledMetric } from '#reports/compare/types';
 import { type CompareInput, compare } from '#src/batch/compare/compare';
 import type { Comparison } from '#src/batch/compare/comparison';
+import { SharedWorker } from '#src/run/programs/shared-worker';
 
 type Setting = HarnessEffect['setting'];
 
@@ -113,6 +114,7 @@ function printChanges(setting: Setting, base: Comparison, changed: Comparison): 
 }
 
 try {
+  using _ = new SharedWorker().use();
   for (const pair of values.pairs.split(',')) {
     const base = await compared(pair, defaults);
     print(pair, base);

@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { compare } from '#src/batch/compare/compare';
+import { SharedWorker } from '#src/run/programs/shared-worker';
 
 /** The options of the adapters in `compare/known`. */
 const truths = { lostMs: 600, latencyDuringP50Ms: 80 } as const;
@@ -23,6 +24,7 @@ const systems = ['server', 'stepped', 'async'].map((name) =>
   join(import.meta.dirname, 'compare', 'known', `${name}.yaml`),
 );
 try {
+  using _ = new SharedWorker().use();
   const test = { world: 'sim', nodes: 1, rate: 50, time: 5, rounds: 3, seed: Number(values.seed) };
   const { result, exitCode } = await compare({ ...test, systems }, { store });
   process.exitCode = exitCode;

@@ -24,14 +24,20 @@ export const threadCount = ({ clients, spareClients = 0 }: Load): number => clie
  * the system may be saturated, and spares would fill its queues until every request timed out.
  */
 class Headroom {
-  hasResponse = false;
+  /** The first responses are not scored, because they wait for the cluster to start. */
+  #unscored: number;
   readonly #load: Load;
   readonly #invokedNs: number[] = [];
   /** Rises with each fast response, and falls twice as much with each slow one. */
   #score = 0;
 
-  constructor(load: Load) {
+  constructor(load: Load, unscored: number) {
     this.#load = load;
+    this.#unscored = unscored;
+  }
+
+  get isStarting(): boolean {
+    return this.#unscored > 0;
   }
 
   get allowsSpares(): boolean {
@@ -43,7 +49,10 @@ class Headroom {
     if (thread === 'nemesis' || thread >= clients) return;
     if (type === 'invoke') this.#invokedNs[thread] = time;
     if (type !== 'ok') return;
-    this.hasResponse = true;
+    if (this.isStarting) {
+      this.#unscored -= 1;
+      return;
+    }
     // By Little's law, the clients sustain the rate up to this latency.
     const isFast = time - (this.#invokedNs[thread] ?? time) < (1e9 * clients) / rate;
     // An outage delays one response of each client, which must not exhaust the score.
@@ -79,12 +88,12 @@ function tiered(context: Context, tierSize: number, limit: number): Context {
 export function onDemand(workload: Generator, load: Load, servers: number): Generator {
   const { clients, spareClients, regions } = load;
   if (spareClients === undefined) return workload;
-  const headroom = new Headroom(load);
+  const headroom = new Headroom(load, 2 * servers);
   // Small tiers would favour the nearest region, or use nodes that were given no client.
   const tierSize = regions || clients < servers ? clients : 2 * servers;
   const limit = (): number => {
     // A cluster that is still starting gets one request for each node.
-    if (!headroom.hasResponse) return Math.min(clients, servers);
+    if (headroom.isStarting) return Math.min(clients, servers);
     return headroom.allowsSpares ? threadCount(load) : Math.max(clients, tierSize);
   };
   const wrap = (inner: Generator): Generator => ({
