@@ -45,7 +45,7 @@ func ServeLab[End, Persister, Message any, Raft labRaft](makeRaft func([]*End, i
 	Check(gob.NewEncoder(&bytes.Buffer{}).Encode([]any{}))
 	ServeAsync(func(a *Async, s Start) AsyncNode {
 		every, isGiven := s.Options["snapshotEvery"].(float64)
-		if !isGiven {
+		if !isGiven || every < 0 {
 			every = []float64{3, 10, 100}[a.Rand.IntN(3)]
 		}
 		n := &labNode{Async: a, snapshotEvery: int(every), methods: map[string]reflect.Value{}}
