@@ -96,6 +96,8 @@ function slowerTestLines({ fallbacks = {}, runs }: HuntSummary): string[] {
       ? ': the loop has no regions, closed loops, or custom workloads and faults'
       : '';
   return [
+    fallbacks.unrepeatable !== undefined &&
+      `${plural(fallbacks.unrepeatable.tests, 'test')} ran as ordinary processes and will not repeat, nor will their repros: the program depends on random numbers, the real time or the order of a map, and this platform cannot simulate those; use a Linux container or virtual machine, and see \`dissent doctor\``,
     outside > 0 &&
       `${plural(outside, 'test')} ran outside the step loop, in the slower simulator${why}`,
     longer > 0 &&

@@ -84,7 +84,7 @@ export interface HuntSummary {
     | Readonly<
         Partial<
           Record<
-            'isolated' | 'shim' | 'outsideLoop' | 'lengthened',
+            'isolated' | 'shim' | 'unrepeatable' | 'outsideLoop' | 'lengthened',
             Readonly<Record<'tests' | 'ms' | 'plainMs', number>>
           >
         >

@@ -65,6 +65,8 @@ export interface LoopCluster extends Disposable {
 }
 
 export interface StepLoop {
+  /** Whether the program is a module, which the simulated runtime can run on every platform. */
+  readonly isModule: boolean;
   /** Whether messages must be neither reordered nor duplicated. */
   readonly needsFifo: boolean;
   /** A scale-down leaves at least this many voters. */

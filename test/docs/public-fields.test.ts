@@ -24,6 +24,7 @@ const documented: Readonly<Record<string, string>> = {
   spareClients: 'compare.md',
   toxiproxy: 'compare.md',
   outsideLoop: 'stepped-nodes.md',
+  unrepeatable: 'stepped-nodes.md',
   lengthened: 'stepped-nodes.md',
 };
 

@@ -114,7 +114,7 @@ export type Fallback = z.infer<typeof fallbackSchema>;
 export const untimedFallback: Fallback = { tests: 1, ms: 0, plainMs: 0 };
 
 const fallbacksSchema = z.partialRecord(
-  z.enum(['isolated', 'shim', 'outsideLoop', 'lengthened']),
+  z.enum(['isolated', 'shim', 'unrepeatable', 'outsideLoop', 'lengthened']),
   fallbackSchema,
 );
 export type Fallbacks = z.infer<typeof fallbacksSchema>;

@@ -10,7 +10,7 @@ import { symptomsIn } from '../../run/analyze/verdict.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { defaultSimOptions } from '../../sim/test-options.ts';
-import type { Fallback, Fallbacks } from '../formats/hunt-coverage.ts';
+import { type Fallback, type Fallbacks, untimedFallback } from '../formats/hunt-coverage.ts';
 import type { Run } from './runner.ts';
 
 type Mode = NonNullable<NonNullable<TestSpec['sim']>['stepLoop']>;
@@ -54,7 +54,7 @@ class LoopModes {
   #dueAt = 1;
   readonly #compared = new Set<string>();
 
-  async run(spec: TestSpec, run: RunTest): Promise<LoopRun> {
+  async run(spec: TestSpec, run: RunTest, hasShim: () => boolean): Promise<LoopRun> {
     const timed = async (mode: Mode) => {
       const [test, startMs] = [inMode(spec, mode), performance.now()];
       return { spec: test, outcome: await run(test), ms: performance.now() - startMs };
@@ -71,6 +71,8 @@ class LoopModes {
       ...(fallback === 'shim' && { shim: true }),
     });
     this.#fallback = fallback;
+    if (fallback === 'shim' && !hasShim())
+      return { ...done, fallbacks: { unrepeatable: untimedFallback } };
     // The user should know what the remedy would gain.
     const plain = this.#isDue ? await timed({}).catch(() => undefined) : undefined;
     if (this.#isDue) this.#postpone();
@@ -123,11 +125,18 @@ class LoopModes {
   }
 }
 
-/** The result has the test as it ran. A mode that the user has chosen stays. */
-export async function runInLoop(spec: TestSpec, run: RunTest): Promise<LoopRun> {
+/**
+ * The result has the test as it ran. A mode that the user has chosen stays. `hasShim` tells whether
+ * the simulated runtime can run the program on this platform.
+ */
+export async function runInLoop(
+  spec: TestSpec,
+  run: RunTest,
+  hasShim: () => boolean,
+): Promise<LoopRun> {
   const { isolated, shim } = spec.sim?.stepLoop ?? {};
   if (isolated !== undefined || shim !== undefined) return { spec, outcome: await run(spec) };
   const modes = states().get(spec.system) ?? new LoopModes();
   states().set(spec.system, modes);
-  return modes.run(spec, run);
+  return modes.run(spec, run, hasShim);
 }

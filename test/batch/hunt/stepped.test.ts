@@ -209,7 +209,7 @@ describe('the mode of the step loop', () => {
   };
 
   /** `program` gets the mode and the seed, and returns what is special about the outcome. */
-  async function hunt(program, tests = 30) {
+  async function hunt(program, tests = 30, hasShim = true) {
     using _ = enterCommandScope();
     const [results, runs] = [[], []];
     for (const seed of upTo(tests)) {
@@ -218,7 +218,9 @@ describe('the mode of the step loop', () => {
         const usual = { verdict: { kind: 'passed' }, faults: [restart], ends: [], traceHash: 'a' };
         return { ...usual, ...program(stepLoop, seed) };
       };
-      results.push(await runInLoop({ system: 'x', seed, sim: { stepLoop: {} } }, run));
+      results.push(
+        await runInLoop({ system: 'x', seed, sim: { stepLoop: {} } }, run, () => hasShim),
+      );
     }
     const { fallbacks } = results.reduce(sumOfCoverage, {});
     const notes = huntNotes({ fallbacks, failures: [], undecided: 0, idle: 0 }).join('\n');
@@ -255,6 +257,13 @@ describe('the mode of the step loop', () => {
     assert.ok(modes.every(({ shim }) => shim));
     assert.equal(modes.filter(({ isolated }) => isolated).length, 4);
     assert.match(notes, /^30 tests ran in the simulated runtime.*times as long.*from `seed`/);
+  });
+
+  it('is reported as unrepeatable on a platform without the shim', async () => {
+    let runs = 0;
+    const { notes } = await hunt(() => ({ traceHash: `${runs++}` }), 3, false);
+    assert.match(notes, /^3 tests ran as ordinary processes and will not repeat.*Linux container/);
+    assert.equal((await hunt(() => ({}), 3, false)).notes, '');
   });
 
   it('does not blame a node for what an earlier test left in its process', async () => {

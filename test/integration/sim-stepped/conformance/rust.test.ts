@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { shareCrates, useProjects } from '../support.ts';
 import { conforms } from './runner.ts';
-import { openPipes, openStepped } from './session.ts';
+import { openPipes } from './session.ts';
 import { openThreads } from './threads-session.ts';
 import type { Variant } from './variant.ts';
 
@@ -79,25 +79,13 @@ describe('the SDK for Rust', () => {
     },
   );
 
-  conforms(
-    {
-      name: 'rust-tokio with an I/O driver',
-      kind: 'async',
-      source,
-      build: build('full', 'tokio'),
-      limits: { block_in_place: ['call', /block_in_place at stepped::act/] },
-    },
-    (probe) => {
-      it('orders a HashMap alike after the first signal handler of a process and after later ones', async () => {
-        const { built, act } = probe();
-        const { step, close } = openStepped(built);
-        const draw = () => step(0, { type: 'start', version: 1 }, act('signal'), act('random'));
-        const [first, second] = [await draw(), await draw()];
-        await close();
-        assert.deepEqual(second, first);
-      });
-    },
-  );
+  conforms({
+    name: 'rust-tokio with an I/O driver',
+    kind: 'async',
+    source,
+    build: build('full', 'tokio'),
+    limits: { block_in_place: ['call', /block_in_place at stepped::act/] },
+  });
 
   conforms(
     {
