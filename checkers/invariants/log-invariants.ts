@@ -58,6 +58,12 @@ const nameOf = ({ rule, event }: Fact): string =>
 
 const inGroup = ({ group }: LogEvent): string => (group === undefined ? '' : ` (group ${group})`);
 
+/** Within a round, only the mapping says which ballot is the higher. */
+const tieNote = (earlier: Fact, { rank, event }: Fact): string =>
+  event.message && rank && rank.parts[0] === earlier.rank?.parts[0] && rank.parts.length > 1
+    ? ', which by the mapping wins that tie'
+    : '';
+
 const contradicts = (earlier: Fact, later: Fact): boolean =>
   earlier.rank && later.rank ? isBelow(later.rank, earlier.rank) : earlier.value !== later.value;
 
@@ -268,7 +274,7 @@ export class LogInvariants {
       return this.#excuse(name, excuse('stale-grant', event.node));
     const erasure = rule.per !== 'cluster' && this.#erasureBefore(event);
     if (erasure) return this.#excuse(name, excuse('damaged-disk', erasure.kind));
-    const explanation = `${rule.explain(events[0], event)}${role}${inGroup(event)}`;
+    const explanation = `${rule.explain(events[0], event)}${role}${tieNote(earlier, fact)}${inGroup(event)}`;
     this.conflicts.push({
       name,
       rule,

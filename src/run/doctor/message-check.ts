@@ -103,6 +103,9 @@ function yamlOf(messages: MessageMappings, traffic: TrafficSettings): string[] {
   return document.toString({ lineWidth: 0, singleQuote: true }).trimEnd().split('\n').map(plain);
 }
 
+const tieAssumption =
+  'assumed that the higher node wins within a round, since this run had no tie; otherwise add `desc` after the node in each ballot';
+
 const conflictCheck = (conflict: string): AdapterCheck => ({
   name: 'with this mapping the run would already fail, through a bug or a wrong guess',
   details: [plain(conflict), 'next: if the mapping is right, a hunt with it can save a repro'],
@@ -153,6 +156,7 @@ export function proposalChecks(
     ...[...notes].flatMap(([field, { cause, contradiction }]) =>
       contradiction?.isMapped ? [] : `omitted ${field}: ${cause}`,
     ),
+    ...(proposal.assumesTieOrder ? [tieAssumption] : []),
     ...uncheckedLines(summary.uncheckedRules),
     ...unprovenLines(enabled, unproven),
     `next: if these examples are what their names say, ${adoption}`,

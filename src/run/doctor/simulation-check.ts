@@ -39,12 +39,18 @@ function faultsFor(kind: SystemKind, options: unknown, restarts: boolean, depose
   return { time: 3 + Math.ceil(forMs / 1000), schedule: [...schedule, pause] };
 }
 
+interface Plan {
+  /** In seconds. */
+  readonly time: number;
+  readonly schedule: readonly object[];
+}
+
 /**
  * Cuts off each node in turn, since the adapter may not tell who leads. So a follower falls behind,
  * and returns when its leader is cut off with uncommitted entries. The messages then include later
  * candidacies, rejections, a conflicting log and perhaps a snapshot.
  */
-function failoversOf(kind: SystemKind, options: unknown, nodes: number) {
+function failoversOf(kind: SystemKind, options: unknown, nodes: number): Plan {
   const forMs = Math.ceil(Math.max(1000, 4 * kind.electionTimeoutMs(options)));
   const fault = ['partition', 'pause', 'kill'].find((name) => !isExcluded(name, [kind.name]));
   if (fault === undefined) return { time: 3, schedule: [] };
@@ -57,12 +63,42 @@ function failoversOf(kind: SystemKind, options: unknown, nodes: number) {
   return { time: 1 + Math.ceil(((nodes + 0.25) * forMs) / 1000), schedule };
 }
 
-function failoverSpec(kind: SystemKind, base: TestRequest & { nodes: number }, options: Options) {
+const duels = 4;
+
+/**
+ * After the failovers, repeatedly delays all messages beyond the election timeout. Several nodes
+ * then campaign in one round, and the acceptors show which of them wins a tie.
+ */
+function duelsOf(kind: SystemKind, options: unknown, nodes: number): Plan {
+  const { time, schedule } = failoversOf(kind, options, nodes);
+  const timeoutMs = Math.ceil(kind.electionTimeoutMs(options));
+  const fault = {
+    kind: 'slow-link',
+    direction: 'out',
+    latencyMs: 2 * timeoutMs,
+    jitterMs: timeoutMs,
+  };
+  const periodMs = 8 * timeoutMs;
+  const delays = Array.from({ length: duels }, (_, i) => ({
+    at: 1000 * time + i * periodMs,
+    for: periodMs / 2,
+    target: 'all',
+    fault,
+  }));
+  return { time: time + Math.ceil((duels * periodMs) / 1000), schedule: [...schedule, ...delays] };
+}
+
+function failoverSpec(
+  kind: SystemKind,
+  base: TestRequest & { nodes: number },
+  options: Options,
+  planOf: typeof failoversOf,
+) {
   const sim = { ...Object(base.sim), shortFinalPhase: true };
   const adapter = adapterOf(kind.name);
   const lowered = adapter && earlySnapshots(huntSpaceOf(adapter, options), options);
   const systemOptions = { ...lowered, ...Object(base.systemOptions) };
-  return buildSpec({ ...base, sim, systemOptions, ...failoversOf(kind, options, base.nodes) }, 1);
+  return buildSpec({ ...base, sim, systemOptions, ...planOf(kind, options, base.nodes) }, 1);
 }
 
 /** `liveness` also passes a run that ended before its probes, as at the work budget. */
@@ -87,7 +123,7 @@ const silenceIn = ({ captured }: SimulatedRun, nodes: number): string[] =>
 async function proposedMappings(
   { simulation, file }: SystemKind,
   run: SimulatedRun,
-  deposing: () => Promise<SimulatedRun>,
+  deposing: (planOf: typeof failoversOf) => Promise<SimulatedRun>,
 ): Promise<AdapterCheck[]> {
   if (file === undefined || simulation?.runs !== 'in-worker') return [];
   const { proposalFor } = await import('../messages/propose/propose.ts');
@@ -97,8 +133,12 @@ async function proposedMappings(
   const first = propose(run);
   const sizeOf = ({ mappings }: typeof first): number => Object.keys(mappings).length;
   if (sizeOf(first) === 0) return proposalChecks(first);
-  const second = propose(await deposing());
-  return proposalChecks(sizeOf(second) >= sizeOf(first) ? second : first);
+  const better = (earlier: typeof first, later: typeof first): typeof first =>
+    sizeOf(later) >= sizeOf(earlier) ? later : earlier;
+  const second = better(first, propose(await deposing(failoversOf)));
+  return proposalChecks(
+    second.assumesTieOrder ? better(second, propose(await deposing(duelsOf))) : second,
+  );
 }
 
 async function provenMappings(
@@ -133,10 +173,10 @@ export async function checkSimulation(
   const offer = kind.events?.(options, 'sim');
   const deposes = Boolean(offer?.declared.length);
   const spec = buildSpec({ ...base, nodes, ...faultsFor(kind, options, restarts, deposes) }, 1);
-  const deposing = (): Promise<SimulatedRun> => {
-    const files = { folder: join(folder, 'election') };
+  const deposing = (planOf: typeof failoversOf): Promise<SimulatedRun> => {
+    const files = { folder: join(folder, planOf === duelsOf ? 'duels' : 'election') };
     mkdirSync(files.folder, { recursive: true });
-    const failovers = failoverSpec(kind, { ...base, nodes }, Object(options));
+    const failovers = failoverSpec(kind, { ...base, nodes }, Object(options), planOf);
     return runInMemory(failovers, { by: [], files, signal });
   };
   const { isNative, supported } = await simulatedTrial(spec, signal);

@@ -129,6 +129,21 @@ describe('a proposal for Paxos', () => {
     });
   }
 
+  it('says so if no tie has shown which node wins', () => {
+    const spell = withBallot((ballot) => ({ ballot }));
+    const notes = [1, 2].map((round) =>
+      propose(
+        duellingPaxos(spell, {
+          rounds: [
+            [1, 1],
+            [round, 2],
+          ],
+        }),
+      ).text.includes('assumed that the higher node wins'),
+    );
+    assert.deepEqual(notes, [false, true]);
+  });
+
   it('compares the node first if the acceptors do', () => {
     const rounds = [
       [1, 1],

@@ -33,6 +33,10 @@ function changesIn(
 const isTie = ([earlier, later]: Change): boolean => earlier.split(',')[0] === later.split(',')[0];
 const isDescent = ([earlier, later]: Change): boolean => precedes(later, earlier);
 
+/** Whether the ballot has a tie-breaker whose direction no acceptor has shown. */
+export const lacksTie = (mappings: PaxosMappings, samples: readonly Sample[]): boolean =>
+  [mappings.prepare?.ballot].flat().length > 1 && !changesIn(mappings, samples).some(isTie);
+
 function withBallots(
   mappings: PaxosMappings,
   change: (parts: string[]) => string[],

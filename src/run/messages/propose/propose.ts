@@ -14,6 +14,7 @@ import { RequestIds } from '../../../system-kind/messages/request-ids.ts';
 import { messageProblems } from '../../../system-kind/messages/schema.ts';
 import { stepsOf } from '../../../system-kind/messages/values.ts';
 import type { LiveFormat } from '../live.ts';
+import { lacksTie } from './ballot-order.ts';
 import { forwardedTypes } from './forwarded.ts';
 import type { Contradiction, NoteField } from './matches.ts';
 import { paxosMappings } from './paxos.ts';
@@ -23,7 +24,8 @@ import { raftMappings } from './raft.ts';
 import { withTerms } from './raft-terms.ts';
 import { type Recording, recordingOf, replay, type Write } from './recording.ts';
 import { inferredPairing } from './request-ids.ts';
-import { type MessageType, type Sample, sampleOf, typesOf } from './samples.ts';
+import { type MessageType, type Sample, sampleOf, samplesOf, typesOf } from './samples.ts';
+import type { PaxosMappings } from './single-decree.ts';
 
 export interface FieldNote {
   readonly cause: string;
@@ -39,11 +41,13 @@ export interface Proposal {
   readonly conflict: string | undefined;
   /** By field: why it is not mapped although it seems to exist, or how the run contradicts it. */
   readonly notes: ReadonlyMap<string, FieldNote>;
+  /** The run did not show which proposer wins a tie, so the higher one is assumed to. */
+  readonly assumesTieOrder: boolean;
   /** By rule, why it did not fire on an edited copy of the traffic. */
   unproven(): ReadonlyMap<string, string>;
 }
 
-type Guess = Pick<Proposal, 'mappings' | 'traffic' | 'notes'>;
+type Guess = Pick<Proposal, 'mappings' | 'traffic' | 'notes' | 'assumesTieOrder'>;
 
 function tried(guess: Guess, recording: Recording): Proposal {
   const { mappings, traffic } = guess;
@@ -95,7 +99,7 @@ const strategies: readonly ((types: readonly MessageType[], note: NoteField) => 
     (types, note) => paxosMappings(withPaxosNames(types), note),
   ];
 
-function recognized(types: readonly MessageType[]): Omit<Guess, 'traffic'> {
+function recognized(types: readonly MessageType[]): Pick<Guess, 'mappings' | 'notes'> {
   for (const strategy of strategies) {
     const notes = new Map<string, FieldNote>();
     const found = strategy(
@@ -113,7 +117,8 @@ function guessFor(types: readonly MessageType[], pairing?: TrafficSettings['pair
   const { mappings, notes } = recognized(types);
   const stateless = forwardedTypes(types, mappedIn({ messages: mappings }));
   const traffic = { ...(pairing && { pairing }), ...(stateless.length > 0 && { stateless }) };
-  return { mappings, traffic, notes };
+  const assumesTieOrder = lacksTie(mappings as PaxosMappings, samplesOf(types));
+  return { mappings, traffic, notes, assumesTieOrder };
 }
 
 /** Undefined if no field is an ID. One that also has a role, as a slot does, is none. */
