@@ -215,5 +215,6 @@ export async function checkSimulation(
       ? await provenMappings(kind, offer.mapped ?? [], run)
       : await proposedMappings(kind, run, deposing)),
   ];
+  signal.throwIfAborted();
   return { checks, workloads };
 }

@@ -37,6 +37,12 @@ export const valuesAt = (
   paths: string | readonly string[],
 ): Set<string> => new Set(samples.map((one) => textAt(one, paths)));
 
+const spreadMax = 200;
+
+/** Returns evenly spaced items, enough to estimate a fraction. */
+export const spreadOf = <T>(items: readonly T[]): T[] =>
+  items.filter((_, i) => i % Math.ceil(items.length / spreadMax) === 0);
+
 /** NaN if there are no items, so that every comparison fails. */
 export const fractionOf = <T>(items: readonly T[], holds: (item: T) => boolean): number =>
   items.filter(holds).length / items.length;
@@ -106,8 +112,9 @@ export function repetitionOf(
     new Set(all.map((one) => `${one.message[end]} ${textAt(one, path)}`));
   const known = valuesAt(source.type.samples, source.path);
   const owned = pairsIn(source.type.samples, source.path, 'from');
+  const spread = spreadOf(samples);
   const knownFraction = (path: string): number =>
-    fractionOf(samples, (one) => known.has(textAt(one, path)));
+    fractionOf(spread, (one) => known.has(textAt(one, path)));
   const best = bestOf(
     pathsIn(fields, isData).filter((path) => knownFraction(path) >= minFraction),
     (path) => Math.max(...ends.map((end) => pairsIn(samples, path, end).intersection(owned).size)),

@@ -3,7 +3,7 @@
 import { precedes } from '#checkers/invariants/rank';
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { entryKey, fieldsIn, keyedEntries } from '../../../system-kind/messages/values.ts';
-import { bestOf, fractionOf, isData, textAt } from './columns.ts';
+import { bestOf, fractionOf, isData, spreadOf, textAt } from './columns.ts';
 import { type Matched, matchesOf, type NoteField, responsesOf } from './matches.ts';
 import { ballotAt, namedBallot, names, overlaps, type Paths } from './paxos-fields.ts';
 import {
@@ -28,7 +28,6 @@ const isNone = (ballot: string): boolean => /^\(?(-|0\b|$)/.test(ballot);
 
 /** A proposer may accept its own value without a message, so a few reports have no proposal. */
 const minProposedFraction = 0.8;
-const entriesMax = 200;
 
 function namedReports(fields: readonly Fields[], parts: readonly string[]): MessageMapping {
   const entries = fieldNamed(fields, names.reports, isList);
@@ -85,21 +84,23 @@ function listedReports(
   const proposed = new Set(
     accepts.map(({ sample }) => keyOf(sample.fields, accept.slot, accept.ballot)),
   );
+  const ballots = new Set(accepts.map(({ sample }) => textAt(sample, accept.ballot)));
   const candidates = pathsIn(fields, (value) => Boolean(keyedEntries(value)?.length)).flatMap(
     (path) => {
-      const all = fields.flatMap((one) => keyedEntries(valueIn(one, path)) ?? []);
-      const items = all
-        .filter((_, i) => i % Math.ceil(all.length / entriesMax) === 0)
-        .map(fieldsIn);
+      const items = spreadOf(
+        spreadOf(fields).flatMap((one) => keyedEntries(valueIn(one, path)) ?? []),
+      ).map(fieldsIn);
       const slots = pathsIn(items, isScalar);
-      return ballotsIn(items).flatMap((entryBallot) =>
-        slots
-          .filter((slot) => !overlaps(slot, entryBallot))
-          .map((entryIndex) => ({
-            mapping: { entries: marked(fields, path), entryIndex, entryBallot },
-            keys: items.map((one) => keyOf(one, entryIndex, entryBallot)),
-          })),
-      );
+      return ballotsIn(items)
+        .filter((paths) => items.some((one) => ballots.has(textAt({ fields: one }, paths))))
+        .flatMap((entryBallot) =>
+          slots
+            .filter((slot) => !overlaps(slot, entryBallot))
+            .map((entryIndex) => ({
+              mapping: { entries: marked(fields, path), entryIndex, entryBallot },
+              keys: items.map((one) => keyOf(one, entryIndex, entryBallot)),
+            })),
+        );
     },
   );
   const fitting = candidates.filter(

@@ -71,8 +71,12 @@ function isTupleIn(all: readonly Fields[], path: string): boolean {
   return values.every((one) => Array.isArray(one) && one.length === length && mayBeTuple(one));
 }
 
+const ownPaths = new WeakMap<readonly Fields[], string[]>();
+
 /** The paths of some messages, without those within their lists and commands. */
 function ownPathsIn(all: readonly Fields[]): string[] {
+  const known = ownPaths.get(all);
+  if (known) return known;
   const paths = new Set<string>();
   for (const fields of all) for (const path of fields.keys()) paths.add(path);
   // An envelope may have any name for its only content.
@@ -80,23 +84,23 @@ function ownPathsIn(all: readonly Fields[]): string[] {
     [...paths].filter((path) => !path.includes('.') && !header.test(normalized(path))).length === 1;
   const tuples = new Map<string, boolean>();
   const isTuple = (path: string): boolean => getOrCreate(tuples, path, () => isTupleIn(all, path));
-  return [...paths].filter((path) => {
+  const own = [...paths].filter((path) => {
     const start = isEnvelope ? path.indexOf('.') + 1 : 0;
     return (
       !inCommand.test(path.slice(start)) &&
       path.matchAll(listItem).every(({ index }) => index < start || isTuple(path.slice(0, index)))
     );
   });
+  ownPaths.set(all, own);
+  return own;
 }
 
-const ownPaths = new WeakMap<readonly Fields[], string[]>();
+const fitsIn = (all: readonly Fields[], path: string, fits: Fits): boolean =>
+  all.some((one) => one.has(path) && fits(one.get(path), path));
 
 /** Returns the paths of the fields that fit in some message. */
-export function pathsIn(all: readonly Fields[], fits: Fits): string[] {
-  const paths = ownPaths.get(all) ?? ownPathsIn(all);
-  ownPaths.set(all, paths);
-  return paths.filter((path) => all.some((one) => one.has(path) && fits(one.get(path), path)));
-}
+export const pathsIn = (all: readonly Fields[], fits: Fits): string[] =>
+  ownPathsIn(all).filter((path) => fitsIn(all, path, fits));
 
 /** With `?` if some messages omit it. */
 export const marked = (all: readonly Fields[], path: string | undefined): string | undefined =>
@@ -118,11 +122,16 @@ export function fieldNamed(
   patterns: readonly RegExp[],
   fits: Fits = isNumeric,
 ): string | undefined {
-  const candidates = pathsIn(all, fits)
+  // Names are compared first, because `fits` may have to read every message.
+  const candidates = ownPathsIn(all)
     .map((path) => path.split('.'))
     .sort((a, b) => a.length - b.length);
+  const names = candidates.map(namesOf);
   for (const pattern of patterns) {
-    const found = candidates.find((steps) => namesOf(steps).some((name) => pattern.test(name)));
+    const found = candidates.find(
+      (steps, i) =>
+        names[i]?.some((name) => pattern.test(name)) && fitsIn(all, steps.join('.'), fits),
+    );
     if (found !== undefined) return marked(all, found.join('.'));
   }
   return undefined;
