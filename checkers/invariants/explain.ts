@@ -73,13 +73,24 @@ function ruleCauses(name: string, { timeNs }: LogEvent, all: readonly Disturbanc
   return [heading, ...causes.map((cause) => `- ${cause}`), skip];
 }
 
+function causesOf(
+  conflict: Conflict,
+  last: LogEvent,
+  disturbances: readonly Disturbance[],
+): readonly string[] {
+  const { name, rule, causes } = conflict;
+  if (causes) return causes;
+  if (rule === undefined) return ruleCauses(name, last, disturbances);
+  return (last.message ? mappingCauses : otherCauses)(conflict, rule, last);
+}
+
 export function anomalyOf(
   conflict: Conflict,
   context: readonly LogEvent[],
   disturbances: readonly Disturbance[],
   originNs: number,
 ): Anomaly {
-  const { name, rule, explanation, events, basis } = conflict;
+  const { name, explanation, events, basis } = conflict;
   const [first, second] = [events[0], events.at(-1)] as [LogEvent, LogEvent];
   const time = (ns: number): string => `${((ns - originNs) / 1e9).toFixed(3)} s`;
   const step = (ns: number, text: string): string => `${time(ns).padStart(10)}  ${text}`;
@@ -96,10 +107,8 @@ export function anomalyOf(
       };
     });
   const own = context
-    .filter(
-      ({ node, timeNs }) => isInvolved(node) && timeNs >= first.timeNs && timeNs <= second.timeNs,
-    )
-    .filter((one) => !events.includes(one))
+    .filter((one) => isInvolved(one.node) && !events.includes(one))
+    .filter(({ timeNs }) => timeNs >= first.timeNs && timeNs <= second.timeNs)
     .filter((one) =>
       [first, second].every(
         ({ node, timeNs, seq, line }, i) =>
@@ -124,10 +133,7 @@ export function anomalyOf(
     `${explanation}.`,
     ...[...earlier, ...cited.slice(-1)].map(({ line }) => line),
     ...(basis === undefined ? [] : [`${basis}.`]),
-    ...(conflict.causes ??
-      (rule
-        ? (second.message ? mappingCauses : otherCauses)(conflict, rule, second)
-        : ruleCauses(name, second, disturbances))),
+    ...causesOf(conflict, second, disturbances),
   ];
   return {
     name,

@@ -1,6 +1,7 @@
 /**
  * Tells what a node was when it cast a second vote in a term. A leader or a follower may elect two
- * leaders that way. A candidate that has given up violates Raft too, but its first vote elects nobody.
+ * leaders that way. A candidate that has given up violates Raft too, but its first vote elects
+ * nobody.
  */
 
 import { getOrCreate } from '#packages/core/maps';

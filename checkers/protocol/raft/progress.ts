@@ -45,7 +45,9 @@ export class Progress {
   newest = 0;
   /** The last append with a previous index that has arrived. */
   latest: Step | undefined;
-  /** By range of indexes: the last append or snapshot that arrived after one that reached further. */
+  /**
+   * By range of indexes: the last append or snapshot that arrived after one that reached further.
+   */
   readonly stale = new Map<string, Arrival>();
   /** The appends and snapshots that it may have accepted. */
   readonly received = new HighWater();

@@ -106,7 +106,9 @@ export function mayBeTuple(items: readonly unknown[]): boolean {
   return new Set(items.map((one) => Object.keys(one as object)[0])).size > 1;
 }
 
-/** The value of `entryIndex` for an entry whose slot is its key in a map, or its place in a list. */
+/**
+ * The value of `entryIndex` for an entry whose slot is its key in a map, or its place in a list.
+ */
 export const entryKey = '$key';
 
 /** Returns the entries of a list or a map, each with `entryKey`. Undefined for any other value. */

@@ -129,6 +129,20 @@ describe('a proposal for Paxos', () => {
     });
   }
 
+  it('takes no counter for a status', () => {
+    const spell = (phase, { ballot, slot, value }) => ({
+      type: phases[phase],
+      n: numberOf(ballot),
+      slot,
+      value,
+      done: slot > 1 ? 96 : 5,
+    });
+    const sent = duellingPaxos(spell, { perSlot: true }).filter(
+      ([, , body]) => Object(body).n !== 11,
+    );
+    assert.equal(propose(sent).promise.when, undefined);
+  });
+
   it('says so if no tie has shown which node wins', () => {
     const spell = withBallot((ballot) => ({ ballot }));
     const notes = [1, 2].map((round) =>

@@ -111,7 +111,8 @@ const attempts = [
 
 /**
  * Each leader repeats the last slot of its predecessor, and adds two. With `perSlot`, each slot has
- * its own first phase. `spell` gets the number of the phase, from 0 for a prepare to 4 for a decision.
+ * its own first phase. `spell` gets the number of the phase, from 0 for a prepare to 4 for a
+ * decision.
  */
 export function duellingPaxos(spell, { perSlot = false, rounds = attempts } = {}): Sent[] {
   const sent: Sent[] = [];

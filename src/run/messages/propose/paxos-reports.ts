@@ -118,7 +118,9 @@ function listedReports(
   );
 }
 
-/** Whether some promises report a ballot, and each is a lower one that was proposed for their slot. */
+/**
+ * Whether some promises report a ballot, and each is a lower one that was proposed for their slot.
+ */
 function reportsOwnSlot(promises: readonly Matched[], accepts: readonly Matched[]): boolean {
   const proposed = new Set(accepts.map(({ content }) => `${content.slot} ${content.ballot}`));
   const reported = promises.flatMap(({ content: { slot, ballot = '', reports } }) => {

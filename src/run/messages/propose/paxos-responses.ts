@@ -2,7 +2,7 @@
 
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { usualFlagIn } from './behaviour.ts';
-import { fractionOf, isPositional, textAt, valuesAt } from './columns.ts';
+import { fractionOf, textAt, valuesAt } from './columns.ts';
 import {
   consentIn,
   isScalar,
@@ -11,7 +11,7 @@ import {
   type Sample,
   samplesOf,
 } from './samples.ts';
-import { usualStatusIn } from './statuses.ts';
+import { isNamedLikeStatus, usualStatusIn } from './statuses.ts';
 
 /** A type with the fields of its group, ballot and slot. */
 export interface Placed {
@@ -62,11 +62,11 @@ export function successIn(
   const granted = uncontested(responses, requests, phases);
   const flag = consentIn(type) ?? usualFlagIn(type, granted) ?? usualFlagIn(type, type.samples);
   if (flag) return flag;
-  // A promise mostly reports no acceptance, so that field of a tuple would pass for a status.
+  // A promise mostly reports no acceptance, so that field would pass for a status.
   const ballots = valuesAt(prepares.type.samples, prepares.place.ballot ?? []);
   const reports = pathsIn(
     requests.type === prepares.type ? type.fields : [],
-    (value, path) => isScalar(value) && isPositional(path),
+    (value, path) => isScalar(value) && !isNamedLikeStatus(path),
   ).filter((path) => {
     const values = [...valuesAt(type.samples, path)];
     return (
@@ -81,7 +81,9 @@ export function successIn(
   );
 }
 
-/** Whether paired responses repeat the ballot of their request, so that another one is a refusal. */
+/**
+ * Whether paired responses repeat the ballot of their request, so that another one is a refusal.
+ */
 export const echoesBallot = (responses: Placed, requests: Placed, phases: Phases): boolean =>
   fractionOf(
     uncontested(responses, requests, phases),

@@ -16,13 +16,17 @@ type When = MessageMapping['when'];
 
 export const preVoteName = /pre(vote|elect)|^(is)?pre$|dryrun/;
 
-/** Returns the condition that a flag named like `preVote` is false, even if the run never sets it. */
+/**
+ * Returns the condition that a flag named like `preVote` is false, even if the run never sets it.
+ */
 function namedPreVoteIsFalse({ fields }: MessageType): When {
   const flag = fieldNamed(fields, [preVoteName], isBoolean);
   return flag === undefined ? undefined : { [flag]: false };
 }
 
-/** Returns the Boolean field and value that satisfy `fits`, or undefined unless exactly one does. */
+/**
+ * Returns the Boolean field and value that satisfy `fits`, or undefined unless exactly one does.
+ */
 function soleFlagCondition({ fields }: MessageType, fits: (when: When) => boolean): When {
   const conditions = pathsIn(fields, isBoolean).flatMap((path) =>
     [false, true].map((value) => ({ [marked(fields, path) ?? path]: value })),
@@ -52,8 +56,8 @@ export function realRequestIn(campaign: MessageType, firstAppends: readonly Samp
 
 /**
  * Returns the condition that selects the real votes, given that of the real requests. Undefined if
- * none is needed. Null if the type also responds to pre-votes and no field tells them apart, so that
- * it must not be mapped.
+ * none is needed. Null if the type also responds to pre-votes and no field tells them apart, so
+ * that it must not be mapped.
  */
 export function realVoteIn(votes: MessageType, campaign: MessageType, real: When): When | null {
   const named = namedPreVoteIsFalse(votes);

@@ -219,7 +219,9 @@ function prematureCommits(spans: readonly Span[], commit: string, offset: number
   });
 }
 
-/** Whether a field behaves like a commit index: it often reaches the previous entry, but no new one. */
+/**
+ * Whether a field behaves like a commit index: it often reaches the previous entry, but no new one.
+ */
 function trailsEntries(spans: readonly Span[], path: string): boolean {
   const reached = spans.filter(({ sample, first }) => numberIn(sample.fields, path) === first - 1);
   const countOf = (all: readonly Span[]): number => new Set(all.map(({ first }) => first)).size;

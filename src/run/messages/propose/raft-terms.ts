@@ -50,7 +50,9 @@ function leaderTermsIn(type: MessageType): Source[] {
   });
 }
 
-/** Adds the terms to the layouts if the appends have no field with such a name, as tuples do not. */
+/**
+ * Adds the terms to the layouts if the appends have no field with such a name, as tuples do not.
+ */
 export function withTerms(types: readonly MessageType[]): readonly MessageType[] {
   if (types.filter(termIn).length > 1) return types;
   const source = preferred(

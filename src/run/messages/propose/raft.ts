@@ -61,7 +61,9 @@ function votesForWinners(votes: MessageType, campaign: MessageType, append: Mess
   });
 }
 
-/** Returns the later half of the responses on each link in each term, when the logs mostly match. */
+/**
+ * Returns the later half of the responses on each link in each term, when the logs mostly match.
+ */
 function lastResponses(responses: MessageType): Sample[] {
   const inTerm = inTermOf(responses);
   const byLink = Map.groupBy(responses.samples, (one) => `${one.message.to} ${inTerm(one)}`);

@@ -8,10 +8,14 @@ export type PaxosMappings = Partial<
   Record<'prepare' | 'promise' | 'accept' | 'accepted' | 'decide', MessageMapping | undefined>
 >;
 
-/** A bug or a lost acceptance replaces a value now and then, and a register does so all the time. */
+/**
+ * A bug or a lost acceptance replaces a value now and then, and a register does so all the time.
+ */
 const valuesPerKeyMax = 2;
 
-/** Returns two accepted proposals of one key that differ, if keys have too many values on average. */
+/**
+ * Returns two accepted proposals of one key that differ, if keys have too many values on average.
+ */
 function replacementsIn(
   { accept = {}, accepted }: PaxosMappings,
   samples: readonly Sample[],

@@ -2,7 +2,7 @@
 
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { meets, scalarText } from '../../../system-kind/messages/values.ts';
-import { fractionOf, isData, isFixedBy, isPositional } from './columns.ts';
+import { fractionOf, isData, isPositional } from './columns.ts';
 import { overlaps, type Paths } from './paxos-fields.ts';
 import {
   isNumeric,
@@ -21,6 +21,10 @@ type Condition = NonNullable<MessageMapping['when']>;
 const statusesMax = 6;
 const statusName = /(status|code|result|outcome|verdict)$|^(type|reply|response|vote|err(or|no)?)$/;
 const positionName = /term|epoch|ballot|round|index|idx|len|slot|val|accepted|^[nv]a$|id$/;
+
+const nameOf = (path: string): string => normalized(path.split('.').at(-1) ?? '');
+
+export const isNamedLikeStatus = (path: string): boolean => statusName.test(nameOf(path));
 
 /** Returns one condition for each value of a field. None if it has too many to be an enum. */
 export function statusesAt(samples: readonly Sample[], path: string): Condition[] {
@@ -47,6 +51,28 @@ export function statusesAt(samples: readonly Sample[], path: string): Condition[
 }
 
 /**
+ * Whether nearly all of `granted` meet the condition, and some sender returns to it after another
+ * value. A counter or the name of a node does not.
+ */
+function alternates(
+  samples: readonly Sample[],
+  granted: readonly Sample[],
+  usual: Condition,
+): boolean {
+  const isUsual = ({ message }: Sample): boolean => meets(message.fields, usual);
+  const returns = (own: readonly Sample[]): boolean =>
+    !own.slice(own.findIndex(isUsual), own.findLastIndex(isUsual)).every(isUsual);
+  const byReceiver = Map.groupBy(granted, ({ message }) => message.to);
+  return (
+    fractionOf(granted, isUsual) > 0.9 &&
+    byReceiver.values().every((own) => own.some(isUsual)) &&
+    Map.groupBy(samples, ({ message }) => message.from)
+      .values()
+      .some(returns)
+  );
+}
+
+/**
  * Returns the condition on a status that most of `granted` meet. These are the responses that the
  * protocol expects to succeed. `taken` are the fields that have another role.
  */
@@ -55,7 +81,6 @@ export function usualStatusIn(
   granted: readonly Sample[],
   taken: Paths,
 ): Condition | undefined {
-  const nameOf = (path: string): string => normalized(path.split('.').at(-1) ?? '');
   const paths = pathsIn(fields, isData).filter(
     (path) =>
       !overlaps(path, taken) &&
@@ -68,16 +93,13 @@ export function usualStatusIn(
       (when) => fractionOf(granted, ({ message }) => meets(message.fields, when)) > 0.5,
     );
     if (usual === undefined) return [];
-    if (statusName.test(nameOf(path))) return { usual, isNamed: true };
+    if (isNamedLikeStatus(path)) return { usual, isNamed: true };
     if (positionName.test(nameOf(path)) || fields.some((one) => !isData(one.get(path) ?? null)))
       return [];
-    // Without a name, a constant may be a version, and a field that varies may be a node or a hint.
+    // A constant with a name may be a version, but tuples have no room for one.
     const isStatus =
-      statuses.length > 1
-        ? !isFixedBy('from', samples, path) &&
-          !isFixedBy('to', samples, path) &&
-          fractionOf(granted, ({ message }) => meets(message.fields, usual)) > 0.9
-        : isPositional(path) && new Set(samples.map(({ message }) => message.to)).size > 1;
+      new Set(granted.map(({ message }) => message.to)).size > 1 &&
+      (statuses.length > 1 ? alternates(samples, granted, usual) : isPositional(path));
     return isStatus ? { usual, isNamed: false } : [];
   });
   return preferred(candidates, ({ isNamed }) => isNamed)?.usual;
