@@ -8,7 +8,7 @@ import time
 
 host, port, mode = sys.argv[1:4]
 if mode == "missing-module":
-    import no_such_module
+    import no_such_module  # noqa: F401
 if mode == "banner":
     print("client 1.0 starting", flush=True)
     time.sleep(600)
