@@ -29,7 +29,7 @@ export function steppedRust(): Program {
   ]);
   edit(sources, 'server/Cargo.toml', '[dependencies]', '$&\nswitches = { path = "switches" }');
   const select = 'switches::select(&[options["bug"].as_str().unwrap()]); $&';
-  edit(sources, 'server/src/dissent.rs', 'assert!(input.version', select);
+  edit(sources, 'server/src/dissent.rs', '*io = Io {', select);
   const adapters = new Map([
     adapter('raft', 'rust/dissent.yaml', 'raft-rs'),
     adapter('operations', 'rust/dissent.yaml', 'raft-rs'),
