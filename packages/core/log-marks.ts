@@ -18,3 +18,6 @@ export const whileStopping = (line: string): string =>
 
 /** Begins the last message of a real stepped node whose glue, not its algorithm, is at fault. */
 export const contractViolationMark = 'stopped by Dissent:';
+
+/** Begins that message if the node has exceeded a limit of its glue. */
+export const unsupportedUseMark = `${contractViolationMark} unsupported:`;

@@ -14,7 +14,7 @@ describe('stdout before the first response of a stepped program', () => {
     ['null\n', '', 'null\n'],
   ])
     it(`is separated from it in ${JSON.stringify(stdout)}, in any chunks`, () => {
-      for (const chunks of [[stdout], [...stdout]]) {
+      for (const chunks of [[stdout], stdout.split('')]) {
         const lines = [];
         const preamble = new Preamble((text) => lines.push(text));
         assert.equal(chunks.map((one) => preamble.strip(one)).join(''), returned);

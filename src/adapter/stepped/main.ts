@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
-import { contractViolationMark } from '#packages/core/log-marks';
+import { contractViolationMark, unsupportedUseMark } from '#packages/core/log-marks';
 import type { NodeConfig } from '../../builtin/node/config.ts';
 import { RunningNode } from '../../builtin/node/node.ts';
 import type { RaftLibrary } from '../../system-kind/messages/raftpb.ts';
@@ -15,6 +15,7 @@ import { importModule } from './module-loader.ts';
 import { Preamble } from './preamble.ts';
 import { SteppedReplica } from './replica.ts';
 import type { Program } from './system.ts';
+import { UnsupportedUse } from './unsupported.ts';
 
 export interface ServerConfig {
   readonly program: Program;
@@ -78,7 +79,8 @@ async function startProgram(): Promise<(line: string) => void> {
 process.on('exit', flushLog);
 process.on('uncaughtException', (error) => {
   if (!(error instanceof ContractError)) exit(String(error.stack ?? error));
-  log(`${contractViolationMark} ${error.message}`);
+  const mark = error instanceof UnsupportedUse ? unsupportedUseMark : contractViolationMark;
+  log(`${mark} ${error.message}`);
   process.exit(1);
 });
 process.on('SIGTERM', () => process.exit(0));

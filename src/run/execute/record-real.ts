@@ -7,10 +7,11 @@ import { clock } from '#nemesis/clock';
 import { damage, disk, powerLoss, shippedKinds } from '#nemesis/index';
 import { sparesSetUp } from '#nemesis/power-loss';
 import { wallClock } from '#nemesis/schedule/clock';
-import { BadInput, HarnessFailure } from '#packages/core/errors';
+import { BadInput, HarnessFailure, Untestable } from '#packages/core/errors';
 import { remarksIn } from '#packages/core/history/long';
 import type { History } from '#packages/core/history/operation';
 import { warn } from '#packages/core/invocation';
+import { unsupportedUseMark } from '#packages/core/log-marks';
 import { Throttle } from '../../cluster/throttle/throttle.ts';
 import { harnessUsage } from '../../cluster/usage/harness.ts';
 import {
@@ -125,8 +126,9 @@ function listenersOf(
         });
       if (control.phase !== 'recording') log(`${node} ended: ${error}`);
       if (!kind.endsWithNode || fault !== undefined) return;
+      const Failure = error.includes(unsupportedUseMark) ? Untestable : BadInput;
       if (control.phase === 'recording') control.stop('a node exited');
-      else control.fail(new BadInput(`node ${node} ended: ${error}`));
+      else control.fail(new Failure(`node ${node} ended: ${error}`));
     },
     onDriverError(error) {
       if (control.phase === 'before') return control.fail(new BadInput(error));

@@ -28,11 +28,13 @@ describe('async nodes in Go', () => {
     assert.throws(() => runtimeFiles('go1.24.1', cwd, assert.fail), /too old/);
   });
 
-  it('name the goroutines of a deadlock', async () => {
+  it('name the goroutines of a deadlock, in a program that prints in its init', async () => {
     const { cwd, dissent, edit } = project();
     writeFileSync(join(cwd, 'a.go'), 'package a\n\nfunc f() {\n\tgo f()\n}\n');
     assert.match(await dissent('init --stepped go'), /a\.go:4 has `go f`/);
     edit('dissent-node/main.go', 'n.Write(request)', '$&; if request.ID > 9 { n.mutex.Lock() }');
+    edit('dissent-node/main.go', '"sync"', '$&; "fmt"');
+    edit('dissent-node/main.go', /$/, 'func init() { fmt.Println("banner") }');
     assert.match(
       await dissent(test, 3),
       / s +n1 \(\d+ goroutines\) waiting for a lock.*\n.*n1 \(1 goroutine\) waiting for a lock at .*main\.go:39/,

@@ -47,7 +47,7 @@ describe('real stepped nodes', () => {
     ]);
   });
 
-  it('are not blamed for a socket of their own', async () => {
+  it('are not blamed for a socket of their own, in a test or at their start', async () => {
     const { dissent, edit } = project('typescript');
     edit('raft.ts', 'export default', 'const step =');
     edit(
@@ -60,6 +60,8 @@ describe('real stepped nodes', () => {
     );
     const line =
       'test --world real --nodes 1 --nemesis none --time 3 --rate 20 --recovery-timeout 2';
+    assert.match(await dissent(line, 2), /opened its own socket/);
+    edit('raft.ts', /inputs\.some.*> 8/, 'true');
     assert.match(await dissent(line, 2), /opened its own socket/);
   });
 });
