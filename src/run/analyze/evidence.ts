@@ -6,7 +6,7 @@
 import type { LogEvent } from '#checkers/invariants/log-event';
 import { remarksIn } from '#packages/core/history/long';
 import type { Measured } from '#packages/core/metrics/measure';
-import { plain } from '#reports/kit/text';
+import { duration, plain } from '#reports/kit/text';
 import type { Focus } from '#reports/run/event-window';
 import type { Harm, Results } from '#reports/run/results';
 import type { RunEvents } from '#reports/run/types';
@@ -88,8 +88,16 @@ function focusOf({ betweenMs }: Harm, { history }: Recorded, endMs: number): Foc
 /** The conflicting lines or messages of a program. A message marks its own arrow, if it has one. */
 function withLoggedWitness(events: RunEvents, witness: readonly LogEvent[]): RunEvents {
   const list = [...events.list];
-  for (const { timeNs, node, ev, line, message } of witness) {
+  for (const { timeNs, node, ev, line, message, transitNs } of witness) {
     if (line === undefined) continue;
+    if (message && transitNs !== undefined) {
+      const text = plain(
+        `received from ${node}, ${duration(transitNs / 1e6)} after it was sent: ${line}`,
+      );
+      const arrival = { timeMs: (timeNs + transitNs) / 1e6, node: plain(message.to) };
+      list.push({ ...arrival, kind: 'protocol', label: plain(ev), text, isWitness: true });
+      continue;
+    }
     const at = { timeMs: timeNs / 1e6, node: plain(node), isWitness: true } as const;
     const sent = list.filter(
       (one) =>
