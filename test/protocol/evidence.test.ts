@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { parseSignature } from '#packages/core/failure-identity';
 import { withKnown } from '#src/batch/hunt/known/match';
+import { withLoggedWitness } from '#src/run/analyze/evidence';
 import { withSymptoms } from '#src/run/analyze/signature';
 import { isSameFailure, symptomsIn } from '#src/run/analyze/verdict';
 import { scriptedCluster } from './support/scripted-cluster.ts';
@@ -25,8 +26,14 @@ describe('the evidence of a rule', () => {
       stale.arrive('now');
       n1('n2', '1', 1);
       n1('n2', '111', 3)(false);
+      const [{ explanation, events }] = result().anomalies;
+      const { list } = withLoggedWitness(Object({ list: [] }), events);
       assert.match(
-        result().anomalies[0].explanation,
+        `${list[1].node} ${list[1].text}`,
+        /^n2 received from n1, 3 ms after it was sent/,
+      );
+      assert.match(
+        explanation,
         /appended term=1 index=3\n +0.011 s {2}n2 received from n1: .*prevIndex=1 .*entries=1 .*\(sent at 0.008 s\)\n.*prevIndex=3/,
       );
     });

@@ -86,7 +86,7 @@ function focusOf({ betweenMs }: Harm, { history }: Recorded, endMs: number): Foc
 }
 
 /** The conflicting lines or messages of a program. A message marks its own arrow, if it has one. */
-function withLoggedWitness(events: RunEvents, witness: readonly LogEvent[]): RunEvents {
+export function withLoggedWitness(events: RunEvents, witness: readonly LogEvent[]): RunEvents {
   const list = [...events.list];
   for (const { timeNs, node, ev, line, message, transitNs } of witness) {
     if (line === undefined) continue;

@@ -8,6 +8,7 @@ import { runInMemory } from '#src/run/run-in-memory';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadDesigns } from '../../fixtures/designs/adapter.ts';
 import { checkBuiltinMessages } from '../../protocol/support/builtin-messages.ts';
+import { dissentInProcess } from '../../support/command.ts';
 import { useWarmWorker } from '../../support/warm-worker.ts';
 import { temporaryStore } from './support.ts';
 
@@ -85,6 +86,12 @@ describe('protocol rules', () => {
       assert.fail('no seed violated it');
     });
   }
+
+  it('get the order of ballots from a tie that `adapter` provokes', async () => {
+    const adapter = join(import.meta.dirname, '../../fixtures/verdicts/low-wins.yaml');
+    const { stdout } = await dissentInProcess(['adapter', adapter]);
+    assert.match(stdout, /ballot: \[ ballot.0, ballot.1 desc \]/);
+  });
 
   it('end a test, unless it continues past them', async () => {
     const design = 'raft+messages+bug:overstates-log';

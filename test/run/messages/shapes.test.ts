@@ -273,6 +273,22 @@ describe('a proposal for Raft', () => {
     });
   }
 
+  it('finds the match index while several appends are in flight', () => {
+    const all = [0, 1, 2].map((prev) => ({
+      term: 1,
+      ok: true,
+      prev,
+      prevTerm: Math.min(prev, 1),
+      commit: 0,
+      entries: [{ term: 1, index: prev + 1 }],
+    }));
+    const { appended } = propose([
+      ...all.map((facts): Sent => ['n1', 'n2', plain.append(facts)]),
+      ...all.map((facts): Sent => ['n2', 'n1', plain.appended(facts)]),
+    ]);
+    assert.equal(appended.index, 'index');
+  });
+
   it('finds the previous entry and the commit index under any name', () => {
     const append = (facts) => ({
       ...plain.append(facts),

@@ -91,15 +91,17 @@ function matchIndexOf(
   paths: readonly string[],
   exchanges: readonly Exchange[],
 ): string | undefined {
-  const gaps = exchanges.map(({ response, append, highest }) => {
+  // With several appends in flight, only the last response is likely to be that of the latest.
+  const lastResponses = new Map(exchanges.map(({ request, response }) => [request, response]));
+  const gaps = exchanges.map(({ request, response, append, highest }) => {
     const stated = paths.reduce((sum, path) => sum + numberIn(response.fields, path), 0);
     return {
-      hasEntries: append.lastIndex !== append.prevIndex,
+      isTelling: append.lastIndex !== append.prevIndex && lastResponses.get(request) === response,
       own: (append.lastIndex ?? 0) - stated,
       room: highest - stated,
     };
   });
-  const filled = gaps.filter(({ hasEntries }) => hasEntries);
+  const filled = gaps.filter(({ isTelling }) => isTelling);
   const offset = [0, -1].find(
     (one) =>
       gaps.every(({ room }) => room >= one) &&
@@ -238,7 +240,7 @@ export class Positions {
       numberIn(response.fields, index) - (append.lastIndex ?? 0);
     const wrong =
       exchanges.find((one) => numberIn(one.response.fields, index) > one.highest) ??
-      exchanges.find((one) => excessOf(one) !== 0);
+      exchanges.find((one) => isPaired && excessOf(one) !== 0);
     // Under a name such as `lastIndex`, the field may rightly be the end of the follower's log.
     const isMatch = index === fieldNamed(fieldsOf(responses), [names.match]);
     const isMapped = isMatch && fractionOf(exchanges, (one) => excessOf(one) === 0) > 0.5;
