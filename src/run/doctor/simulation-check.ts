@@ -42,7 +42,7 @@ function faultsFor(kind: SystemKind, options: unknown, restarts: boolean, depose
 interface Plan {
   /** In seconds. */
   readonly time: number;
-  readonly schedule: readonly object[];
+  readonly schedule: NonNullable<TestRequest['schedule']>;
 }
 
 /**
