@@ -9,18 +9,18 @@ export interface Probe extends Session {
   readonly built: Built;
   readonly envelope: Envelope;
   /** The input that has the probe perform an action. */
-  act(action: string, node?: string): Fields;
+  readonly act: (action: string, node?: string) => Fields;
   /** Like `step`, but returns the text or else the type of each effect, joined by commas. */
-  texts(now: number, ...inputs: Fields[]): Promise<string>;
+  readonly texts: (now: number, ...inputs: Fields[]) => Promise<string>;
   /** Starts an incarnation in a batch of its own, as `texts` would. */
-  start(now?: number, fields?: Fields): Promise<string>;
+  readonly start: (now?: number, fields?: Fields) => Promise<string>;
 }
 
 interface Case {
   readonly title: string;
   /** Omitted if it applies to both kinds. */
   readonly kind?: Variant['kind'];
-  run(probe: Probe): Promise<void>;
+  readonly run: (probe: Probe) => Promise<void>;
 }
 
 const message = (body: unknown) => ({ type: 'message', from: 'n2', body });

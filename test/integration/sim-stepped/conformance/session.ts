@@ -30,7 +30,7 @@ export function openPipes({ command: [file, ...args], cwd, env }: Built) {
     write: (value: unknown): void => void child.stdin.write(`${JSON.stringify(value)}\n`),
     /** Returns the next line, or undefined if the program has exited. */
     read: async (): Promise<string | undefined> => (await lines.next()).value,
-    async close(): Promise<void> {
+    close: async (): Promise<void> => {
       child.kill('SIGKILL');
       await exited;
     },

@@ -27,6 +27,7 @@
  */
 
 // biome-ignore lint/suspicious/noExplicitAny: the cases read arbitrary JSON
+// oxlint-disable-next-line typescript/no-explicit-any -- The cases read arbitrary JSON.
 export type Fields = Record<string, any>;
 
 export interface Built {
@@ -50,10 +51,10 @@ export interface Envelope {
 /** A running probe. */
 export interface Session {
   /** Returns the effects of one batch. Inputs are for n1, unless they name a node. */
-  step(now: number, ...inputs: Fields[]): Promise<Fields[]>;
+  readonly step: (now: number, ...inputs: Fields[]) => Promise<Fields[]>;
   /** All of stderr so far. */
-  printed(): string;
-  close(): Promise<void>;
+  readonly printed: () => string;
+  readonly close: () => Promise<void>;
 }
 
 export interface Variant {
@@ -62,7 +63,7 @@ export interface Variant {
   /** Builds the probe. `folder` is empty, and is removed afterwards. */
   build(folder: string, context: Mocha.Context): Built | Promise<Built>;
   /** By default `openStepped`. */
-  open?(built: Built): Session;
+  readonly open?: (built: Built) => Session;
   /** The file that the text of a panic names. */
   readonly source: string;
   /** By default, plain messages and `{in_reply_to, response}`. */
