@@ -27,8 +27,7 @@
  */
 
 // biome-ignore lint/suspicious/noExplicitAny: the cases read arbitrary JSON
-// oxlint-disable-next-line typescript/no-explicit-any -- The cases read arbitrary JSON.
-export type Fields = Record<string, any>;
+export type Fields = Record<string, any>; // oxlint-disable-line typescript/no-explicit-any
 
 export interface Built {
   readonly cwd: string;
