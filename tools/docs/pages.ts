@@ -14,6 +14,7 @@ import { table } from './markdown.ts';
 import { optionsReference } from './options.ts';
 import { ruleTables } from './rules.ts';
 import { systemCalls } from './system-calls.ts';
+import { waysTable } from './ways.ts';
 
 /** By algorithm, because several have a coverage point of the same name. */
 function coveragePoints(): string {
@@ -36,6 +37,7 @@ export const generators: Readonly<Record<string, () => string | Promise<string>>
   'docs/options.md': optionsReference,
   'docs/api.md': apiReference,
   'src/builtin/consensus/invariants/README.md': coveragePoints,
+  'docs/connect.md': waysTable,
   'docs/verdicts.md': ruleTables,
   'docs/native-kernel.md': systemCalls,
   'docs/simulate-native.md': () =>

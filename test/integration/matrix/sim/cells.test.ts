@@ -1,0 +1,3 @@
+import { describeCells } from '../cells.ts';
+
+describe('the matrix in simulation,', () => describeCells('sim'));
