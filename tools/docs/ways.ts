@@ -6,7 +6,13 @@ import { describedSystem } from '#src/adapter/described';
 import { hasCrashPoints } from '#src/batch/hunt/crash-points/search';
 import { toleratedKinds } from '#src/batch/hunt/generate/declared';
 import { known } from '#src/run/spec/known';
-import { addExported, addMaelstrom, addStepped, type SystemKind, systems } from '#src/systems/index';
+import {
+  addExported,
+  addMaelstrom,
+  addStepped,
+  type SystemKind,
+  systems,
+} from '#src/systems/index';
 import bank from '../../examples/machines/bank.ts';
 import { uses, usesOf, type Way, ways, worldsOf } from '../../test/integration/matrix/ways.ts';
 import { code, table } from './markdown.ts';

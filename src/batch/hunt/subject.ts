@@ -103,10 +103,14 @@ export async function loadCustomParts(
  * Whether a fault kind can reach the nodes of a system, whose adapter does not exclude it. Custom
  * kinds always can.
  */
-export const canHave = (system: string, kind: string, options?: unknown): boolean =>
-  !shippedKinds.includes(kind) ||
-  (possibleKinds(known(systems, 'system', system), options).includes(kind) &&
-    !isExcluded(kind, [system]));
+export function canHave(name: string, kind: string, options: unknown = {}): boolean {
+  if (!shippedKinds.includes(kind)) return true;
+  const system = known(systems, 'system', name);
+  const parsed = system.running && system.options.safeParse(options).data;
+  const running = parsed === undefined ? undefined : system.running?.(parsed);
+  const possible = running?.faults ?? possibleKinds(system, options);
+  return possible.includes(kind) && !isExcluded(kind, [name]);
+}
 
 export function defaultsOf({ system, systemOptions = {} }: HuntSubject) {
   const kind = systems.get(system);

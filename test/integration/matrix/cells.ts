@@ -25,31 +25,45 @@ function hunt({ way }: Cell, world: World, { dissent, words }: Subject, isFaulty
 const forBoth =
   (test: (cell: Cell, world: World, subject: Subject, isFaulty: boolean) => Promise<unknown>) =>
   async (cell: Cell, world: World): Promise<void> => {
-    for (const isFaulty of [false, true]) await test(cell, world, await subjectOf(cell, isFaulty), isFaulty);
+    for (const isFaulty of [false, true])
+      await test(cell, world, await subjectOf(cell, isFaulty), isFaulty);
   };
 
 async function compare(cell: Cell, world: World): Promise<void> {
   const [correct, twin] = [await subjectOf(cell, false), await subjectOf(cell, true)];
   const isRouted = cell.way.kind === 'maelstrom';
-  correct.schedule({ at: 1500, for: 300, target: 'leader', fault: { kind: 'partition', style: 'drop' } });
+  correct.schedule({
+    at: 1500,
+    for: 300,
+    target: 'leader',
+    fault: { kind: 'partition', style: 'drop' },
+  });
   const size = `${sizeOf(cell.way)} --rounds 1 --time 3${isRouted ? ' --schedule s.json' : ''}`;
   const line = `compare ${correct.compared} ${twin.compared} --world ${world} ${size}`;
   const output = await correct.dissent(line, 1);
-  const runs = globSync(join(correct.cwd, 'store/compare-*/2*/runs/round-*/2*/results.json'))
-    .map((file) => JSON.parse(readFileSync(file, 'utf8')));
-  const verdicts = runs.map(({ subject, valid }) => `${/faulty|=/.test(subject) ? 'twin' : 'example'} ${valid}`);
+  const runs = globSync(join(correct.cwd, 'store/compare-*/2*/runs/round-*/2*/results.json')).map(
+    (file) => JSON.parse(readFileSync(file, 'utf8')),
+  );
+  const verdicts = runs.map(
+    ({ subject, valid }) => `${/faulty|=/.test(subject) ? 'twin' : 'example'} ${valid}`,
+  );
   assert.deepEqual(verdicts.sort(), ['example true', 'twin false'], output);
   if (world === 'real' && isRouted) assert.match(output, /Toxiproxy server: (embedded|real)/);
   if (isRouted && !cell.way.starter) assert.ok(runs.every(({ cost }) => cost.messagesPerOp > 1));
 }
 
 const tests: Record<Use, (cell: Cell, world: World) => Promise<void>> = {
-  check: forBoth((_, __, { dissent, words }, isFaulty) => dissent(`check${words}`, Number(isFaulty))),
+  check: forBoth((_, __, { dissent, words }, isFaulty) =>
+    dissent(`check${words} --model cas-register`, Number(isFaulty)),
+  ),
   adapter: forBoth(async ({ way }, world, { dissent, words }, isFaulty) => {
     // A smoke test may or may not meet a stale read.
     if (isFaulty && way.kind === 'shipped') return;
     // In simulation it only remarks on an anomaly, and leaves the failure to a hunt.
-    const output = await dissent(`adapter${words} --world ${world}`, Number(isFaulty && world === 'real'));
+    const output = await dissent(
+      `adapter${words} --world ${world}`,
+      Number(isFaulty && world === 'real'),
+    );
     assert.equal(/✗|shows an anomaly/.test(output), isFaulty, output);
   }),
   hunt: forBoth(hunt),

@@ -35,7 +35,11 @@ async function startServer({ cwd, edit }: Project, owner: AsyncDisposableStack):
     server.kill();
     await server;
   });
-  const serves = () => fetch(`http://127.0.0.1:${port}/kv/x`).then(({ ok }) => ok, () => false);
+  const serves = () =>
+    fetch(`http://127.0.0.1:${port}/kv/x`).then(
+      ({ ok }) => ok,
+      () => false,
+    );
   await until('the server serves', serves, 60_000);
   edit('kv.yaml', /^(command:.*\npeers|endpoints):.*/m, `endpoints: ['127.0.0.1:${port}']`);
 }
@@ -52,7 +56,11 @@ async function projectOf({ way, context, create }: Cell): Promise<Project> {
     mkdirSync(join(project.cwd, 'node_modules'));
     symlinkSync(process.cwd(), join(project.cwd, 'node_modules/dissent'));
   }
-  if (way.needs === 'cargo') shareCrates(context, project);
+  if (way.needs === 'cargo') {
+    shareCrates(context, project);
+    // In the shared build folder, Cargo would take two packages of one version for the same.
+    project.edit('dissent-node/Cargo.toml', '0.1.0', `$&-${basename(project.cwd)}`);
+  }
   for (const edit of way.edits ?? []) project.edit(...edit);
   return project;
 }
@@ -66,7 +74,8 @@ export async function subjectOf(cell: Cell, isFaulty: boolean): Promise<Subject>
     const [words, compared] = [` ${system}${flag(value)}`, `${system}:${bug.option}=${value}`];
     return { ...project, words, compared, fix: async () => flag(bug.correct) };
   }
-  if (isFaulty && kind !== 'history') project.edit(system, /(name: ['"]?)(?=\w)(?!transfers)/, '$1faulty-');
+  if (isFaulty && kind !== 'history')
+    project.edit(system, /(name: ['"]?)(?=\w)(?!transfers)/, '$1faulty-');
   const correct = readFileSync(join(project.cwd, bug[0]));
   if (isFaulty) project.edit(...bug);
   if (kind === 'running') await startServer(project, cell.owner);

@@ -25,14 +25,16 @@ export interface Way {
   /** Default: `dissent.yaml`. */
   readonly system?: string;
   /** An edit or an option. It shows without a fault, so that no cell depends on a lucky seed. */
-  readonly bug: Edit | { readonly option: string; readonly faulty: string; readonly correct: string };
+  readonly bug:
+    | Edit
+    | { readonly option: string; readonly faulty: string; readonly correct: string };
   /** The cells that the gate runs. The others run at night. */
   readonly gate: readonly `${Use} ${World}`[];
 }
 
 const server = {
   kind: 'server',
-  sources: ['examples/systems', 'examples/clients/client.py'],
+  sources: ['examples/systems', 'test/integration/matrix/client.js'],
   system: 'kv.yaml',
   bug: ['kv-server.js', '(value) => () => value', '(value) => (old) => old ?? value'],
 } as const;
@@ -73,13 +75,18 @@ export const ways: readonly Way[] = [
     gate: ['adapter real'],
   },
   { ...server, name: 'YAML adapter', page: 'guide-connect.md', gate: ['compare sim'] },
-  { ...server, name: 'JavaScript adapter', page: 'adapter-code.md', system: 'kv.ts', gate: ['compare sim'] },
+  {
+    ...server,
+    name: 'JavaScript adapter',
+    page: 'adapter-code.md',
+    system: 'kv.ts',
+    gate: ['compare sim'],
+  },
   {
     ...server,
     name: 'client program',
     page: 'client-programs.md',
-    needs: 'python3',
-    edits: [['kv.yaml', /^client:.*/ms, "client: { program: 'python3 client.py {host} {port}' }"]],
+    edits: [['kv.yaml', /^client:.*/ms, "client: { program: 'node client.js {host}:{port}' }"]],
     gate: ['compare sim'],
   },
   {
@@ -87,7 +94,11 @@ export const ways: readonly Way[] = [
     page: 'guide-node.md',
     kind: 'stepped',
     sources: ['examples/libraries/typescript'],
-    bug: ['raft.ts', 'store.apply(this.io, request)', 'store.apply(this.io, { ...request, key: `${request.id}` })'],
+    bug: [
+      'raft.ts',
+      'store.apply(this.io, request)',
+      'store.apply(this.io, { ...request, key: `${request.id}` })',
+    ],
     gate: ['compare sim'],
   },
   {

@@ -7,7 +7,9 @@ import { executableIn } from '#packages/core/executable';
 import { skip } from '#test/support/skip';
 import { useProjects } from '../../sim-stepped/support.ts';
 
-const adapters = Map.groupBy(globSync('examples/libraries/*/*.yaml').sort(), (file) => dirname(file));
+const adapters = Map.groupBy(globSync('examples/libraries/*/*.yaml').sort(), (file) =>
+  dirname(file),
+);
 
 describe('the example of a library', () => {
   const create = useProjects();
