@@ -5,7 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import type { BuildOptions } from 'esbuild';
@@ -88,6 +88,8 @@ function build(options: BuildOptions) {
 function bundle(file: string, options: { readonly format?: 'iife' }): string {
   const { outputFiles, metafile } = build({
     ...options,
+    // By default esbuild keeps the working directory of its first use, which may be gone.
+    absWorkingDir: viewerFile('.'),
     entryPoints: [file],
     bundle: true,
     minify: true,
@@ -107,5 +109,8 @@ function licencesOf(files: readonly string[]): readonly string[] {
   const folders = files.map((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0]);
   return [...new Set(folders)]
     .filter((folder) => folder !== undefined)
-    .map((folder) => `/*\n${readFileSync(join(folder, 'LICENSE'), 'utf8').trim()}\n*/`);
+    .map(
+      (folder) =>
+        `/*\n${readFileSync(resolve(viewerFile('.'), folder, 'LICENSE'), 'utf8').trim()}\n*/`,
+    );
 }
