@@ -1,4 +1,6 @@
-/** The manual's table of what each way to connect supports, from the matrix and each kind of system. */
+/**
+ * The manual's table of what each way to connect supports, from the matrix and each kind of system.
+ */
 
 import assert from 'node:assert/strict';
 import { enterCommandScope } from '#packages/core/command-scope';

@@ -42,7 +42,7 @@ const server = {
 /** A starter does not replicate. */
 const starterEdits = (file: string): Edit[] => [
   [file, /.*TODO: delete this line.*/, ''],
-  ['dissent.yaml', /^tolerates:.*|$(?![^])/m, 'tolerates: none\n'],
+  ['dissent.yaml', /\ntolerates:.*|$/, '\ntolerates: none\n'],
 ];
 
 export const ways: readonly Way[] = [
@@ -97,7 +97,7 @@ export const ways: readonly Way[] = [
     bug: [
       'raft.ts',
       'store.apply(this.io, request)',
-      'store.apply(this.io, { ...request, key: `${request.id}` })',
+      'store.apply(this.io, { ...request, key: String(request.id) })',
     ],
     gate: ['compare sim'],
   },
@@ -141,7 +141,7 @@ export const ways: readonly Way[] = [
       ['dissent.yaml', 'maelstrom:', 'build: cp raft.js built.js\n$&'],
     ],
     bug: ['raft.js', 'store.set(key, value ?? to);', 'if (!store.has(key)) $&'],
-    gate: ['hunt sim', 'replay sim', 'chaos sim', 'compare real'],
+    gate: ['replay sim', 'compare real'],
   },
   {
     name: 'state machine',
@@ -151,7 +151,7 @@ export const ways: readonly Way[] = [
     sources: ['examples/machines/bank.ts'],
     system: 'bank.ts',
     bug: ['bank.ts', 'balanceOf(to) + amount', '$& + 1'],
-    gate: ['compare sim'],
+    gate: ['hunt sim', 'chaos sim'],
   },
 ];
 
