@@ -96,7 +96,6 @@ export function playWithRetries(options: PlayOptions, required: readonly string[
     if (planned && missedByChance(event)) open.add(planned.fault.kind);
     options.report(event);
   };
-  const rest = (ms: number) => clock.sleepUntil(clock.nowNs() + ms * 1e6, signal);
 
   async function retry(planned: PlannedFault, index: number): Promise<FaultRecord> {
     const at = clock.nowNs() / 1e6 + recoveryMs;
@@ -130,7 +129,7 @@ export function playWithRetries(options: PlayOptions, required: readonly string[
       retried.add(cell);
       retries.push(await retry(planned, schedule.length + retries.length));
     }
-    if (isRetrying) await rest(tailMs);
+    if (isRetrying) await clock.sleepUntil(clock.nowNs() + tailMs * 1e6, signal);
     return [...first, ...retries];
   }
 

@@ -13,13 +13,7 @@ export type ErrorCode =
   /** A cluster did not form behind proxies, and might in network namespaces. */
   | 'unformed-behind-proxies'
   /** Nodes are connected directly. */
-  | 'proxies-bypassed'
-  /** An adapter's operation did not return in time. */
-  | 'no-response'
-  /** An adapter's operation returned, but the nodes do not show its effect. */
-  | 'no-effect'
-  /** An adapter's `members` threw. */
-  | 'members-failed';
+  | 'proxies-bypassed';
 
 const codes = new WeakMap<Error, ErrorCode>();
 
