@@ -11,6 +11,7 @@ import { numbered } from '#packages/core/generator/index';
 import type { History, Invocation, Key } from '#packages/core/history/operation';
 import { activeKeysOption, integerOption } from './key-options.ts';
 import { completing } from './keyed.ts';
+import type { Marker } from './native.ts';
 import type { Workload, WorkloadKind } from './workload.ts';
 
 const optionsSchema = z.strictObject({
@@ -28,6 +29,12 @@ function proposal(n: number, { activeKeys, proposalsPerKey }: Options): Invocati
   return { f: 'decide', key: `d${group * activeKeys + (n % activeKeys)}`, value: n + 1 };
 }
 
+/** No client proposes it during the workload. */
+const lateValue = -1;
+
+/** Reads a decided key. */
+export const lateProposal = (key: Key): Invocation => ({ f: 'decide', key, value: lateValue });
+
 const call = ({ key, value }: Invocation): Call => ({ f: 'decide', key: keyName(key), value });
 
 /**
@@ -42,6 +49,21 @@ function finalOperations(history: History, count: number): readonly Invocation[]
   }
   return [...keys].map((key, i) => ({ f: 'decide', key, value: -1 - i }));
 }
+
+/** A request for a key that no test reaches. It has the form of the workload's own keys. */
+const reserved = (n: number, value: number): Call => ({
+  f: 'decide',
+  key: `d${9_000_000 + n}`,
+  value,
+});
+
+/** Decides each value on a key of its own, and reads it by proposing another value. */
+export const decisionMarker: Marker<Call> = {
+  write: (value) => reserved(value, value),
+  read: reserved(1, lateValue),
+  readOf: (value) => reserved(value, lateValue),
+  shows: (result, value) => result === value,
+};
 
 export const consensus: WorkloadKind<Options> = {
   name: 'consensus',
@@ -58,7 +80,7 @@ export const consensus: WorkloadKind<Options> = {
     probe: { f: 'decide', key: 'd0', value: 0 },
     repeatableWrites: ['decide'],
     finalOperations: (history) => finalOperations(history, 2 * options.activeKeys),
-    finalReads: { read: (key) => ({ f: 'decide', key, value: -1 }) },
+    finalReads: { read: lateProposal },
     call,
     completion: completing(
       () => false,

@@ -19,6 +19,8 @@ import type { Workload } from './workload.ts';
 export interface Marker<Request> {
   write(value: number): Request;
   readonly read: Request;
+  /** Only where keys are written once, so that each value has its own key: replaces `read`. */
+  readOf?(value: number): Request;
   shows(result: unknown, value: number): boolean;
 }
 

@@ -8,6 +8,7 @@ import { serverMutants, steppedMutants } from './bugs/mutants.ts';
 import { paxosBugs } from './bugs/paxos.ts';
 import { plantedServerBugs } from './bugs/planted-servers.ts';
 import { replicaBugs } from './bugs/replica.ts';
+import { singleDecreeBugs } from './bugs/single-decree.ts';
 import { smallRaftBugs } from './bugs/small-raft.ts';
 import { situationBugs } from './bugs/small-raft-situations.ts';
 import { storeBugs } from './bugs/stores.ts';
@@ -17,6 +18,7 @@ export const catalogue: readonly Bug[] = [
   ...situationBugs,
   ...chunkedRaftBugs,
   ...paxosBugs,
+  ...singleDecreeBugs,
   ...steppedMutants,
   ...replicaBugs,
   ...storeBugs,

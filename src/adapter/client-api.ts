@@ -72,6 +72,8 @@ export interface Client extends Revisioned {
   ): Promise<unknown>;
   /** Appends to a list and returns its new length. */
   append?(key: string, value: unknown): Promise<number>;
+  /** Proposes a value for a write-once key, and returns the value that is chosen for it. */
+  decide?(key: string, value: unknown): Promise<unknown>;
   /** Adds to a number and returns the sum. */
   add?(key: string, delta: number): Promise<number>;
   /**

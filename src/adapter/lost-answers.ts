@@ -103,7 +103,8 @@ export async function checkLostResponses<Request>(
     const failure = await failureOf(() => client.invoke(marker.write(value)), cluster, node);
     await closeQuietly(client);
     if (failure === undefined) return true;
-    if (!marker.shows((await attempt(dial, node, marker.read))?.result, value)) continue;
+    const read = marker.readOf?.(value) ?? marker.read;
+    if (!marker.shows((await attempt(dial, node, read))?.result, value)) continue;
     throw adapterError(
       file,
       `its client threw ${failure} for a write that took effect: only the response was lost.\n` +

@@ -233,6 +233,7 @@ export async function nativeSession(
     dial,
     marker,
     client: 'native',
+    mayBeWriteOnce: name === 'consensus',
     replicaEvidence: () => replicas.evidence(),
     ...(external ? { prefix } : {}),
     requests: marker === undefined ? [workload.probe] : [marker.write(1), marker.read],

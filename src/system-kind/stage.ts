@@ -43,6 +43,7 @@ export interface Stage {
     | 'statuses'
     | 'requests'
     | 'marker'
+    | 'mayBeWriteOnce'
     | 'hasLog'
     | 'loggedProgress'
     | 'appliedIndices'

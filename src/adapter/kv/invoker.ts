@@ -4,6 +4,7 @@
  */
 
 import type { Call } from '#packages/core/client/connection';
+import { decisionMarker } from '#workloads/consensus';
 import type { Marker } from '#workloads/native';
 import type { Invoker } from '../client.ts';
 import type { Client } from '../system.ts';
@@ -50,11 +51,11 @@ export const keyValueInvoker = (
 
 export const markerKey = 'progress';
 
-/** A write, or for a log an append, to a key that no workload uses. */
+/** A write, or else an append or a decision, on a key that no workload uses. */
 export function keyValueMarker(client: Client): Marker<Call> | undefined {
   const key = markerKey;
   const f = (['write', 'append'] as const).find((f) => canServe(client, { f, key, value: 0 }));
-  if (f === undefined) return undefined;
+  if (f === undefined) return client.decide && decisionMarker;
   return {
     write: (value) => ({ f, key, value }),
     read: { f: 'read', key },
@@ -71,6 +72,7 @@ export function keyValueAbilities(client: Client) {
   return {
     marker,
     client: 'key-value' as const,
+    mayBeWriteOnce: client.decide !== undefined || !(client.write || client.txn || client.update),
     requests: probes.filter((call) => canServe(client, call)),
     serves: (call: Call) => canServe(client, call),
     emulation: (call: Call) => emulationOf(client, call),

@@ -50,6 +50,7 @@ const methods = [
   'txn',
   'append',
   'add',
+  'decide',
   'acquire',
   'release',
   'update',
@@ -79,6 +80,7 @@ function byMethod(client: Client, call: Call, owners: LockOwners): Promise<unkno
     case 'release':
       return owners.release(client, call);
     case 'decide':
+      return client.decide?.(call.key, call.value);
     case 'dequeue':
     case 'insert':
     case 'read-many':

@@ -82,6 +82,8 @@ export function clientOver(
     delete: (key: string) => request({ f: 'delete', key }),
     cas: (key: string, from: unknown, to: unknown) =>
       request({ f: 'cas', key, ...(from !== null && { from: encoded(from) }), value: encoded(to) }),
+    decide: (key: string, value: unknown) =>
+      request({ f: 'decide', key, value: encoded(value) }).then(decoded),
     add: (key: string, delta: number) =>
       request({ f: 'add', key, value: String(delta) }).then(decoded),
     append: async (key: string, value: unknown) =>

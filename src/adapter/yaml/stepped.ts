@@ -13,6 +13,7 @@ const operations = [
   'delete',
   'add',
   'append',
+  'decide',
   'transfer',
   'membership',
   'learners',

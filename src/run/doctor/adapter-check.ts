@@ -88,6 +88,15 @@ const questions: readonly (readonly [name: string, calls: readonly Call[], needs
     ],
   ],
   [
+    'decide returns the first value that was proposed for each key',
+    [
+      { f: 'decide', key: 'd8000000', value: 1 },
+      { f: 'decide', key: 'd8000000', value: 2 },
+      { f: 'decide', key: 'd8000001', value: 3 },
+    ],
+    'decide',
+  ],
+  [
     'lists and counters return correct results',
     [
       { f: 'append', key: 'check-list', value: 'a' },
@@ -252,7 +261,9 @@ async function afterKill(
   ): Promise<string | undefined> => {
     // A new leader may serve a stale read at first, as Kafka does until its high watermark catches
     // up.
-    const read = await untilOk(session, node, marker.read, (result) => marker.shows(result, value));
+    const read = await untilOk(session, node, marker.readOf?.(value) ?? marker.read, (result) =>
+      marker.shows(result, value),
+    );
     if (read.kind === 'ok' && marker.shows(read.result, value)) return undefined;
     return `${when} ${node} read ${said(read)}, expected ${value}`;
   };
@@ -311,6 +322,8 @@ export async function checkAdapter(
     // Without its unsupported writes, a group may consist only of reads of absent keys.
     const isChange = ({ f }: Call): boolean => (needs ? f === needs : f !== 'read');
     if (calls.length === 0 || (all.some(isChange) && !calls.some(isChange))) continue;
+    // An emulated request would only repeat the checks of the requests that it consists of.
+    if (needs && calls.some((call) => isChange(call) && system.emulation?.(call))) continue;
     const connection = system.connect(node);
     await note(name, await ask(connection, calls, isEventual));
     connection.close();

@@ -24,7 +24,10 @@ import { setUp } from './set-up.ts';
 
 /** A cluster that is up. */
 export interface Environment {
-  readonly system: Pick<RunningSystem, 'world' | 'connect' | 'marker' | 'serves' | 'startClients'>;
+  readonly system: Pick<
+    RunningSystem,
+    'world' | 'connect' | 'marker' | 'mayBeWriteOnce' | 'serves' | 'startClients'
+  >;
   readonly control: RunControl;
   /**
    * The file to which the history is written as it grows. If omitted, it is kept in memory only.

@@ -6,6 +6,7 @@ import { accessesOf, keysOf } from '#checkers/lost-writes/accesses';
 import type { History, Invocation, Operation } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
 import { isReadOnly } from '#packages/core/metrics/read-only';
+import { lateProposal } from '#workloads/consensus';
 
 export interface FinalRead {
   readonly op: Invocation;
@@ -121,5 +122,19 @@ export function finalReadsIn(
         return writes.length > 0 && explains(read, found, writes);
       },
     };
+  });
+}
+
+/**
+ * A late proposal for each decided key, which no write can excuse for returning another value. Keys
+ * on which the history already disagrees are left to its checker.
+ */
+export function decisionsIn(all: readonly Pair[]): readonly FinalRead[] {
+  const decided = all.filter(({ completion }) => completion?.type === 'ok');
+  return [...Map.groupBy(decided, ({ invoke }) => invoke.key)].flatMap(([key, own]) => {
+    const value = own[0]?.completion?.value;
+    const allows = (found: unknown): boolean => identity(found) === identity(value);
+    const isAgreed = own.every(({ completion }) => allows(completion?.value));
+    return key !== undefined && isAgreed ? { op: lateProposal(key), value, allows } : [];
   });
 }

@@ -77,7 +77,9 @@ async function readEverywhere(
 ): Promise<readonly Read[]> {
   const { clock, nodes } = recovery.core;
   const fromNs = clock.nowNs();
-  const isFresh = !about.mayBeStale && registerWorkloads.includes(recovery.run.spec.workload);
+  const isCovered =
+    recovery.plan.isWriteOnce || registerWorkloads.includes(recovery.run.spec.workload);
+  const isFresh = !about.mayBeStale && isCovered;
   const staleUntilNs = fromNs + (isFresh ? freshWaitMs : recovery.patience.recoveryTimeoutMs) * 1e6;
   const reads: Read[] = [];
   for (const node of nodes) {

@@ -3,11 +3,13 @@
 import { isOnlyEventual } from '#checkers/consistency';
 import type { Invocation } from '#packages/core/history/operation';
 import type { StallLimits } from '../../system-kind/stall.ts';
+import type { Session } from '../../system-kind/system.ts';
 import { systems } from '../../systems/index.ts';
 import type { RunningTest } from '../execute/running-test.ts';
 import { appliesTo } from '../rules/all.ts';
 import { failedOperationsRecover, followersServe, writesAreVisible } from '../rules/service.ts';
 import { known } from '../spec/known.ts';
+import { isWriteOnce, newDecision, withNewKeys } from './write-once.ts';
 
 /** `steps.ts` has the function of each. */
 export type StepName =
@@ -54,6 +56,10 @@ interface Expectations {
 
 /** What the system offers to the probes. */
 interface Probes {
+  /** Whether probes decide new keys, instead of overwriting one. */
+  readonly isWriteOnce: boolean;
+  /** Opens a connection for probes. */
+  readonly connect: Session['connect'];
   /** One request of each kind that the system must serve. */
   readonly requests: readonly Invocation[];
   /** Whether the nodes' statuses have commit indices. */
@@ -83,13 +89,15 @@ function extentOf({ spec: { sim, finalChecks = [] }, stage }: Test): Extent {
   return stage.environment === 'step-loop' && !hasLateChecks ? 'minimal' : 'reduced';
 }
 
-function readsOf({ spec, workload }: Test, extent: Extent): Reads {
+function readsOf({ spec, workload, stage }: Test, extent: Extent): Reads {
   if (extent === 'full') return { clients: 'all', sweep: 'every-node', omitsSweptReads: false };
   // A follow-up continues a client's final operation, so neither can be omitted.
   const omitsSweptReads = workload.finalFollowUp === undefined;
   const comparesReplicas = isOnlyEventual(spec.consistencyModels);
+  // Each node may remember a different decision.
+  const sweep = isWriteOnce(spec, stage.system) ? 'serving-nodes' : 'once';
   return extent === 'minimal' && omitsSweptReads && !comparesReplicas
-    ? { clients: 'one-per-node', sweep: 'once', omitsSweptReads }
+    ? { clients: 'one-per-node', sweep, omitsSweptReads }
     : { clients: 'all', sweep: 'serving-nodes', omitsSweptReads };
 }
 
@@ -110,8 +118,11 @@ const ofAnyDesign: Expectations = {
 
 function probesOf({ spec, stage: { system } }: Test): Probes {
   const kind = known(systems, 'system', spec.system);
+  const decides = isWriteOnce(spec, system);
   return {
-    requests: system.requests ?? kind.requests ?? [],
+    isWriteOnce: decides,
+    connect: decides ? withNewKeys(system) : (node) => system.connect(node),
+    requests: decides ? [newDecision] : (system.requests ?? kind.requests ?? []),
     reportsCommits: system.hasLog ?? kind.hasLog ?? kind.leaderless !== true,
   };
 }
@@ -125,7 +136,7 @@ function stepsOf({ spec, stage }: Test, extent: Extent, probes: Probes): StepNam
     return ['one-write', 'failed-joins', 'unread-keys', 'members', ...voters, 'final-checks'];
   const repeatsWorkload = appliesTo(failedOperationsRecover, spec);
   // A system with a key for probes has two requests: a write and a read.
-  const hasProbeKey = probes.requests.length >= 2;
+  const hasProbeKey = probes.isWriteOnce || probes.requests.length >= 2;
   return [
     'service',
     'failed-joins',
@@ -155,7 +166,7 @@ export function finalPlanOf(test: Test): FinalPlan {
     ...(test.stage.environment === 'simulated-built-in' ? ofKnownDesign : ofAnyDesign),
     ...probes,
     steps: stepsOf(test, extent, probes),
-    assumesProbeKey: extent === 'minimal',
+    assumesProbeKey: extent === 'minimal' || probes.isWriteOnce,
     wakesOnResponse: extent !== 'full',
   };
 }

@@ -27,6 +27,7 @@ export const coreOf = (
   { system, clock, sampleEveryMs }: Pick<Stage, 'system' | 'clock' | 'sampleEveryMs'>,
   nodes: readonly string[],
   signal: AbortSignal,
+  connect: Core['connect'] = (node) => system.connect(node),
 ): Core => ({
   get nodes() {
     return nodes.filter((node) => system.world.nodes.includes(node));
@@ -35,7 +36,7 @@ export const coreOf = (
     await system.world.leaders();
     await system.world.operator?.memberViews?.();
   },
-  connect: (node) => system.connect(node),
+  connect,
   statuses: async () => (await system.statuses()).filter(({ node }) => nodes.includes(node)),
   owing: () => nodes.filter((node) => system.owing?.has(node)),
   pollMs: sampleEveryMs,

@@ -3,6 +3,7 @@
 import { inspect } from 'node:util';
 import { isOnlyEventual } from '#checkers/consistency';
 import type { Invocation } from '#packages/core/history/operation';
+import { decisionMarker } from '#workloads/consensus';
 import type { Marker } from '#workloads/native';
 import { alwaysWrites } from '../rules/activity.ts';
 import { requestsOf } from '../rules/probes.ts';
@@ -18,10 +19,8 @@ const excerptLength = 100;
 export const excerptOf = (result: unknown): string =>
   inspect(result, { breakLength: Infinity }).slice(0, excerptLength);
 
-/**
- * These reads need not show the latest write: a decision is final, and a poll returns one batch.
- */
-const partialReads = ['decide', 'poll', 'drain'];
+/** These reads need not show the latest write, because they return one batch. */
+const partialReads = ['poll', 'drain'];
 
 /**
  * Writes new values until a read shows one of them, or one of `accepted`. Resolves with the number
@@ -38,17 +37,17 @@ async function readBackAt(
   const deadlineNs = fromNs + recovery.patience.recoveryTimeoutMs * 1e6;
   const written: number[] = [];
   let result: unknown;
-  const read: Probe = {
-    request: marker.read,
+  const readOf = (value: number): Probe => ({
+    request: marker.readOf?.(value) ?? marker.read,
     errorOf(outcome) {
       if (outcome.kind !== 'ok') return outcome.error;
       result = outcome.result;
       return undefined;
     },
-  };
+  });
   for (;;) {
     const value = first + written.length;
-    for (const probe of [plainProbe(marker.write(value)), read]) {
+    for (const probe of [plainProbe(marker.write(value)), readOf(value)]) {
       // The other probes decide whether a node serves.
       if ((await send(recovery, node, [probe])).outcome !== 'served') return undefined;
     }
@@ -67,7 +66,7 @@ async function readBackAt(
 }
 
 export async function probeReadBack(recovery: Recovery): Promise<boolean> {
-  const { run, evidence, own, core } = recovery;
+  const { run, evidence, own, core, plan } = recovery;
   const { spec, workload, stage } = run;
   if (!alwaysWrites(spec, workload)) return true;
   const served = requestsOf(evidence.probes, 'first').filter(({ outcome }) => outcome === 'served');
@@ -75,7 +74,9 @@ export async function probeReadBack(recovery: Recovery): Promise<boolean> {
     isRead ? [] : (redirectedTo ?? node),
   );
   const isReadable = served.some(({ isRead }) => isRead);
-  const reserved = writers.length > 0 && isReadable ? stage.system.marker : undefined;
+  const readable = isReadable ? stage.system.marker : undefined;
+  const offered = plan.isWriteOnce ? decisionMarker : readable;
+  const reserved = writers.length > 0 ? offered : undefined;
   // Under last-writer-wins, a write from a clock that is behind loses to an earlier one.
   const mayLose = isOnlyEventual(spec.consistencyModels);
   const marker = reserved ?? (mayLose ? undefined : own.register());

@@ -50,8 +50,9 @@ function startRecovery(run: RunningTest, plan: FinalPlan, nodes: readonly string
     stage,
     nodes.filter((node) => servers.includes(node)),
     control.signal,
+    plan.connect,
   );
-  const own = new WorkloadRequests(spec, workload, history);
+  const own = new WorkloadRequests(spec, workload, history, plan.isWriteOnce);
   const probes: ProbeRecord[] = [];
   const record = (one: ProbeRecord): void => {
     if (control.signal.aborted) return;

@@ -5,6 +5,7 @@
 
 import type { Outcome } from '#packages/core/client/connection';
 import type { Invocation } from '#packages/core/history/operation';
+import { lateProposal } from '#workloads/consensus';
 import type { Marker } from '#workloads/native';
 import type { Step } from '#workloads/operations';
 import type { Workload } from '#workloads/workload';
@@ -15,6 +16,7 @@ import { rolesOf } from '../spec/roles.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { coreOf } from './progress.ts';
 import { type Prober, plainProbe, send } from './retry.ts';
+import { isWriteOnce } from './write-once.ts';
 
 /** A read with an expected result. */
 export interface ExpectedRead {
@@ -35,7 +37,7 @@ const atSentinelKey = (request: Invocation): Invocation => ({
   }),
 });
 
-/** Undefined for queues, logs and watches, whose reads consume data or need a set-up. */
+/** Undefined for queues, logs and watches, whose reads consume data or need a set-up, and for decisions, whose keys are never overwritten. */
 function markerRequests(marker: Marker<unknown>): Requests | undefined {
   const read = marker.read as Invocation;
   if (!Array.isArray(read.value) && (read.f !== 'read' || read.key === undefined)) return undefined;
@@ -62,11 +64,18 @@ function registerRequests(workload: Workload<unknown>): Requests {
   };
 }
 
+/** A plain read of a write-once key may be local, and miss a decision. */
+const asDecisions = (requests: Requests): Requests => ({
+  ...requests,
+  write: { f: 'decide', key: sentinelKey, value: sentinelValue },
+  read: lateProposal(sentinelKey),
+});
+
 /** The system may then be a single register that ignores keys. */
 export const usesOneKey = ({ workloadOptions, rate, time }: TestSpec): boolean =>
   workloadOptions['activeKeys'] === 1 && Number(workloadOptions['operationsPerKey']) >= rate * time;
 
-type System = Pick<Stage['system'], 'world' | 'connect' | 'marker'>;
+type System = Pick<Stage['system'], 'world' | 'connect' | 'marker' | 'mayBeWriteOnce'>;
 
 export class Sentinel {
   readonly requests: Requests;
@@ -74,11 +83,14 @@ export class Sentinel {
   #state: 'unwritten' | 'acknowledged' | 'stored' = 'unwritten';
 
   /** Undefined if the test has none. A custom workload might notice a further key. */
-  static of(spec: TestSpec, workload: Workload<unknown>, { marker }: System): Sentinel | undefined {
+  static of(spec: TestSpec, workload: Workload<unknown>, system: System): Sentinel | undefined {
+    const { marker } = system;
     if (!spec.sentinel || !alwaysWrites(spec, workload) || usesOneKey(spec)) return undefined;
     const requests =
       spec.workload === 'lin-kv' ? registerRequests(workload) : marker && markerRequests(marker);
-    return requests && new Sentinel(spec, requests);
+    return (
+      requests && new Sentinel(spec, isWriteOnce(spec, system) ? asDecisions(requests) : requests)
+    );
   }
 
   constructor(spec: TestSpec, requests: Requests) {

@@ -13,7 +13,7 @@ import { workloadOf } from '../folder/recorded.ts';
 import { alwaysWrites } from '../rules/activity.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { isNoOp, isServed, type Streak } from './failing-operations.ts';
-import { type FinalRead, finalReadsIn } from './final-state.ts';
+import { decisionsIn, type FinalRead, finalReadsIn } from './final-state.ts';
 import type { Probe } from './retry.ts';
 
 const isAcknowledged = ({ completion }: Pair): boolean => completion?.type === 'ok';
@@ -32,12 +32,14 @@ const invocationOf = ({ invoke: { f, key, value } }: Pair): Invocation =>
 export class WorkloadRequests {
   readonly #run: { readonly spec: TestSpec; readonly workload: Workload<unknown> };
   readonly #history: History;
+  readonly #isWriteOnce: boolean;
   #pairs: readonly Pair[] | undefined;
   #finalReads: readonly FinalRead[] | undefined;
   /** The writes that probes have sent to the workload's keys. */
   readonly #sent: Invocation[] = [];
 
-  constructor(spec: TestSpec, workload: Workload<unknown>, history: History) {
+  constructor(spec: TestSpec, workload: Workload<unknown>, history: History, isWriteOnce = false) {
+    this.#isWriteOnce = isWriteOnce;
     this.#run = { spec, workload };
     this.#history = history;
   }
@@ -48,12 +50,9 @@ export class WorkloadRequests {
   }
 
   finalReads(mayBeStale: boolean): readonly FinalRead[] {
-    this.#finalReads ??= finalReadsIn(
-      this.#history,
-      this.#run.spec.workload,
-      mayBeStale,
-      this.#sent,
-    );
+    this.#finalReads ??= this.#isWriteOnce
+      ? decisionsIn(this.#all)
+      : finalReadsIn(this.#history, this.#run.spec.workload, mayBeStale, this.#sent);
     return this.#finalReads;
   }
 
@@ -95,6 +94,8 @@ export class WorkloadRequests {
    * key. Undefined if the workload does not need such requests to succeed.
    */
   substitutesFor(request: Invocation): readonly Probe[] | undefined {
+    // A node needs no quorum to repeat an old decision.
+    if (this.#isWriteOnce) return [];
     const { spec, workload } = this.#run;
     const isRead = isReadOnly(request);
     const alike = this.#all.filter(({ invoke }) => isReadOnly(invoke) === isRead);

@@ -166,7 +166,11 @@ export async function fittedToAll<
   const { workload: given = 'register', workloadOptions = {} } = request;
   const kindOf = (name: string) => workloadsOf(name).get(workloadNameFor(name, given));
   const kind = names.map(kindOf).find((one) => one?.fitted !== undefined);
-  if (kind === undefined) return request;
+  // If a system lacks it, building the test chooses another workload or says why it cannot.
+  const isServed = names.every(
+    (name) => systems.get(name)?.workloads?.includes(workloadNameFor(name, given)) !== false,
+  );
+  if (kind === undefined || !isServed) return request;
   const workload = kind.name;
   const abilities: Serves[] = [];
   let simulated = workloadOptions;

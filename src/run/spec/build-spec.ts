@@ -195,11 +195,22 @@ function systemOf(asked: TestRequest) {
   return { system, systemOptions };
 }
 
+/** The system's usual workload, unless one of those under comparison serves only others. */
+function defaultWorkload(system: SystemKind, alike: readonly string[] = []): string {
+  const usual = system.workloads?.[0] ?? 'register';
+  const lists = [system, ...alike.map((name) => systems.get(name))].flatMap((kind) =>
+    kind?.workloads ? [kind.workloads] : [],
+  );
+  return (
+    [usual, ...lists.flat()].find((name) => lists.every((list) => list.includes(name))) ?? usual
+  );
+}
+
 /** Throws BadInput for a workload that is unknown, or that the system cannot serve. */
 function workloadKindOf(request: TestRequest, system: SystemKind): WorkloadKind<unknown, unknown> {
   const workload = lookUp(
     'unknown workload',
-    workloadNameFor(system.name, request.workload ?? system.workloads?.[0] ?? 'register'),
+    workloadNameFor(system.name, request.workload ?? defaultWorkload(system, request.alike)),
     workloadsOf(system.name),
   );
   if (system.workloads?.includes(workload.name) === false) {

@@ -24,7 +24,8 @@ const retries = { count: 5, pauseMs: 200 };
 
 async function roundTrips(session: Session, node: string, value: unknown): Promise<boolean> {
   const marker: Marker<unknown> | undefined = session.marker;
-  if (marker === undefined) return false;
+  // Only integers are proposed for write-once keys.
+  if (marker === undefined || marker.readOf) return false;
   const connection = session.connect(node);
   try {
     for (let attempt = 0; attempt < retries.count; attempt += 1) {

@@ -14,7 +14,8 @@ import { deal, upTo } from './deal.ts';
 import { clusterSizes, declaredSpace, kindsOf } from './declared.ts';
 import { type Focus, isElectionLayout } from './focus.ts';
 import { loopKinds } from './loop/faults.ts';
-import { type LoopFocus, loopFoci } from './loop/foci.ts';
+import { type LoopFocus, loopFoci, singleDecreeFoci } from './loop/foci.ts';
+import { isSingleDecree } from './workload.ts';
 
 type World = TestSpec['world'];
 
@@ -84,7 +85,14 @@ function interleaved<T>(round: readonly T[]): T[] {
 }
 
 function loopRoundOf(owed: readonly SituationName[], setting: Setting): LoopFocus[] {
-  const applicable = Object.values(loopFoci).filter(
+  const usual = Object.values(loopFoci);
+  const foci = isSingleDecree(setting.subject)
+    ? [
+        ...singleDecreeFoci,
+        ...usual.filter((one) => one.situation || one.hasOperations || one.joinedBy),
+      ]
+    : usual;
+  const applicable = foci.filter(
     ({ situation, needs = [] }) =>
       (!situation || owed.includes(situation)) && needs.every((need) => need(setting) === true),
   );

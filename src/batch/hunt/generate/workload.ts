@@ -61,6 +61,18 @@ export function usualWorkload(subject: HuntSubject): string {
   return subject.workload ?? (choices.includes(usual) ? usual : (choices[0] ?? usual));
 }
 
+/** Whether the system is a program that does nothing but decide one value for each key. */
+export function isSingleDecree({ system }: HuntSubject): boolean {
+  const { algorithm, workloads: declared } = kindOf(system);
+  return algorithm === undefined && declared?.length === 1 && declared[0] === 'consensus';
+}
+
+/** Consecutive proposals compete for one key. After its first few, a key is decided already. */
+const competingProposals = (random: Random) => ({
+  activeKeys: 1,
+  proposalsPerKey: pick(random, [2, 3, 3, 5]),
+});
+
 /** By operation: a workload whose reads show a request that was applied twice. */
 const nonIdempotent = { add: 'counter', append: 'set-full' };
 const nonIdempotentOneIn = 3;
@@ -96,7 +108,10 @@ export function drawWorkload(
     (isUsual ? usualWorkload(subject) : pickWorkload(random, choices, isSensitive));
   return {
     workload: name,
-    workloadOptions: registered.get(name)?.draw?.(random, kind.nativeWorkloads) ?? {},
+    workloadOptions:
+      name === 'consensus' && isSingleDecree(subject)
+        ? competingProposals(random)
+        : (registered.get(name)?.draw?.(random, kind.nativeWorkloads) ?? {}),
     consistencyModels,
   };
 }

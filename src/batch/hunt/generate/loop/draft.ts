@@ -18,6 +18,8 @@ export type Theme =
   /** A leader lasts, so that logs are compacted, while a changing minority falls behind. */
   | 'lag'
   | 'random'
+  /** Proposers compete for each key, while messages overtake each other and acceptors restart. */
+  | 'contention'
   /** Commits and then an election depend on a node that is catching up. */
   | 'bare-quorum'
   /** The target of a transfer is isolated as it campaigns. */

@@ -19,6 +19,7 @@ import {
   electionsIn,
   type LoopSpace,
   poisson,
+  restart,
   type Theme,
   timesOf,
   transfer,
@@ -183,8 +184,15 @@ const randomFaults: Draw = (draft) => [
   ...(draft.theme !== 'failovers' && draft.random.below(3) === 0 ? lostSuccessor(draft) : []),
 ];
 
+/** An acceptor must forget between two messages about a key, so restarts are frequent and short. */
+const acceptorRestarts: Draw = (draft) =>
+  timesOf(draft, [0, 0.1, 0.3, 0.3]).flatMap((at) =>
+    anchored(draft, { at }, [restart(draft, 'one')]),
+  );
+
 const ofTheme: Partial<Record<Theme, Draw>> = {
   'bare-quorum': bareQuorum,
+  contention: acceptorRestarts,
   'lost-successor': lostSuccessor,
   'scale-down': scaleDown,
 };

@@ -156,3 +156,10 @@ export const loopFoci: Readonly<Record<string, LoopFocus>> = {
   },
   'scale-down': { turns: 2, needs: [need.fault('membership')], theme: 'scale-down', size: 'even' },
 };
+
+/** For a single-decree Paxos, these replace the foci that aim at a leader's log. */
+export const singleDecreeFoci: readonly LoopFocus[] = [
+  { turns: 24, theme: 'contention', load: 'busy', size: 'smallest' },
+  { turns: 6, theme: 'contention', load: 'busy', size: 'largest' },
+  { turns: 10, load: 'steady' },
+];

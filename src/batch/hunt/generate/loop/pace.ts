@@ -53,6 +53,14 @@ const goodLinks = {
 
 const byTheme: Readonly<Record<Theme, typeof usual>> = {
   random: usual,
+  contention: {
+    ...usual,
+    stepsPerTimeout: [10, 20],
+    stepCounts: [30, 50],
+    latencies: [0.5, 1, 2],
+    losses: [0, 0.03, 0.15],
+    stragglers: [0.1, 0.3],
+  },
   failovers: {
     ...goodLinks,
     stepsPerTimeout: [20, 50],
@@ -121,7 +129,8 @@ export function drawNetwork(
   mayReorder: boolean,
 ): SimOptions['network'] {
   const { latencies, losses, stragglers } = byTheme[theme];
-  const hasDatagrams = mayReorder && (theme === 'restarts' || random.below(3) > 0);
+  const hasDatagrams =
+    mayReorder && (theme === 'restarts' || theme === 'contention' || random.below(3) > 0);
   const network = {
     ...defaultSimOptions.network,
     latencyMs: { min: 0, mean: stepMs * pick(random, latencies) },
