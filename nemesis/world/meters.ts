@@ -36,6 +36,8 @@ export interface Meters {
   /** Where reads cannot be counted: whether the node has ever read its skewed clock. */
   hasReadClock?(node: Node): Promise<boolean | undefined>;
   disk?(node: Node): Promise<DiskReading | undefined>;
+  /** In a simulation: whether the user's program has written to the node's disk in this test. */
+  readonly hasStored?: (node: Node) => boolean;
   /**
    * The files in which the node seems to keep its state, and that disk faults do not reach.
    * Undefined if there can be none: faults reach all files, or the state is declared volatile.

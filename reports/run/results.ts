@@ -147,6 +147,8 @@ export interface Evidence {
   readonly steps: readonly EvidenceStep[];
   /** Only for a liveness failure. */
   readonly liveness?: LivenessEvidence;
+  /** A likely cause, with its remedy. */
+  readonly advice?: string;
 }
 
 /** A property of the system that decides what the rules require of it. */

@@ -40,6 +40,8 @@ export interface ObserverParts {
 }
 
 export class NodeObserver {
+  /** The nodes that have written a record. */
+  readonly writers = new Set<string>();
   readonly #parts: ObserverParts;
   readonly #logs = new Map<string, SimLog>();
   readonly #applied = new Map<string, number>();
@@ -109,6 +111,7 @@ export class NodeObserver {
     if (!('node' in event)) return;
     const { record, onNodeEvent } = this.#parts;
     const { node, kind } = event;
+    if (kind === 'write') this.writers.add(node);
     if (kind === 'write' || kind === 'fsync' || kind === 'rename') {
       record?.(node, 'disk', `${kind} wal`);
       onNodeEvent({ node, source: 'disk', text: kind });

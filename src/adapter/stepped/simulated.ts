@@ -44,6 +44,7 @@ function worldOf(system: System, stepped: SteppedCluster, context: SimulatedCont
     system,
     options,
     recorder: events.recorder,
+    writers: stepped.observer.writers,
     spares: context.spares,
     timing: { patienceMs: 10 * t, pauseMs: t / 4, rejoinMs: t },
     nodeOf: (name) => cluster.node(name),

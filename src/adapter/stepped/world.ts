@@ -43,6 +43,8 @@ export interface WorldParts {
   readonly system: System;
   readonly options: Options;
   readonly recorder: EventRecorder;
+  /** The nodes that have written a record. */
+  readonly writers: ReadonlySet<string>;
   readonly members: MembersInForce;
   readonly damaged: DamagedNodes;
   readonly spares: readonly string[] | undefined;
@@ -77,6 +79,7 @@ export function steppedWorld(surface: Omit<World, 'nodes' | 'leaders'>, parts: W
     },
     leaders,
     lastLeaders,
+    meters: { ...surface.meters, hasStored: (node) => parts.writers.has(node) },
     operator:
       spares &&
       userOperator(system, hooks, { members, damaged, spares, leaders, start, isUp }, parts.timing),

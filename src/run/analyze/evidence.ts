@@ -32,6 +32,7 @@ import { withBackgroundFaults } from './background-faults.ts';
 import { crashIn } from './crash.ts';
 import { type Finding, findings } from './findings.ts';
 import { livenessEvidence, outliersIn } from './liveness.ts';
+import { neverStoredAdvice } from './never-stored.ts';
 import { readRunEvents } from './node-events.ts';
 
 export interface Explained extends Pick<Measured, 'leaderships'> {
@@ -204,7 +205,14 @@ export async function explainRun(
   ].sort((a, b) => a.timeMs - b.timeMs);
   const steps = withBackgroundFaults(observed, spec, list);
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
-  const evidence = { headline, harm, steps, ...(liveness && { liveness }) };
+  const advice = neverStoredAdvice(recorded, harm.betweenMs?.[1]);
+  const evidence = {
+    headline,
+    harm,
+    steps,
+    ...(advice && { advice }),
+    ...(liveness && { liveness }),
+  };
   return {
     results: { ...results, evidence },
     events: { ...events, ...(threads && { threads }) },

@@ -41,7 +41,7 @@ export interface Environment {
   /** Wraps the workload, to observe its calls. */
   watch?(workload: Workload<unknown>): Workload<unknown>;
   /** Called after the history has ended, also if the run fails. */
-  close?(spec: TestSpec): Promise<void>;
+  close?(spec: TestSpec, history: History): Promise<void>;
 }
 
 export interface Executed extends Performed {
@@ -85,7 +85,7 @@ export async function execute(
     try {
       await recorder.close();
     } finally {
-      await environment.close?.(spec);
+      await environment.close?.(spec, history);
     }
   }
   control.throwIfFailed();

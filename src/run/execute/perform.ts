@@ -29,6 +29,8 @@ export interface Performed {
   readonly faults: readonly FaultRecord[];
   readonly ended: Interpreted['ended'];
   readonly probes: readonly ProbeRecord[];
+  /** The nodes that are known to have written nothing to their disks. */
+  readonly neverStored?: readonly string[];
 }
 
 /**
@@ -84,7 +86,9 @@ export async function perform(run: RunningTest): Promise<Performed> {
     if (usage) await usage.flushed();
   }
   recordServedWhileDown(run);
-  return { faults: await nemesis.over, ended: interpreted.ended, probes };
+  const { nodes, meters } = stage.system.world;
+  const neverStored = nodes.filter((node) => meters?.hasStored?.(node) === false);
+  return { faults: await nemesis.over, ended: interpreted.ended, probes, neverStored };
 }
 
 /** Starts polling the nodes' statuses and resource usage, as far as the test has observers. */

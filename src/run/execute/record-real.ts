@@ -48,6 +48,7 @@ import { observePoints, realEvents, watchesDisks } from '../triggers/real-events
 import { watchAssertions } from './assertion-times.ts';
 import { clientUse } from './client-use.ts';
 import { RunControl } from './control.ts';
+import { emptyDirectories } from './empty-directories.ts';
 import { type Environment, execute } from './execute.ts';
 import { clusterInWords, progressOn, type RunInFolder } from './run-in-folder.ts';
 import { failToStart } from './start-failure.ts';
@@ -196,10 +197,16 @@ function environmentOf(
         dumpThreads: kind.protocol === undefined ? dumps.dump : undefined,
       };
     },
-    async close(spec) {
+    async close(spec, history) {
       opened.dispose();
       if (circumstances === undefined) return;
-      const known = { ...circumstances, ...(await silentNodesOf(system)), ...clients.used() };
+      const empty = await emptyDirectories(kind, folder, system.world.nodes, history);
+      const known = {
+        ...circumstances,
+        ...empty,
+        ...(await silentNodesOf(system)),
+        ...clients.used(),
+      };
       control.guard(() => writeTest(folder, { spec, circumstances: known }));
     },
   };

@@ -36,7 +36,7 @@ export async function recordSimulated(run: RunInFolder, isVerified = true): Prom
     ...(signal && { signal }),
     onProgress: progressOn(run),
   });
-  const { spec = run.spec, history, traceHash, build, removed = [] } = simulated;
+  const { spec = run.spec, history, traceHash, build, removed = [], neverStored = [] } = simulated;
   const version = build?.version?.replace(/^v/, '') ?? simulated.version;
   writeHistory(join(folder, runFiles.history), history);
   const probes = simulated.probes.map((record) => `${JSON.stringify(record)}\n`);
@@ -60,6 +60,7 @@ export async function recordSimulated(run: RunInFolder, isVerified = true): Prom
       traceHash,
       version,
       isNative: simulated.isNative,
+      ...(neverStored.length > 0 && { neverStored: [...neverStored] }),
       ...(notes.length > 0 && { messageNotes: notes }),
     },
   });

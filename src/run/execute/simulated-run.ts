@@ -24,6 +24,8 @@ export interface SimulatedRun extends ClusterSummary, Partial<ProgramFields>, Bu
   /** One per entry of the schedule, and one per retry. */
   readonly faults: readonly FaultRecord[];
   readonly probes: readonly ProbeRecord[];
+  /** The nodes that are known to have written nothing to their disks. */
+  readonly neverStored?: readonly string[];
   readonly ended: 'exhausted' | 'aborted';
   /** Virtual time at the end, in ns. */
   readonly endNs: number;

@@ -138,6 +138,7 @@ const circumstancesSchema = z.strictObject({
   /** The initial members of each node group. */
   groups: z.record(z.string(), z.array(z.string()).readonly()).optional(),
   /** Simulation: a hash of all events. */
+  neverStored: z.array(z.string()).optional(),
   traceHash: z.string().optional(),
   /** Simulated programs: whether a node is a native program. */
   isNative: z.boolean().optional(),

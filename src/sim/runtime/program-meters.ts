@@ -39,6 +39,7 @@ export function programMeters(
       const { effects, bytesAtRisk, written } = nodeOf(node).disk;
       return { ...effects, bytesAtRisk, isWritten: written.data || written.elsewhere };
     },
+    hasStored: (node) => Object.values(nodeOf(node).disk.written).includes(true),
     avoidsDataDirectory(node) {
       const { data, elsewhere } = nodeOf(node).disk.written;
       return elsewhere && !data;

@@ -331,6 +331,7 @@ export class StepLoopCluster implements LoopCluster {
       {
         system,
         options: spec.systemOptions as Options,
+        writers: this.#observer.writers,
         recorder: this.#recorder,
         members,
         damaged,

@@ -47,6 +47,7 @@ export function briefOf({ evidence }: Pick<Results, 'evidence'>): Omit<FailurePa
   const logged = evidence.harm.crash === undefined ? texts('disk', 'log') : texts('disk');
   return {
     headline: evidence.headline,
+    ...(evidence.advice && { advice: [evidence.advice] }),
     ...(evidence.liveness && { liveness: texts('liveness') }),
     ...(logged.length > 0 && { logged }),
   };
@@ -57,8 +58,8 @@ export function summaryFrom(data: ReportData): Omit<FailurePage, 'html'> {
   const advice = [...(data.verdict.advice ?? []), ...otherCauses(data)];
   const evidence = briefEvidence(data);
   return {
-    ...(advice.length > 0 && { advice }),
     ...briefOf(data.results),
+    ...(advice.length > 0 && { advice }),
     ...(evidence && { evidence }),
     ...(stallSites && { stallSites }),
   };

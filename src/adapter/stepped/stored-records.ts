@@ -1,0 +1,10 @@
+/** Inspects the write-ahead log that Dissent keeps for a real stepped node. */
+
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { walFileName } from '../../builtin/node/log-file.ts';
+import { decodeLog } from '../../builtin/node/wal-format.ts';
+
+/** The log exists even if the node has written no record. */
+export const hasRecords = async (dataDir: string): Promise<boolean> =>
+  decodeLog(await readFile(join(dataDir, walFileName))).records.length > 0;
