@@ -4,19 +4,29 @@
  */
 
 import { z } from 'zod';
+import { fraction } from '#packages/core/random/random';
 import { degraded, direction, plansAround } from './degraded.ts';
 import type { ShippedFault } from './fault.ts';
+import { linksAround } from './links-around.ts';
+import { filterMessages, messageType } from './message-type.ts';
 import { messagesOf, percent } from './words.ts';
 
-const schema = z.strictObject({
-  kind: z.literal('loss'),
-  direction,
-  /** The probability that a message is lost, above 0 and below 1. */
-  loss: z.number().gt(0).lt(1).default(0.2),
-});
+const schema = z
+  .strictObject({
+    kind: z.literal('loss'),
+    direction,
+    /** The probability that a message is lost: above 0 and, without `type`, below 1. */
+    loss: z.number().gt(0).max(1).default(0.2),
+    /** Only messages of this type are lost, and they are not retransmitted. */
+    type: messageType,
+  })
+  .refine(({ loss, type }) => loss !== 1 || type !== undefined, {
+    path: ['loss'],
+    message: '"loss": 1 needs a "type" of message; to drop all messages, use a partition',
+  });
 type Loss = z.infer<typeof schema>;
 
-export const loss: ShippedFault<Loss> = degraded(
+const ofAnyType: ShippedFault<Loss> = degraded(
   {
     kind: 'loss',
     summary: 'drops messages on the links of nodes; over TCP this appears as retransmission delay',
@@ -25,8 +35,8 @@ export const loss: ShippedFault<Loss> = degraded(
     isUsual: true,
     state: 'losing',
     quantity: { unit: 'share', of: (share) => ({ kind: 'loss', direction: 'both', loss: share }) },
-    sentence: (subject, { direction, loss }) =>
-      `${loss === undefined ? 'some' : percent(loss)} of the ${messagesOf(subject, direction)} are lost`,
+    sentence: (subject, { direction, loss, type }) =>
+      `${loss === undefined ? 'some' : percent(loss)} of the ${type === undefined ? '' : `${type} `}${messagesOf(subject, direction)} are lost`,
     plans(nodes, random) {
       const share = (5 + random.below(36)) / 100;
       return plansAround(nodes, (way) =>
@@ -36,3 +46,14 @@ export const loss: ShippedFault<Loss> = degraded(
   },
   ({ loss: share }) => ({ loss: share }),
 );
+
+export const loss: ShippedFault<Loss> = {
+  ...ofAnyType,
+  inject(parameters, firing) {
+    const { type } = parameters;
+    if (type === undefined) return ofAnyType.inject(parameters, firing);
+    const links = linksAround(firing.targets, firing.world.nodes, parameters.direction);
+    const isAffected = (): boolean => fraction(firing.random) < parameters.loss;
+    return Promise.resolve(filterMessages({ type, links, action: 'drop', isAffected }, firing));
+  },
+};

@@ -7,6 +7,7 @@ import { weighted } from '#packages/core/random/weighted';
 import { untilAborted } from './act.ts';
 import type { Aim, Firing, Observed, Plan, ShippedFault, Subject } from './fault.ts';
 import { linkText } from './links-around.ts';
+import { filterMessages, messageType } from './message-type.ts';
 import { watchLinks } from './observe/network.ts';
 import { type Cut, type Direction, directions, partitionLinks, shapes } from './partition-links.ts';
 import { inStyle, isOrAre } from './words.ts';
@@ -35,6 +36,8 @@ const schema = z
      * them. Other and newer connections pass. For simulated programs.
      */
     connections: z.enum(['one', 'established']).optional(),
+    /** Holds or drops only the messages of this type. */
+    type: messageType,
     /** Demoted nodes, and removed ones that can return, are on the side of the targets. */
     withFormerVoters: z.boolean().optional(),
     /** For `graph`: pairs of nodes whose links are cut. */
@@ -52,6 +55,13 @@ const schema = z
     path: ['withFormerVoters'],
     message: '"withFormerVoters" needs "shape": "isolate"',
   })
+  .refine(
+    ({ type, style, connections }) => type === undefined || (style !== 'refuse' && !connections),
+    {
+      path: ['type'],
+      message: '"type" needs "style": "hold" or "drop", and no "connections"',
+    },
+  )
   .refine(({ connections, style }) => connections === undefined || style === 'hold', {
     path: ['connections'],
     message: '"connections" needs "style": "hold"',
@@ -154,10 +164,17 @@ function cutInWords(subject: Subject, parameters: Partial<Partition>): string {
   }
 }
 
-function holdInWords({ who }: Subject, parameters: Partial<Partition>): string {
-  const { connections, shape = 'isolate', direction = 'both' } = parameters;
+function linksInWords(
+  { who }: Subject,
+  { shape = 'isolate', direction = 'both' }: Partial<Partition>,
+): string {
   const way = { both: 'from and to', in: 'to', out: 'from' }[direction];
-  const where = shape === 'isolate' || shape === 'each' ? `${way} ${who}` : 'between some nodes';
+  return shape === 'isolate' || shape === 'each' ? `${way} ${who}` : 'between some nodes';
+}
+
+function holdInWords(subject: Subject, parameters: Partial<Partition>): string {
+  const { connections } = parameters;
+  const where = linksInWords(subject, parameters);
   const which = connections === 'one' ? 'one connection' : 'established connections';
   return `messages ${where} are held on ${which}, while new connections work`;
 }
@@ -204,6 +221,9 @@ export const partition: ShippedFault<Partition> = {
   isUsual: true,
   texture: 'diagonal',
   sentence(subject, parameters) {
+    const { type, style } = parameters;
+    if (type !== undefined)
+      return `${type} messages ${linksInWords(subject, parameters)} are ${style === 'drop' ? 'dropped' : 'held'}`;
     if (parameters.connections !== undefined) return holdInWords(subject, parameters);
     return subject.isCutOff === true
       ? `${subject.who} ${isOrAre(subject)} isolated`
@@ -225,7 +245,9 @@ export const partition: ShippedFault<Partition> = {
     });
     if (cut.kind === 'impossible') return { kind: 'skipped', reason: cut.reason };
     if (parameters.connections !== undefined) return holdConnections(parameters, cut.links, firing);
-    const { style } = parameters;
+    const { style, type } = parameters;
+    if (type !== undefined && style !== 'refuse')
+      return filterMessages({ type, links: cut.links, action: style }, firing);
     const observe = watchLinks(world, cut.links);
     const seen = await world.links.cut(owner, cut.links, style);
     const detail = { style, cut: cut.links.map(linkText), ...(seen ? { seen } : {}) };

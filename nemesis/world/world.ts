@@ -4,6 +4,7 @@
  */
 
 import type { CallGap } from '#packages/faulty-folder/model/calls';
+import type { MessageFilters } from './message-filters.ts';
 import type { Meters } from './meters.ts';
 
 export type Node = string;
@@ -171,7 +172,9 @@ export interface World {
           choose?: (count: number) => number,
         ) => HeldConnections)
       | undefined;
-    /** Undoes what `owner` cut, degraded and held. */
+    /** Drops or holds one type of message. Omitted if the network carries only bytes. */
+    readonly filter?: MessageFilters['add'] | undefined;
+    /** Undoes what `owner` cut, degraded, held and filtered. */
     heal(owner: string): Promise<void>;
   };
   /** The connections from clients to nodes, which are separate from the links between nodes. */

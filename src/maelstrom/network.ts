@@ -9,6 +9,7 @@
  */
 
 import { Claims } from '#nemesis/world/claims';
+import { MessageFilters } from '#nemesis/world/message-filters';
 import {
   type CutStyle,
   type Link,
@@ -18,6 +19,7 @@ import {
 } from '#nemesis/world/world';
 import { fraction, type Random } from '#packages/core/random/random';
 import { strongest } from '../cluster/network/line-state.ts';
+import { typesIn } from '../system-kind/messages/types-in.ts';
 import { Journal } from './journal.ts';
 import { drawLatency, type Latency } from './latency.ts';
 import { involvesClient, isClient, type Message } from './protocol.ts';
@@ -76,6 +78,7 @@ export class Network {
   readonly #nodes: ReadonlySet<string>;
   readonly #receivers = new Map<string, Receive>();
   readonly #wants = new Claims<Want>();
+  readonly #filters = new MessageFilters();
   /** Cancels the messages that are in flight. */
   readonly #pending = new Set<() => void>();
   readonly #traffic = { servers: 0, clients: 0, betweenNodes: 0, dropped: 0, lost: 0 };
@@ -219,7 +222,9 @@ export class Network {
     reset: async () => {
       throw new Unavailable('Maelstrom nodes have no connections that could be reset');
     },
+    filter: (owner, rule) => this.#filters.add(owner, rule),
     heal: async (owner) => {
+      this.#filters.remove(owner);
       for (const link of this.#wants.withdraw(owner)) this.#wants.finish(owner, link);
       for (const one of this.#held) {
         if (this.#cutOf(nameOf(one.from, one.message.dest)) === 'hold') continue;
@@ -263,7 +268,17 @@ export class Network {
     if (cut === 'hold') this.#held.add({ message, from });
     if (cut) this.#traffic.dropped += 1;
     else if (this.#qualities(link).some(isUnlucky)) this.#traffic.lost += 1;
-    else this.#deliver(message);
+    else if (this.#passesFilters(message, from)) this.#deliver(message);
+  }
+
+  #passesFilters(message: Message, from: string): boolean {
+    const { dest: to, body } = message;
+    if (!this.#filters.isActive || !this.#nodes.has(from) || !this.#nodes.has(to)) return true;
+    const fate = this.#filters.decide({ from, to }, typesIn(body), () =>
+      this.#arrive(message, from),
+    );
+    if (fate === 'drop') this.#traffic.lost += 1;
+    return fate === 'pass';
   }
 
   #deliverIfUp(message: Message): void {

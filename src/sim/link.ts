@@ -12,6 +12,7 @@
  * message's sequence number on the link.
  */
 
+import type { MessageFilters } from '#nemesis/world/message-filters';
 import type { CutStyle, LinkQuality } from '#nemesis/world/world';
 import { maxHeldMessages, reorderFactor } from './limits.ts';
 import { draw, happens, mix, unit } from './mix.ts';
@@ -41,6 +42,8 @@ interface Place {
   readonly key: number;
   /** Shared by all links of the sender. */
   readonly uplink: Line;
+  /** Shared by all links. */
+  readonly filters: MessageFilters;
 }
 
 /** A message in flight. */
@@ -83,6 +86,7 @@ export class Link<Message> {
   readonly #key: number;
   readonly #parts: NetworkParts<Message>;
   readonly #traffic: Traffic;
+  readonly #filters: MessageFilters;
   readonly #isStream: boolean;
   #hasBaseFaults: boolean;
   /** No witness, hashing, measuring or serialising is enabled. */
@@ -111,7 +115,12 @@ export class Link<Message> {
   /** The arrival time of the last message that was sent while the link was not degraded. */
   #lastPlainNs = 0;
 
-  constructor(parts: NetworkParts<Message>, traffic: Traffic, { from, to, key, uplink }: Place) {
+  constructor(
+    parts: NetworkParts<Message>,
+    traffic: Traffic,
+    { from, to, key, uplink, filters }: Place,
+  ) {
+    this.#filters = filters;
     this.#parts = parts;
     this.#traffic = traffic;
     this.#fromName = parts.nodes[from] as string;
@@ -206,9 +215,22 @@ export class Link<Message> {
     if (this.#cut !== undefined) return this.#lose(flight, `cut (${this.#cut})`);
     const { isListening, deliver } = this.#parts;
     if (!isListening(this.to)) return this.#lose(flight, 'nobody is there');
+    if (this.#filters.isActive && !this.#passesFilters(flight)) return;
     this.#traffic.delivered += 1;
     if (!this.#isPlain) this.#noteDelivered(flight);
     deliver(this.to, this.#fromName, flight.message);
+  }
+
+  /** A message that is held for its type outlives its connection, so it can follow a restart. */
+  #passesFilters(flight: Flight<Message>): boolean {
+    const { typesOf, labelOf, timeline } = this.#parts;
+    const { message, bits, id } = flight;
+    const types = typesOf?.(message) ?? [labelOf(message).message];
+    const fate = this.#filters.decide(this.#names(flight), types, () =>
+      timeline.push(timeline.nowNs(), new Flight(this, message, this.#connection, bits, id)),
+    );
+    if (fate === 'drop') this.#lose(flight, 'dropped for its type');
+    return fate === 'pass';
   }
 
   #noteDelivered(flight: Flight<Message>): void {

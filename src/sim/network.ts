@@ -1,5 +1,6 @@
 /** The network between nodes: one link per ordered pair, see link.ts. */
 
+import { MessageFilters } from '#nemesis/world/message-filters';
 import type { CutStyle, LinkQuality, Node } from '#nemesis/world/world';
 import type { MessageLabel, SimEvent } from './events.ts';
 import { Link } from './link.ts';
@@ -14,6 +15,8 @@ export interface NetworkParts<Message> {
   readonly options: Environment['network'];
   /** Describes a message to witnesses. */
   readonly labelOf: (message: Message) => MessageLabel;
+  /** The types by which faults choose a message. By default, its label. */
+  readonly typesOf?: ((message: Message) => readonly string[]) | undefined;
   /** The pause before a broken connection is dialled again doubles from `min` to `max`. */
   readonly redialMs: { readonly min: number; readonly max: number };
   /** With `bytesPerSecond`: a message is dropped while more bytes than this wait to be sent. */
@@ -52,6 +55,7 @@ export interface Line {
 }
 
 export class Network<Message> {
+  readonly filters = new MessageFilters();
   readonly traffic: Traffic = { messages: 0, bytes: 0, delivered: 0, lost: 0, duplicated: 0 };
   readonly #nodes: readonly Node[];
   /** Indexed by `from * nodes + to`. A node has no link to itself. */
@@ -66,7 +70,9 @@ export class Network<Message> {
       const uplink: Line = { freeNs: 0 };
       return nodes.map((to, j) => {
         const key = mixName(seed, `${from}->${to}`);
-        return i === j ? undefined : new Link(parts, this.traffic, { from: i, to: j, key, uplink });
+        return i === j
+          ? undefined
+          : new Link(parts, this.traffic, { from: i, to: j, key, uplink, filters: this.filters });
       });
     });
   }

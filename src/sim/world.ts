@@ -5,6 +5,7 @@
 
 import { Claims } from '#nemesis/world/claims';
 import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
+import type { MessageFilters } from '#nemesis/world/message-filters';
 import { all } from '#nemesis/world/serial';
 import { describeShutdown } from '#nemesis/world/shutdown';
 import {
@@ -23,6 +24,7 @@ import type { SimTimeline } from './timeline.ts';
 
 /** The links between nodes, as faults see them. */
 export interface FaultyLinks {
+  readonly filters?: MessageFilters;
   link(
     from: Node,
     to: Node,
@@ -113,6 +115,7 @@ function links({ network }: WorldParts): World['links'] {
         holds.set(owner, [...(holds.get(owner) ?? []), held]);
         return held;
       }),
+    filter: network.filters?.add.bind(network.filters),
     async cut(owner, chosen, style) {
       for (const link of chosen) owned.add(owner, nameOf(link), { kind: 'cut', style });
     },
@@ -136,6 +139,7 @@ function links({ network }: WorldParts): World['links'] {
     async heal(owner) {
       for (const held of holds.get(owner) ?? []) held.release();
       holds.delete(owner);
+      network.filters?.remove(owner);
       owned.release(owner);
     },
   };

@@ -11,6 +11,7 @@ import type { SimulatedContext, SimulatedNode } from '../../system-kind/simulate
 import { shortStepMs } from '../../system-kind/step-loop.ts';
 import type { Options } from '../system.ts';
 import { type ClockSetup, clockSetupOf } from './clock.ts';
+import { messageTypesIn } from './message-types.ts';
 import { NodeObserver } from './observer.ts';
 import { ProgramOutput } from './output.ts';
 import { summaryOf } from './panic.ts';
@@ -73,6 +74,7 @@ export class SteppedCluster {
         external: {
           timeline: simulation.timeline,
           clockStartMs: this.#clocks.startMs,
+          typesOf: messageTypesIn(stepped.system),
           createReplica: (setup, wake) => this.#createReplica(setup, wake),
           witness: (event) => this.#onEvent(event),
         },

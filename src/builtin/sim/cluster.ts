@@ -123,6 +123,7 @@ export class PortableCluster {
     const byIndex = [...this.#nodes.values()];
     this.#network = new Network<PeerMessage>({
       labelOf,
+      typesOf: parts.external?.typesOf,
       redialMs: { min: this.#limits.redialMsMin, max: this.#limits.redialMsMax },
       maxBufferedBytes: options.limits?.maxPeerBufferedBytes,
       maxMessageLength: options.limits?.maxMessageLength,

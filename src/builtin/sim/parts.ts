@@ -2,7 +2,7 @@
 
 import type { SimEvent } from '../../sim/events.ts';
 import type { SimTimeline, Turns } from '../../sim/timeline.ts';
-import type { CreateReplica } from '../consensus/replica.ts';
+import type { CreateReplica, PeerMessage } from '../consensus/replica.ts';
 import type { Disk } from './memory-disk.ts';
 
 export interface SimParts {
@@ -18,6 +18,8 @@ export interface SimParts {
     /** The reading of every node's clock at time 0. If undefined, each draws its own. */
     readonly clockStartMs: number | undefined;
     readonly createReplica: CreateReplica;
+    /** The types by which faults choose a message. */
+    readonly typesOf: (message: PeerMessage) => readonly string[];
     /** Receives the events of processes and disks, without the cost of those of messages. */
     readonly witness: (event: SimEvent) => void;
   };

@@ -2,6 +2,7 @@
 
 import type { Checker, CheckResult } from '#checkers/checker';
 import { observationOf } from '#checkers/observe';
+import { messageTypeIn } from '#nemesis/message-type';
 import { type Claim, combined, gapsOfRun, isExcused, isMissed } from '#packages/core/claim';
 import { fieldOf } from '#packages/core/fields';
 import type { History } from '#packages/core/history/operation';
@@ -74,17 +75,23 @@ function injectionClaim({ kind: name, outcome, observation }: FaultWindow): Clai
   return notInjected(name, outcome.kind === 'failed' ? outcome.error : outcome.reason);
 }
 
+/** A fault on one type of message has its own claim, so that no other fault hides a wrong type. */
+function claimName(kind: string, parameters: unknown): string {
+  const type = messageTypeIn(kind, parameters);
+  return type === undefined ? kind : `${kind} of ${type}`;
+}
+
 /** One claim for each planned kind. It is tested if any of its injections observed an effect. */
 export function faultClaims(
   { schedule }: Pick<TestSpec, 'schedule'>,
   windows: readonly FaultWindow[],
 ): Claim[] {
-  const byKind = Map.groupBy(windows, ({ kind }) => kind);
-  return [...new Set(schedule.map(({ fault }) => fault.kind))].map((kind) => {
-    const all = byKind.get(kind)?.map(injectionClaim).reduce(combined);
+  const byName = Map.groupBy(windows, ({ kind, parameters }) => claimName(kind, parameters));
+  return [...new Set(schedule.map(({ fault }) => claimName(fault.kind, fault)))].map((name) => {
+    const all = byName.get(name)?.map(injectionClaim).reduce(combined);
     return all
-      ? { ...all, tests: 1 }
-      : notInjected(kind, 'the run ended before its scheduled start');
+      ? { ...all, name, tests: 1 }
+      : notInjected(name, 'the run ended before its scheduled start');
   });
 }
 

@@ -21,6 +21,7 @@ import { refuseUnthrottleable } from '../load/node-cpu.ts';
 import { refuseUnobservable } from '../triggers/observable.ts';
 import { concealed } from './credentials.ts';
 import { faultInTest } from './fault-files.ts';
+import { refuseUnusableParameters } from './fault-parameters.ts';
 import { accepts, modelsToCheck } from './guarantee.ts';
 import { workloadNameFor, workloadsOf } from './known.ts';
 import { currentIoModel, migrated } from './migrate.ts';
@@ -293,6 +294,7 @@ export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
   refuseTooLate(spec);
   refuseUnobservable(spec);
   refuseUnholdable(spec);
+  refuseUnusableParameters(spec, system);
   refuseUnthrottleable(spec);
   refuseMisfits(spec, system);
   refuseLargeValues(spec, system);

@@ -191,6 +191,7 @@ export const maelstrom: SystemKind<Settings> = {
   faults,
   configured: ({ durable }) => (durable ? whenDurable : { faultAdvice }),
   cutStyle: 'drop',
+  routesMessages: true,
   endsWithNode: true,
   electionTimeoutMs: electionTimeoutOf,
   events: ({ events }) => eventOfferIn(events),

@@ -21,6 +21,7 @@ import { keyValueAbilities } from '../../kv/invoker.ts';
 import type { Client, Options, System } from '../../system.ts';
 import type { Access } from '../client.ts';
 import { clockSetupOf } from '../clock.ts';
+import { messageTypesIn } from '../message-types.ts';
 import { NodeObserver } from '../observer.ts';
 import { ProgramOutput } from '../output.ts';
 import type { SteppedSystem } from '../system.ts';
@@ -276,6 +277,7 @@ export class StepLoopCluster implements LoopCluster {
       seed: mixName(spec.seed, 'network'),
       options: this.#conditions,
       labelOf: () => ({ message: 'message' }),
+      typesOf: messageTypesIn(this.#stepped.system),
       redialMs,
       timeline,
       deliver: (to, from, message) => this.#nodes[to]?.peer(from, message),

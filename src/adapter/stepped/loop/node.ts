@@ -201,6 +201,7 @@ export class LoopNode implements SimProcess {
     for (const { from, message } of this.#duplicates?.dueAt(occasion, rate) ?? []) {
       const fire = (): void => {
         if (this.isDown || network.link(from, this.id).isCut) return;
+        if (network.filters.covers({ from, to: this.id })) return;
         network.traffic.duplicated += 1;
         if (message.kind === 'algorithm')
           observer.redelivered(from, this.id, textOf(message.message));
