@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { finalReadsIn } from '#src/run/recovery/final-state';
+import { finalReadsIn } from '#src/run/recovery/requests/final-state';
 
 /** `writes` are `[f, value, type]` on one key, whose final read returned `result`. */
 function allowed(workload, writes, result, candidates, { mayBeStale = false, later = [] } = {}) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { trafficMeter } from '#src/run/execute/link-traffic';
+import { trafficMeter } from '#src/run/execute/meters/link-traffic';
 
 describe('the traffic since the heal', () => {
   it('includes a removed node that still sends, but no silent one and no client', async () => {

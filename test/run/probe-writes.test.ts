@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { workloadOf } from '#src/run/folder/recorded';
 import { isolate } from '#src/run/recovery/isolation';
+import { WorkloadRequests } from '#src/run/recovery/requests/workload-requests';
 import { directly, send } from '#src/run/recovery/retry';
-import { WorkloadRequests } from '#src/run/recovery/workload-requests';
 import { buildSpec } from '#src/run/spec/build-spec';
 
 const nodes = ['n1', 'n2', 'n3'];

@@ -27,12 +27,12 @@ import { oldDataSurvives } from '../rules/old-data.ts';
 import { recordsOf } from '../rules/probes.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { nodesIn } from '../spec/spares.ts';
+import { neverStoredAdvice } from '../storage/never-stored.ts';
 import { readThreads } from '../threads/file.ts';
 import { withBackgroundFaults } from './background-faults.ts';
 import { crashIn } from './crash.ts';
 import { type Finding, findings } from './findings.ts';
 import { livenessEvidence, outliersIn } from './liveness.ts';
-import { neverStoredAdvice } from './never-stored.ts';
 import { readRunEvents } from './node-events.ts';
 
 export interface Explained extends Pick<Measured, 'leaderships'> {

@@ -13,7 +13,7 @@ import type { LivenessEvidence, NodeService, RepeatedLine } from '#reports/run/r
 import type { RunEvent } from '#reports/run/types';
 import type { Outlier } from '#reports/verdict/lead-up';
 import { withoutTracebacks } from '#reports/verdict/tracebacks';
-import { trafficIn } from '../execute/link-traffic.ts';
+import { trafficIn } from '../execute/meters/link-traffic.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
 import type { Recorded } from '../folder/recorded.ts';
 import { rules } from '../rules/all.ts';

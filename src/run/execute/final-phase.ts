@@ -18,7 +18,7 @@ import { healFaults, probeRecovery } from '../recovery/recovery.ts';
 import type { Survival } from '../recovery/survivors.ts';
 import type { ProbeRecord } from '../rules/probes.ts';
 import { allNodes } from '../spec/spares.ts';
-import { type TrafficMeter, trafficMeter } from './link-traffic.ts';
+import { type TrafficMeter, trafficMeter } from './meters/link-traffic.ts';
 import type { Nemesis } from './nemesis.ts';
 import { markPhase } from './phase-marks.ts';
 import { nodeOf } from './run-clients.ts';

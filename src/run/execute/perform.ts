@@ -16,13 +16,13 @@ import type { ProbeRecord } from '../rules/probes.ts';
 import { FinalPhase } from './final-phase.ts';
 import { mainPhase } from './main-phase.ts';
 import { memberMarks } from './member-marks.ts';
+import { startSampler } from './meters/sampler.ts';
+import { throttlingOf } from './meters/throttling.ts';
+import { startUsageSampler } from './meters/usage-sampler.ts';
 import { startNemesis } from './nemesis.ts';
 import { markPhase } from './phase-marks.ts';
 import { runClients } from './run-clients.ts';
 import type { RunningTest } from './running-test.ts';
-import { startSampler } from './sampler.ts';
-import { throttlingOf } from './throttling.ts';
-import { startUsageSampler } from './usage-sampler.ts';
 
 export interface Performed {
   /** One per entry of the schedule, and one per retry. */

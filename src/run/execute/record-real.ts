@@ -41,6 +41,7 @@ import {
 import { rolesOf } from '../spec/roles.ts';
 import { allNodes, spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
+import { emptyDirectories } from '../storage/empty-directories.ts';
 import { RealDumps } from '../threads/real.ts';
 import { canObserve, refuseUnobservable } from '../triggers/observable.ts';
 import { PointObserver } from '../triggers/observer.ts';
@@ -48,7 +49,6 @@ import { observePoints, realEvents, watchesDisks } from '../triggers/real-events
 import { watchAssertions } from './assertion-times.ts';
 import { clientUse } from './client-use.ts';
 import { RunControl } from './control.ts';
-import { emptyDirectories } from './empty-directories.ts';
 import { type Environment, execute } from './execute.ts';
 import { clusterInWords, progressOn, type RunInFolder } from './run-in-folder.ts';
 import { failToStart } from './start-failure.ts';

@@ -137,8 +137,9 @@ const circumstancesSchema = z.strictObject({
   version: z.string().optional(),
   /** The initial members of each node group. */
   groups: z.record(z.string(), z.array(z.string()).readonly()).optional(),
-  /** Simulation: a hash of all events. */
+  /** The nodes that are known to have written nothing to their disks. */
   neverStored: z.array(z.string()).optional(),
+  /** Simulation: a hash of all events. */
   traceHash: z.string().optional(),
   /** Simulated programs: whether a node is a native program. */
   isNative: z.boolean().optional(),

@@ -19,7 +19,7 @@ import type { SimLog } from '../../sim/runtime/node-log.ts';
 import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import { systems } from '../../systems/index.ts';
 import type { Executed } from '../execute/execute.ts';
-import { trafficRemark } from '../execute/link-traffic.ts';
+import { trafficRemark } from '../execute/meters/link-traffic.ts';
 import { LatestEvents, limitMsOf } from '../execute/program-run.ts';
 import { runLoopInRuntime } from '../loop/run-loop.ts';
 import { unsupportedRemark } from '../rules/unsupported-calls.ts';

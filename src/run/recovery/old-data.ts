@@ -12,9 +12,9 @@ import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { type RecordOf, recordsOf } from '../rules/probes.ts';
 import { registerWorkloads } from '../spec/known.ts';
 import { isExcluded } from '../spec/possible-faults.ts';
-import type { FinalRead } from './final-state.ts';
 import { excerptOf } from './read-back.ts';
 import type { Recovery } from './recovery.ts';
+import type { FinalRead } from './requests/final-state.ts';
 import { backoffNs, once, send } from './retry.ts';
 import type { ExpectedRead } from './sentinel.ts';
 

@@ -9,7 +9,7 @@ import type { RunningTest } from '../execute/running-test.ts';
 import { appliesTo } from '../rules/all.ts';
 import { failedOperationsRecover, followersServe, writesAreVisible } from '../rules/service.ts';
 import { known } from '../spec/known.ts';
-import { isWriteOnce, newDecision, withNewKeys } from './write-once.ts';
+import { isWriteOnce, newDecision, withNewKeys } from './requests/write-once.ts';
 
 /** `steps.ts` has the function of each. */
 export type StepName =

@@ -7,7 +7,7 @@ import { canMakeProgress } from '#packages/core/roles';
 import type { LoggedProgress } from '../../system-kind/events/logged-progress.ts';
 import { systems } from '../../systems/index.ts';
 import { annotationsOf, firstStall } from '../analyze/rule-findings.ts';
-import type { TrafficMeter } from '../execute/link-traffic.ts';
+import type { TrafficMeter } from '../execute/meters/link-traffic.ts';
 import type { Nemesis } from '../execute/nemesis.ts';
 import type { RunningTest } from '../execute/running-test.ts';
 import type { UnreadKeys } from '../interpreter/sweep-keys.ts';
@@ -21,9 +21,9 @@ import { rolesOf } from '../spec/roles.ts';
 import type { CertainStall } from './certain-stall.ts';
 import type { FinalPlan } from './plan.ts';
 import { coreOf, type ProgressProber } from './progress.ts';
+import { WorkloadRequests } from './requests/workload-requests.ts';
 import { stepsOf } from './steps.ts';
 import { probeSurvivors, type Survival } from './survivors.ts';
-import { WorkloadRequests } from './workload-requests.ts';
 
 export interface Recovery extends ProgressProber {
   readonly run: RunningTest;

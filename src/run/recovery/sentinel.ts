@@ -15,8 +15,8 @@ import { sentinelKey, sentinelValue } from '../rules/old-data.ts';
 import { rolesOf } from '../spec/roles.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { coreOf } from './progress.ts';
+import { isWriteOnce } from './requests/write-once.ts';
 import { type Prober, plainProbe, send } from './retry.ts';
-import { isWriteOnce } from './write-once.ts';
 
 /** A read with an expected result. */
 export interface ExpectedRead {

@@ -35,7 +35,6 @@ import {
   refuseOnRunningCluster,
 } from './possible-faults.ts';
 import { warnOfIgnoredOptions, withWorkBudget } from './sim-options.ts';
-import { refuseUnholdable } from './sockets.ts';
 import { describeIssues, parseSpec, type TestSpec } from './spec.ts';
 import { pathInTest } from './user-module.ts';
 import { refuseLargeValues } from './value-types.ts';
@@ -293,7 +292,6 @@ export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
   const spec = withNetwork(withWorkBudget(parseSpec(draft, 'the test')), system, request.network);
   refuseTooLate(spec);
   refuseUnobservable(spec);
-  refuseUnholdable(spec);
   refuseUnusableParameters(spec, system);
   refuseUnthrottleable(spec);
   refuseMisfits(spec, system);

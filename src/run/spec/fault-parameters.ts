@@ -2,15 +2,25 @@
 
 import { damage } from '#nemesis/damage';
 import { cannotFilterMessages, messageTypeIn } from '#nemesis/message-type';
-import { partition } from '#nemesis/partition';
+import { cannotHoldConnections, partition } from '#nemesis/partition';
 import type { FaultSpec } from '#nemesis/schedule/schedule';
 import { BadInput } from '#packages/core/errors';
-import { programSimulatorOf, type SystemKind } from '../../systems/index.ts';
-import { hasSimulatedSockets } from './sockets.ts';
+import { programSimulatorOf, type SystemKind, systems } from '../../systems/index.ts';
 import type { TestSpec } from './spec.ts';
 import { worldKindOf } from './worlds.ts';
 
+export function hasSimulatedSockets(spec: Pick<TestSpec, 'system' | 'world'>): boolean {
+  const system = systems.get(spec.system);
+  const simulator = system && worldKindOf(spec).simulatorOf(system);
+  return simulator?.runs === 'in-worker' && simulator.hasSockets === true;
+}
+
 type Check = (fault: FaultSpec, spec: TestSpec, system: SystemKind) => string | undefined;
+
+const connectionsProblem: Check = (fault, spec) =>
+  fault.kind === partition.kind && fault['connections'] !== undefined && !hasSimulatedSockets(spec)
+    ? `${cannotHoldConnections}.\nnext: run an adapter with --world sim, or remove "connections" to hold whole links`
+    : undefined;
 
 const typeProblem: Check = (fault, spec, system) => {
   if (messageTypeIn(fault.kind, fault) === undefined || system.routesMessages) return undefined;
@@ -34,10 +44,12 @@ const wipeProblem: Check = (fault, { sim }, { name, hasOwnIo }) => {
   );
 };
 
+const checks = { connections: connectionsProblem, type: typeProblem, mode: wipeProblem };
+
 /** Throws BadInput. */
 export function refuseUnusableParameters(spec: TestSpec, system: SystemKind): void {
   for (const [index, { fault }] of spec.schedule.entries()) {
-    for (const [field, check] of Object.entries({ type: typeProblem, mode: wipeProblem })) {
+    for (const [field, check] of Object.entries(checks)) {
       const problem = check(fault, spec, system);
       if (problem) throw new BadInput(`[${index}].fault.${field} of the schedule: ${problem}`);
     }

@@ -7,7 +7,7 @@
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
-import { hasSimulatedSockets } from '../../../run/spec/sockets.ts';
+import { hasSimulatedSockets } from '../../../run/spec/fault-parameters.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';

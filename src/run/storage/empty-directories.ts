@@ -4,8 +4,8 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { History } from '#packages/core/history/operation';
 import type { SystemKind } from '../../system-kind/system.ts';
-import { restartedNodes } from '../analyze/never-stored.ts';
 import type { Circumstances } from '../folder/folder.ts';
+import { restartedNodes } from './never-stored.ts';
 
 const hasFiles = async (dataDir: string): Promise<boolean> => (await readdir(dataDir)).length > 0;
 

@@ -16,7 +16,9 @@ const restartingFaults = ['kill', 'power-loss', 'upgrade'];
 export function restartedNodes(history: History, untilNs = Infinity): string[] {
   const byFaults = faultWindowsOf(history)
     .filter(({ kind, outcome }) => restartingFaults.includes(kind) && outcome.kind === 'installed')
-    .flatMap(({ strikes, resolved, endNs }) => strikes ?? resolved.map((node) => ({ node, endNs })))
+    .flatMap<{ node: string; endNs: number }>(
+      ({ strikes, resolved, endNs }) => strikes ?? resolved.map((node) => ({ node, endNs })),
+    )
     .flatMap(({ node, endNs }) => (endNs <= untilNs ? node : []));
   const [, restarted] = outageRemarks.kill;
   const byChecks = remarksIn(history)

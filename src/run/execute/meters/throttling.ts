@@ -1,8 +1,8 @@
 /** When a run's nodes are throttled: from the end of the warm-up until the faults are healed. */
 
 import { nodeCpuOf, nodeCpuRemark } from '#packages/core/metrics/node-cpu';
-import type { TestSpec } from '../spec/spec.ts';
-import type { RunningTest } from './running-test.ts';
+import type { TestSpec } from '../../spec/spec.ts';
+import type { RunningTest } from '../running-test.ts';
 import type { UsageSampler } from './usage-sampler.ts';
 
 /** Only the first call of `begin` and of `end` has an effect. */

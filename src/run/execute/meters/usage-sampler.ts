@@ -4,7 +4,7 @@
  */
 
 import type { UsageSample } from '#packages/core/metrics/usage';
-import type { Stage } from '../../system-kind/stage.ts';
+import type { Stage } from '../../../system-kind/stage.ts';
 
 const everyNs = 500e6;
 

@@ -7,8 +7,8 @@ import { z } from 'zod';
 import { remarksIn } from '#packages/core/history/long';
 import type { History } from '#packages/core/history/operation';
 import type { LivenessEvidence } from '#reports/run/results';
-import type { Control, Stage } from '../../system-kind/stage.ts';
-import type { LinkTraffic } from '../../system-kind/system.ts';
+import type { Control, Stage } from '../../../system-kind/stage.ts';
+import type { LinkTraffic } from '../../../system-kind/system.ts';
 
 export const trafficRemark = 'link-traffic';
 

@@ -5,8 +5,8 @@
 
 import type { Invocation } from '#packages/core/history/operation';
 import { consensus, decisionMarker } from '#workloads/consensus';
-import type { Session } from '../../system-kind/system.ts';
-import type { TestSpec } from '../spec/spec.ts';
+import type { Session } from '../../../system-kind/system.ts';
+import type { TestSpec } from '../../spec/spec.ts';
 
 export const isWriteOnce = (
   { workload }: Pick<TestSpec, 'workload'>,

@@ -9,12 +9,12 @@ import { errorShape } from '#packages/core/metrics/client-errors';
 import { isReadOnly } from '#packages/core/metrics/read-only';
 import type { Marker } from '#workloads/native';
 import type { Workload } from '#workloads/workload';
-import { workloadOf } from '../folder/recorded.ts';
-import { alwaysWrites } from '../rules/activity.ts';
-import type { TestSpec } from '../spec/spec.ts';
-import { isNoOp, isServed, type Streak } from './failing-operations.ts';
+import { workloadOf } from '../../folder/recorded.ts';
+import { alwaysWrites } from '../../rules/activity.ts';
+import type { TestSpec } from '../../spec/spec.ts';
+import { isNoOp, isServed, type Streak } from '../failing-operations.ts';
+import type { Probe } from '../retry.ts';
 import { decisionsIn, type FinalRead, finalReadsIn } from './final-state.ts';
-import type { Probe } from './retry.ts';
 
 const isAcknowledged = ({ completion }: Pair): boolean => completion?.type === 'ok';
 
