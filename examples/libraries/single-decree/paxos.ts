@@ -1,6 +1,6 @@
 /** Single-decree Paxos as a stepped node. Each key is an independent instance. */
 
-import { type IO, type Request, type Start, serve } from '../typescript/dissent.ts';
+import { type IO, type Request, type Start, serve } from 'dissent/node';
 
 type Vote = { ballot: number; value: string };
 type Message = { key: string; ballot: number } & (

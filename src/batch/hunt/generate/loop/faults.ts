@@ -3,6 +3,7 @@
  * Poisson process of that rate. Rates are per step, and durations in steps.
  */
 
+import { contention } from './contention.ts';
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { fraction, pick, type Random } from '#packages/core/random/random';
 import { isLeaderless, nodesOf } from '../../../../run/spec/build-spec.ts';
@@ -19,7 +20,6 @@ import {
   electionsIn,
   type LoopSpace,
   poisson,
-  restart,
   type Theme,
   timesOf,
   transfer,
@@ -184,15 +184,9 @@ const randomFaults: Draw = (draft) => [
   ...(draft.theme !== 'failovers' && draft.random.below(3) === 0 ? lostSuccessor(draft) : []),
 ];
 
-/** An acceptor must forget between two messages about a key, so restarts are frequent and short. */
-const acceptorRestarts: Draw = (draft) =>
-  timesOf(draft, [0, 0.1, 0.3, 0.3]).flatMap((at) =>
-    anchored(draft, { at }, [restart(draft, 'one')]),
-  );
-
 const ofTheme: Partial<Record<Theme, Draw>> = {
   'bare-quorum': bareQuorum,
-  contention: acceptorRestarts,
+  contention,
   'lost-successor': lostSuccessor,
   'scale-down': scaleDown,
 };
