@@ -110,6 +110,20 @@ const cases: [string, string, object, object, object][] = [
     stepped,
     { clients: 'all', omitsSweptReads: false, steps: minimal },
   ],
+  [
+    'write-once keys in the step loop',
+    'step-loop',
+    { ...inHunt, workload: 'consensus' },
+    { ...stepped, mayBeWriteOnce: true },
+    { isWriteOnce: true, sweep: 'serving-nodes', requests: [{ f: 'decide' }] },
+  ],
+  [
+    'registers that are written with compare-and-set',
+    'real',
+    {},
+    { ...stepped, mayBeWriteOnce: true },
+    { isWriteOnce: false, assumesProbeKey: false, requests },
+  ],
 ];
 
 describe('the plan of the final phase', () => {

@@ -6,7 +6,7 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { eventKinds } from '../../../system-kind/events/events.ts';
 import { adapterOf, hasOwnIo, systems } from '../../../systems/index.ts';
 import { evenSize } from '../generate/build.ts';
-import { workloadChoices } from '../generate/workload.ts';
+import { isSingleDecree, workloadChoices } from '../generate/workload.ts';
 import { type ProbedSubject, takesStrings } from '../subject.ts';
 
 export interface Setting {
@@ -52,6 +52,9 @@ export const ownAdapter = ({ subject: { system } }: Setting): boolean =>
 
 export const ownIo: Need = ({ subject }) => hasOwnIo(subject.system);
 
+/** A value that is decided once cannot be overwritten, so no read of it is stale. */
+export const overwrites: Need = ({ subject }) => !isSingleDecree(subject);
+
 export const evenCluster: Need = (setting) =>
   evenSize(setting.subject) !== undefined ||
   (ownAdapter(setting) &&
@@ -67,6 +70,7 @@ export const workload =
 export const strings =
   (bytes: number, name?: string): Need =>
   ({ subject }) =>
+    !isSingleDecree(subject) &&
     adapterOf(subject.system) !== undefined &&
     valueSizeWithin(systems.get(subject.system)?.maxValueSize ?? Infinity) > bytes &&
     [name ?? subject.workload ?? workloadChoices(subject)]
@@ -80,6 +84,7 @@ export const operation =
   (name: string): Need =>
   ({ subject: { system, ownOperations, workload } }) =>
     ownOperations !== undefined &&
+    !isSingleDecree({ system }) &&
     (ownOperations.includes(name) ||
       (workload === undefined &&
         (systems.get(system)?.remedies?.operation ??

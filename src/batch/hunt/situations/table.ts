@@ -288,7 +288,7 @@ const table = {
   'clock-back': {
     title: "a leader's clock set back",
     bug: 'lease-trusts-clock',
-    needs: [need.swarm, need.fault('clock')],
+    needs: [need.swarm, need.fault('clock'), need.overwrites],
     focus: scripted('clock-back', oneKey),
     sign: is.some(is.jump(-1), is.onLeader, shows.expiredLease),
   },
@@ -320,7 +320,7 @@ const table = {
   'paused-leader': {
     title: "a read at a paused leader after its successor's write",
     bug: 'lease-survives-pause',
-    needs: [need.swarm, need.replicas, need.fault('pause')],
+    needs: [need.swarm, need.replicas, need.fault('pause'), need.overwrites],
     focus: scripted('paused-leader', oneKey),
     sign: is.some(is.of('pause'), is.onLeader, shows.readAtResumption),
   },
@@ -413,7 +413,7 @@ const table = {
   'clock-ahead': {
     title: 'clocks set ahead',
     bug: 'last-write-wins',
-    needs: [need.swarm, need.fault('clock')],
+    needs: [need.swarm, need.fault('clock'), need.overwrites],
     sign: is.some(is.jump(1), shows.overwriteElsewhere),
   },
   membership: {

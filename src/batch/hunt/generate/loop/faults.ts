@@ -3,7 +3,6 @@
  * Poisson process of that rate. Rates are per step, and durations in steps.
  */
 
-import { contention } from './contention.ts';
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { fraction, pick, type Random } from '#packages/core/random/random';
 import { isLeaderless, nodesOf } from '../../../../run/spec/build-spec.ts';
@@ -12,6 +11,7 @@ import { eventNamesOf } from '../../../../run/triggers/observable.ts';
 import { inTimeOrder } from '../compose.ts';
 import { crashKinds, holding, isolate } from '../sequence.ts';
 import { bareQuorum } from './bare-quorum.ts';
+import { contention } from './contention.ts';
 import {
   anchored,
   crashOf,

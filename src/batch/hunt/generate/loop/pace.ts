@@ -53,12 +53,13 @@ const goodLinks = {
 
 const byTheme: Readonly<Record<Theme, typeof usual>> = {
   random: usual,
+  // Messages take several steps, so that many are in flight while their recipient restarts.
   contention: {
     ...usual,
-    stepsPerTimeout: [10, 20],
-    stepCounts: [30, 50],
-    latencies: [0.5, 1, 2],
-    losses: [0, 0.03, 0.15],
+    stepsPerTimeout: [30, 50],
+    stepCounts: [40, 60],
+    latencies: [1, 3, 3],
+    losses: [0, 0, 0.1],
     stragglers: [0.1, 0.3],
   },
   failovers: {
