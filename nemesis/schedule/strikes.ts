@@ -150,6 +150,7 @@ export class StrikeLog {
           ),
         degrade: (owner, those, quality) => links.degrade(owner, those, quality),
         hold: links.hold,
+        filter: links.filter,
         reset: (those) => links.reset(those),
         heal: (owner) => after(links.heal(owner), () => this.#end(owner, 'cut')),
       },
