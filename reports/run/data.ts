@@ -168,9 +168,11 @@ export function reportData(pieces: ReportInputs): ReportData {
   const anomalies = anomaliesOf(pieces, attempts);
   const cause = causeOf(
     verdict.kind,
-    [...reasonsOf(results), ...ineffectiveFaults(results)].map((reason) =>
-      printableLines(reason).join('\n'),
-    ),
+    [
+      ...reasonsOf(results),
+      ...[results.evidence?.advice ?? []].flat(),
+      ...ineffectiveFaults(results),
+    ].map((reason) => printableLines(reason).join('\n')),
     anomalies,
   );
   return {

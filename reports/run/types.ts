@@ -195,7 +195,7 @@ export type VerdictKind = 'valid' | 'violation' | 'unknown' | 'not-recovered';
 /** The verdict, worded for a reader who is new to Dissent. */
 export interface Verdict {
   readonly kind: VerdictKind;
-  /** The lines of `why` that suggest another consistency model. */
+  /** The lines of `why` that suggest a cause, or another consistency model. */
   readonly advice?: string[];
   /** The property and whether it holds: `Not linearizable`. */
   readonly word: string;

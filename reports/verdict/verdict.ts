@@ -121,7 +121,10 @@ const reasonsOf = (results: Results): string[] =>
     return found === undefined ? reason : reasonWithCulprit(found, results);
   });
 
-/** A likely cause, or else the model to try after a stale read. Built-in algorithms promise linearizability. */
+/**
+ * A likely cause, or else the model to try after a stale read. Built-in algorithms promise
+ * linearizability.
+ */
 function adviceOf({ checkers, evidence: found }: Results): string[] {
   if (found?.advice !== undefined) return [found.advice];
   const advice = checkers['linearizable']?.['advice'];

@@ -181,6 +181,7 @@ export class Network {
   }
 
   #carry(message: Message, from: string): void {
+    if (!this.#passesFilters(message, from)) return;
     const [{ transport }, { dest }] = [this.#options, message];
     if (!transport || !this.#isBetweenNodes(from, dest)) return this.#arrive(message, from);
     if (!transport.links) return transport.carry(message, from, () => this.#arrive(message, from));
@@ -268,14 +269,14 @@ export class Network {
     if (cut === 'hold') this.#held.add({ message, from });
     if (cut) this.#traffic.dropped += 1;
     else if (this.#qualities(link).some(isUnlucky)) this.#traffic.lost += 1;
-    else if (this.#passesFilters(message, from)) this.#deliver(message);
+    else this.#deliver(message);
   }
 
   #passesFilters(message: Message, from: string): boolean {
     const { dest: to, body } = message;
-    if (!this.#filters.isActive || !this.#nodes.has(from) || !this.#nodes.has(to)) return true;
+    if (!this.#filters.isActive || !this.#isBetweenNodes(from, to)) return true;
     const fate = this.#filters.decide({ from, to }, typesIn(body), () =>
-      this.#arrive(message, from),
+      this.#carry(message, from),
     );
     if (fate === 'drop') this.#traffic.lost += 1;
     return fate === 'pass';

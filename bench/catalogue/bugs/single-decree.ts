@@ -1,4 +1,6 @@
-/** Textbook bugs in the guide's single-decree Paxos. It has no mapping, so clients must see them. */
+/**
+ * Textbook bugs in the guide's single-decree Paxos. It has no mapping, so clients must see them.
+ */
 
 import { bugsIn, type Program } from '../edited.ts';
 

@@ -18,7 +18,9 @@ export function runClients(
   hooks: {
     readonly backoff: Backoff;
     readonly beforeEach: () => void;
-    /** The nodes that get no requests: waiting for them would use up the clients of an open loop. */
+    /**
+     * The nodes that get no requests: waiting for them would use up the clients of an open loop.
+     */
     readonly avoided: (() => readonly string[]) | undefined;
     readonly onProgress: (progress: Progress) => void;
   },

@@ -34,7 +34,8 @@ interface Wait {
 
 /**
  * Polls a node until it has caught up, or has made no progress for the recovery timeout. Resolves
- * with its commit index (-1 if unknown), or with undefined if a write failed or the run was stopped.
+ * with its commit index (-1 if unknown), or with undefined if a write failed or the run was
+ * stopped.
  */
 async function awaitNode(
   recovery: Recovery,

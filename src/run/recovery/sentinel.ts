@@ -37,7 +37,10 @@ const atSentinelKey = (request: Invocation): Invocation => ({
   }),
 });
 
-/** Undefined for queues, logs and watches, whose reads consume data or need a set-up, and for decisions, whose keys are never overwritten. */
+/**
+ * Undefined for queues, logs and watches, whose reads consume data or need a set-up, and for
+ * decisions, whose keys are never overwritten.
+ */
 function markerRequests(marker: Marker<unknown>): Requests | undefined {
   const read = marker.read as Invocation;
   if (!Array.isArray(read.value) && (read.f !== 'read' || read.key === undefined)) return undefined;

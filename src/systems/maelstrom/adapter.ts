@@ -94,7 +94,14 @@ function kindOf(adapter: MaelstromAdapter, system: System, file: string): System
   const { faultAdvice, huntNote } = whenDurable;
   return {
     ...kind,
-    ...pickFields(maelstrom, ['ownWorkloads', 'cutStyle', 'endsWithNode', 'figures', 'files']),
+    ...pickFields(maelstrom, [
+      'ownWorkloads',
+      'cutStyle',
+      'routesMessages',
+      'endsWithNode',
+      'figures',
+      'files',
+    ]),
     faults: faultsOf(adapter),
     faultAdvice: durable
       ? faultAdvice

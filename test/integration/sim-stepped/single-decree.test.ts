@@ -72,7 +72,7 @@ describe('a single-decree Paxos', () => {
   for (const declared of ['', 'leaderless: false\n']) {
     it(`passes with a leader that is ${declared ? '' : 'not '}declared`, async () => {
       const { edit, dissent, schedule } = project();
-      edit('dissent.yaml', 'stepped:', `${declared}$&`);
+      if (declared) edit('dissent.yaml', 'stepped:', `${declared}$&`);
       edit('paxos.ts', 'this.io = io;', "$& if (io.name === 'n1') io.role('leader', 1);");
       edit(
         'paxos.ts',

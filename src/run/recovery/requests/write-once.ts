@@ -19,7 +19,9 @@ export const newDecision: Invocation = { f: 'decide' };
 /** Other users of `decisionMarker` have lower values. */
 const firstValue = 100_000;
 
-/** Wraps the connections of a test's probes. They all need the same wrapper, or keys would recur. */
+/**
+ * Wraps the connections of a test's probes. They all need the same wrapper, or keys would recur.
+ */
 export function withNewKeys(system: Pick<Session, 'connect'>): Session['connect'] {
   let value = firstValue;
   return (node) => {
