@@ -61,7 +61,9 @@ class Headroom {
   }
 }
 
-/** The same context, whose `someFree` chooses in the lowest tiers among the first `limit` threads. */
+/**
+ * The same context, whose `someFree` chooses in the lowest tiers among the first `limit` threads.
+ */
 function tiered(context: Context, tierSize: number, limit: number): Context {
   return {
     timeNs: context.timeNs,
