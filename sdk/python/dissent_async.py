@@ -170,6 +170,7 @@ def serve(main: Callable[[IO, Start], Node | Awaitable[Node]]) -> None:
 
     dissent_patches.install_guards()
     gc.freeze()  # The loop's collections then skip the imported modules.
+    gc.set_threshold(20_000)  # Frequent collections would mostly scan tasks that are still alive.
     dissent.serve(start)
     os._exit(0)  # Without running the `finally` blocks of the nodes' tasks.
 
