@@ -20,7 +20,6 @@ import type { LoopCluster, LoopContext } from '../../../system-kind/step-loop.ts
 import { keyValueAbilities } from '../../kv/invoker.ts';
 import type { Client, Options, System } from '../../system.ts';
 import type { Access } from '../client.ts';
-import { clockSetupOf } from '../clock.ts';
 import { messageTypesIn } from '../message-types.ts';
 import { NodeObserver } from '../observer.ts';
 import { ProgramOutput } from '../output.ts';
@@ -35,30 +34,26 @@ import {
 } from '../world.ts';
 import { LoopClients } from './clients.ts';
 import { LoopNode } from './node.ts';
-import { ShortSteps } from './short-steps.ts';
+import { Pace } from './pace.ts';
+import { RoundTrips } from './round-trips.ts';
 import { Steps } from './steps.ts';
 
-// In election timeouts.
-
-/** Before and after the faults. If that is too long for a node, `confirm-stall.ts` notices it. */
-const calmStep = 1 / 25;
-/** Before the first timeout, ticks alone get a round trip only this often. */
-const idleStepAtStart = 0.4;
-/** Later, a timer that is due waits at most this long for another input, whatever `tickMs` is. */
-const idleStep = 1 / 10;
-/** Another operation soon follows, and an unconfirmed one is a test too. */
+/**
+ * The operator's limits, in election timeouts. They are short, because another operation soon
+ * follows, and an unconfirmed one is a test too.
+ */
 const operatorTiming = { patience: 2, pause: 1 / 10, rejoin: 1 / 2 };
 
-/** A request takes three steps in a healthy cluster. */
+/** Clients avoid a node after this many steps without a response. A healthy one needs three. */
 const overdueSteps = 4;
-
-/** A token bucket. Correct nodes send a few messages per step, and more to catch up. */
-const messageBudget = { most: 100_000, perStep: 200 };
 
 /** The workload starts at the first of these events, so that faults can hit the first election. */
 const electionEvents = [roleEvents.candidate, roleEvents.leader];
 
-/** A slower reconnection would lose the first election after most faults. */
+/**
+ * The backoff of a broken link. A slower reconnection would lose the first election after most
+ * faults.
+ */
 const redialMs = { min: 1, max: 40 };
 
 const metersOf = (network: Network<PeerMessage>, nodeOf: (name: string) => LoopNode): Meters => ({
@@ -77,7 +72,7 @@ export class StepLoopCluster implements LoopCluster {
   readonly #electionTimeoutMs: number;
   readonly #nodes: readonly LoopNode[];
   readonly #network: Network<PeerMessage>;
-  /** Links read it for every message. */
+  /** The network's present options, which links read for every message. */
   readonly #conditions: SimOptions['network'];
   readonly #steps: Steps;
   readonly #events: EventList;
@@ -85,12 +80,8 @@ export class StepLoopCluster implements LoopCluster {
   readonly #observer: NodeObserver;
   readonly #clients: LoopClients;
   readonly #hasLeader: boolean;
-  #isCalm = true;
-  #hasBegun = false;
-  /** The last time at which the budget was full. */
-  #quiet = { timeNs: 0, messages: 0, steps: 0 };
-  #hasStorm = false;
-  #shortSteps: ShortSteps | undefined;
+  readonly #roundTrips: RoundTrips;
+  readonly #pace: Pace;
 
   constructor(stepped: SteppedSystem, context: LoopContext) {
     const { spec, nodes, spares = [], timeline } = context;
@@ -124,14 +115,19 @@ export class StepLoopCluster implements LoopCluster {
     });
     this.#conditions = { ...options.network };
     this.#network = this.#createNetwork(all);
-    this.#steps = this.#createSteps(program.timing.heartbeatMs);
-    const shared = { program, context, options, network: this.#network, steps: this.#steps };
+    const output = new ProgramOutput({ logOf: (node) => this.#observer.logOf(node), nowNs });
+    const roundTrips = new RoundTrips(stepped, context, output);
+    const pace = new Pace(program.timing, options);
+    [this.#roundTrips, this.#pace] = [roundTrips, pace];
+    const shared = { program, context, options, network: this.#network, roundTrips };
     const conditions = (): SimOptions =>
-      this.#isCalm || this.#shortSteps ? defaultSimOptions : options;
+      pace.phase === 'faults' && !pace.isConfirmingStall ? options : defaultSimOptions;
     this.#nodes = all.map((id, index) => {
       const key = mixName(spec.seed, `node/${id}`);
       return new LoopNode({ ...shared, id, index, key, observer: this.#observer, conditions });
     });
+    const { traffic } = this.#network;
+    this.#steps = new Steps({ context, nodes: this.#nodes, roundTrips, pace, traffic });
     const system = { ...stepped.system, ...stepped.clientSide(this.#access()) };
     const open = (node: string) =>
       system.connect?.(noAddress, atOf(node, spec.systemOptions)) as Client;
@@ -143,34 +139,34 @@ export class StepLoopCluster implements LoopCluster {
   async start(): Promise<void> {
     const { spec, nodes, timeline, shortStepsFromNs } = this.#context;
     const limitNs = firstElectionTimeout * this.#electionTimeoutMs * 1e6;
-    this.#setCalm(true);
+    this.#enter('starting');
     for (const node of nodes) void this.#node(node).start();
     timeline.push(0, this.#steps);
     if (shortStepsFromNs !== undefined)
       timeline.push(shortStepsFromNs, { fire: () => this.#shortenSteps() });
     const isReady = (): boolean =>
-      this.#steps.output.hasResponded &&
+      this.#roundTrips.output.hasResponded &&
       (!this.#hasLeader ||
-        this.#hasStorm ||
+        this.#steps.hasStorm ||
         electionEvents.some((ev) => this.#recorder.matches.has(ev)) ||
         this.#nodes.some(({ end }) => end));
     await new Promise<void>((resolve, reject) => {
       const poll = (): void => {
         if (isReady()) resolve();
         else if (timeline.nowNs() >= limitNs) reject(noLeader(this.#stepped.file, spec.seed));
-        else timeline.at(timeline.nowNs() + this.#steps.stepMs * 1e6, poll);
+        else timeline.at(timeline.nowNs() + this.#pace.stepMs * 1e6, poll);
       };
       timeline.at(1, poll);
     });
-    this.#hasBegun = true;
+    this.#enter('fault-free');
   }
 
   beginFaults(): void {
-    this.#setCalm(false);
+    this.#enter('faults');
   }
 
   abandonRequests(): void {
-    if (!this.#isCalm) this.#clients.abandonAll();
+    if (this.#pace.phase === 'faults') this.#clients.abandonAll();
   }
 
   logs() {
@@ -191,21 +187,11 @@ export class StepLoopCluster implements LoopCluster {
   }
 
   [Symbol.dispose](): void {
-    this.#steps.close(this.#nodes.every(({ end }) => end === undefined));
+    this.#roundTrips.close(this.#nodes.every(({ end }) => end === undefined));
   }
 
   get #started(): readonly LoopNode[] {
     return this.#nodes.filter(({ starts }) => starts > 0);
-  }
-
-  /** With several ticks at once, nodes would time out in the same step and split their votes. */
-  #idleMs(tickMs: number): number {
-    const isEarly = this.#context.timeline.nowNs() < this.#electionTimeoutMs * 1e6;
-    if (isEarly && !this.#hasBegun)
-      return Math.max(tickMs, idleStepAtStart * this.#electionTimeoutMs);
-    const { hasTimers } = clockSetupOf(this.#options);
-    const ms = hasTimers ? Math.min(tickMs, idleStep * this.#electionTimeoutMs) : tickMs;
-    return ms / this.#nodes.reduce((fastest, { clock }) => Math.max(fastest, clock.rate), 1);
   }
 
   #node(name: string): LoopNode {
@@ -214,20 +200,20 @@ export class StepLoopCluster implements LoopCluster {
     return node;
   }
 
-  /** Liveness is owed only on a good network, and waiting for it takes fewer steps there. */
-  #setCalm(isCalm: boolean): void {
-    const { network, stepMs } = isCalm ? defaultSimOptions : this.#options;
-    this.#isCalm = isCalm;
-    this.#steps.stepMs = stepMs || calmStep * this.#electionTimeoutMs;
+  /** Only the phase `faults` has the test's network, because liveness requires a good one. */
+  #enter(phase: Pace['phase']): void {
+    const { network } = phase === 'faults' ? this.#options : defaultSimOptions;
+    this.#pace.phase = phase;
     const { latencyMs, loss, duplicates, reordered, stragglers } = network;
     Object.assign(this.#conditions, { latencyMs, loss, duplicates, reordered, stragglers });
-    // Hunts draw the latency in steps.
-    if (this.#shortSteps) this.#conditions.latencyMs = defaultSimOptions.network.latencyMs;
+    // Hunts draw the latency in steps, so it must shrink with them.
+    if (this.#pace.isConfirmingStall)
+      this.#conditions.latencyMs = defaultSimOptions.network.latencyMs;
   }
 
   #shortenSteps(): void {
-    this.#shortSteps = new ShortSteps(this.#electionTimeoutMs);
-    this.#setCalm(this.#isCalm);
+    this.#pace.confirmStall();
+    this.#enter(this.#pace.phase);
   }
 
   #onEvent(event: LogEvent): void {
@@ -235,39 +221,6 @@ export class StepLoopCluster implements LoopCluster {
       this.#context.timeline.soon(() => this.#clients.onNewLeader(event.node));
     if (!event.message && event.line) this.#context.hash.number(crc32(event.line));
     this.#context.onEvent(event);
-  }
-
-  /** Returns whether the nodes have caused a message storm, which stops them. */
-  #checkTraffic(): boolean {
-    const { timeline, spec, onStall } = this.#context;
-    const { messages } = this.#network.traffic;
-    const [untilNs, quiet] = [timeline.nowNs(), this.#quiet];
-    const sent = messages - quiet.messages;
-    quiet.steps += 1;
-    const excess = sent / (spec.sim?.workBudget ?? 1) - quiet.steps * messageBudget.perStep;
-    if (excess <= 0) this.#quiet = { timeNs: untilNs, messages, steps: 0 };
-    if (excess <= messageBudget.most) return false;
-    const explanation = `the nodes sent ${sent} messages within ${Math.round((untilNs - quiet.timeNs) / 1e6)} ms`;
-    this.#hasStorm = true;
-    onStall({ rule: 'traffic-is-bounded', explanation, fromNs: quiet.timeNs, untilNs });
-    return true;
-  }
-
-  #createSteps(tickMs: number): Steps {
-    const nowNs = (): number => this.#context.timeline.nowNs();
-    return new Steps(this.#stepped, this.#context, {
-      output: new ProgramOutput({ logOf: (node) => this.#observer.logOf(node), nowNs }),
-      isShort: () => this.#shortSteps?.allows(nowNs(), this.#network.traffic.messages) === true,
-      tick: () => {
-        for (const node of this.#nodes) node.tick();
-      },
-      perform: () => {
-        for (const node of this.#nodes) node.perform();
-      },
-      idleMs: () => this.#idleMs(tickMs),
-      awaitsSync: () => this.#nodes.some((node) => node.isResponsive && node.replica?.awaitsSync),
-      isStopped: () => this.#checkTraffic(),
-    });
   }
 
   #createNetwork(nodes: readonly string[]): Network<PeerMessage> {
@@ -358,13 +311,13 @@ export class StepLoopCluster implements LoopCluster {
       open,
       servers: () => (this.#hasLeader ? this.#recorder.leaders() : world.nodes).filter(isUp),
       isUp,
-      isCalm: () => this.#isCalm,
+      isCalm: () => this.#pace.phase !== 'faults',
       onMistake: (problem) => onBadInput(new BadInput(`${file}: ${problem}`)),
     });
   }
 
   #createSystem(world: World, first: Client): LoopCluster['system'] {
-    const [recorder, { output }] = [this.#recorder, this.#steps];
+    const [recorder, { output }] = [this.#recorder, this.#roundTrips];
     void first.close?.();
     return {
       ...keyValueAbilities(first),
@@ -377,7 +330,7 @@ export class StepLoopCluster implements LoopCluster {
           return status ? { node, role: status.role, term: status.term } : [];
         }),
       sharedLog: () => output.sharedLog,
-      sourceSteps: this.#steps.trace?.steps,
+      sourceSteps: this.#roundTrips.trace?.steps,
       threads: () => this.#observer.threads(),
       appliedIndices: () => this.#observer.applied,
       isCaughtUp: (node) => recorder.isCaughtUp(node),
@@ -386,7 +339,7 @@ export class StepLoopCluster implements LoopCluster {
       usage: async () => ({
         nodes: Object.fromEntries(this.#nodes.map(({ id, disk }) => [id, { fsyncs: disk.fsyncs }])),
       }),
-      calm: () => this.#setCalm(true),
+      calm: () => this.#enter('fault-free'),
       protocolEvents: () => {
         recorder.endMessages();
         return this.#events.all;

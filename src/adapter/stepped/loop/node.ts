@@ -20,7 +20,7 @@ import { textOf } from '../payload.ts';
 import { Panic, SteppedReplica } from '../replica.ts';
 import { LoopDisk } from './disk.ts';
 import { LateDuplicates, type Occasion } from './late-duplicates.ts';
-import type { Steps } from './steps.ts';
+import type { RoundTrips } from './round-trips.ts';
 
 export interface NodeParts {
   readonly id: string;
@@ -30,7 +30,7 @@ export interface NodeParts {
   readonly context: LoopContext;
   readonly options: SimOptions;
   readonly network: Network<PeerMessage>;
-  readonly steps: Steps;
+  readonly roundTrips: RoundTrips;
   readonly observer: NodeObserver;
   /** The options that hold at present. */
   readonly conditions: () => SimOptions;
@@ -98,7 +98,7 @@ export class LoopNode implements SimProcess {
 
   async start(): Promise<void> {
     if (this.replica !== undefined) return;
-    const { id, key, index, context, network, steps, observer } = this.#parts;
+    const { id, key, index, context, network, roundTrips, observer } = this.#parts;
     const { timing, options } = this.program;
     const { records: durable } = this.disk;
     const reports = observer.started(id);
@@ -121,7 +121,7 @@ export class LoopNode implements SimProcess {
           reports.onEvent(event);
           this.#onEvent(event);
         },
-        exchange: steps.attach(id),
+        exchange: roundTrips.attach(id),
         wake: () => undefined,
         hasTimers,
       },
@@ -257,9 +257,9 @@ export class LoopNode implements SimProcess {
   }
 
   #leave(): void {
-    const { id, index, network, steps } = this.#parts;
+    const { id, index, network, roundTrips } = this.#parts;
     [this.replica, this.#backlog] = [undefined, undefined];
-    steps.detach(id);
+    roundTrips.detach(id);
     network.ended(index);
     this.port.gone();
   }

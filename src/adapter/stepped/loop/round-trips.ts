@@ -1,0 +1,99 @@
+/** The processes of one test of the step loop, and the round trips to them. */
+
+import type { LoopContext } from '../../../system-kind/step-loop.ts';
+import type { Exchange } from '../exchange.ts';
+import type { ProgramOutput } from '../output.ts';
+import { type ProgramHooks, type RunningProgram, testErrorOf } from '../program.ts';
+import type { SteppedSystem } from '../system.ts';
+import { type TraceRecorder, traceRecorder } from '../trace/recorder.ts';
+import { startProgram } from './programs.ts';
+
+export class RoundTrips {
+  readonly output: ProgramOutput;
+  readonly trace: TraceRecorder | undefined;
+  readonly #stepped: SteppedSystem;
+  readonly #context: LoopContext;
+  readonly #hooks: ProgramHooks;
+  readonly #isIsolated: boolean;
+  /** By node, or with the empty name if they share it. */
+  readonly #programs = new Map<string, RunningProgram>();
+  #wait: (PromiseWithResolvers<void> & { pending: number }) | undefined;
+  #failure: Error | undefined;
+
+  constructor(stepped: SteppedSystem, context: LoopContext, output: ProgramOutput) {
+    this.#stepped = stepped;
+    this.#context = context;
+    this.output = output;
+    this.#isIsolated = context.spec.sim?.stepLoop?.isolated === true;
+    this.trace = traceRecorder(context.spec.env, () => context.timeline.nowNs());
+    this.#hooks = {
+      onTrace: this.trace?.record,
+      nodes: [...context.nodes, ...(context.spares ?? [])],
+      output: this.output,
+      schedule: () => undefined,
+      onResponse: () => this.#inHarness(() => this.#onResponse()),
+      onError: (error) =>
+        this.#inHarness(() => {
+          this.#failure ??= testErrorOf(stepped.file, error);
+          this.#wait?.reject(this.#failure);
+        }),
+    };
+  }
+
+  /** Returns the exchange of a node that starts. */
+  attach(node: string): Exchange {
+    const name = this.#isIsolated ? node : '';
+    const program =
+      this.#programs.get(name) ??
+      startProgram(this.#stepped, this.#context, this.#hooks, name || undefined);
+    this.#programs.set(name, program);
+    return program.exchange;
+  }
+
+  detach(node: string): void {
+    this.#programs.get('')?.exchange.detach(node);
+    this.#programs.get(node)?.close(false);
+    this.#programs.delete(node);
+  }
+
+  close(isSound: boolean): void {
+    for (const program of this.#programs.values()) program.close(isSound && !this.#failure);
+    this.#programs.clear();
+  }
+
+  /** Throws the error of a program that has broken the contract between two round trips. */
+  throwIfFailed(): void {
+    if (this.#failure) throw this.#failure;
+  }
+
+  /** The exchanges that have queued inputs. */
+  due(): readonly Exchange[] {
+    const due: Exchange[] = [];
+    for (const { exchange } of this.#programs.values()) if (exchange.hasInputs) due.push(exchange);
+    return due;
+  }
+
+  /** Sends their inputs, and resolves once every process has returned its effects. */
+  run(due: readonly Exchange[]): Promise<void> {
+    const { timeline, simulation } = this.#context;
+    const wait = { ...Promise.withResolvers<void>(), pending: due.length };
+    this.#wait = wait;
+    const fire = (): void => {
+      for (const exchange of due) exchange.flush();
+    };
+    if (simulation) simulation.timeline.push(timeline.nowNs(), { fire });
+    else fire();
+    return wait.promise;
+  }
+
+  #onResponse(): void {
+    const wait = this.#wait;
+    if (wait !== undefined && --wait.pending === 0) wait.resolve();
+  }
+
+  #inHarness(run: () => void): void {
+    const { simulation } = this.#context;
+    if (simulation) simulation.harness.at(0, run);
+    else run();
+  }
+}
