@@ -18,7 +18,7 @@ import {
 import type { Chart } from './chart.ts';
 import { labelledSheet } from './labelled.ts';
 import { type Metric, metricsOf, unitNames } from './metrics.ts';
-import { type Sheet, type Table, warningsOf } from './sheet.ts';
+import { type Section, type Sheet, type Table, warningsOf } from './sheet.ts';
 import type { VariedComparison, VariedPoint } from './types.ts';
 
 /** One metric at each value of the dimension at which it was measured. */
@@ -112,6 +112,25 @@ function loadNote({ points, vary }: VariedComparison): string[] {
   ];
 }
 
+/** Replaces the names at a point, which include the option that varies, by `systems`. */
+const renamed = ({ result }: VariedPoint, systems: readonly string[], text: string): string =>
+  relabeller(result.systems, systems)(text);
+
+const reportsSection = ({ vary, systems, points }: VariedComparison): Section => ({
+  title: 'The report for each value',
+  findings: [],
+  charts: [],
+  isDetail: true,
+  table: {
+    heads: ['comparison', 'verdict'],
+    rows: points.map((point) => [
+      `${vary.name}=${point.value}`,
+      renamed(point, systems, consistencyInWords(point.result)),
+    ]),
+    folders: points.map(({ folder }) => folder),
+  },
+});
+
 export const variedSheet = (varied: VariedComparison): Sheet =>
   labelledSheet(sheetOf(varied), varied.systems);
 
@@ -129,10 +148,6 @@ function sheetOf(varied: VariedComparison): Sheet {
       points.flatMap(({ result }) => result.verdicts[result.systems[at] ?? ''] ?? []),
     ]),
   );
-  const nameOf = ({ value }: VariedPoint): string => `${vary.name}=${value}`;
-  // The names at a point include the option that varies.
-  const renamed = ({ result }: VariedPoint, text: string): string =>
-    relabeller(result.systems, systems)(text);
   const searches = points.flatMap(({ result }) => ('table' in result ? [] : result));
   return {
     valid: varied.valid,
@@ -141,9 +156,10 @@ function sheetOf(varied: VariedComparison): Sheet {
     warnings: warningsOf(varied),
     findings: [
       consistencyInWords({ verdicts }),
-      ...[...Map.groupBy(points, (point) => renamed(point, findingsAt(point).join(' ')))].flatMap(
-        ([text, same]) =>
-          text === '' ? [] : `${vary.name}=${same.map(({ value }) => value).join(',')}: ${text}`,
+      ...[
+        ...Map.groupBy(points, (point) => renamed(point, systems, findingsAt(point).join(' '))),
+      ].flatMap(([text, same]) =>
+        text === '' ? [] : `${vary.name}=${same.map(({ value }) => value).join(',')}: ${text}`,
       ),
     ],
     sections: [
@@ -155,20 +171,7 @@ function sheetOf(varied: VariedComparison): Sheet {
           'Bars are 95 % confidence intervals, and hollow marks are lower bounds. The values are evenly spaced.',
         table: tableOf(varied, metrics),
       },
-      {
-        title: 'The report for each value',
-        findings: [],
-        charts: [],
-        isDetail: true,
-        table: {
-          heads: ['comparison', 'verdict'],
-          rows: points.map((point) => [
-            nameOf(point),
-            renamed(point, consistencyInWords(point.result)),
-          ]),
-          folders: points.map(({ folder }) => folder),
-        },
-      },
+      reportsSection(varied),
     ],
     notes: [
       `${intervalNote}${systems.length > 1 ? ' * Significantly better; each value is tested by itself, and some metrics need 5 rounds.' : ''}`,
