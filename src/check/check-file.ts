@@ -145,13 +145,7 @@ export async function checkFile(options: CheckFileOptions): Promise<CheckFileRes
   const unwritten =
     visualize === undefined
       ? undefined
-      : await draw(visualize, {
-          file: name,
-          model,
-          history,
-          result: { valid, ...details },
-          evidence,
-        });
+      : await draw(visualize, { file: name, model, history, result: explained, evidence });
   const operations = invocationsIn(history);
   const late = valid === true ? lateEffects(checker, history) : undefined;
   return {

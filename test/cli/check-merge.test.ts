@@ -17,7 +17,7 @@ const events = (f, value, start, end) => [
 ];
 const date = (ns) => `2026-02-03T10:00:00.0000000${ns}Z`;
 const stamped = (...args) =>
-  events(...args).map(({ time, process: _, ...rest }) => ({ ...rest, ts: date(time) }));
+  events(...args).map(({ time, ...rest }) => ({ ...rest, process: undefined, ts: date(time) }));
 const nested = (type, value, call, return_time) => [
   {
     client_id: call,

@@ -123,6 +123,6 @@ describe('a library that init connects', () => {
     assert.match(passed, /power-loss +tested/);
     assert.match(await testWith('write(&request);', '', 1), /✗/);
     const binds = 'drop(std::net::TcpListener::bind("127.0.0.1:0"));';
-    assert.match(await testWith(calls, binds, 2), /opened its own socket.*as a server/);
+    assert.match(await testWith(calls, binds, 2), /as a server.*opened its own socket/);
   });
 });
