@@ -5,6 +5,7 @@
  */
 
 import { z } from 'zod';
+import { withCode } from '#packages/core/error-code';
 import type { During, Firing, Observed, Plan, ShippedFault } from './fault.ts';
 import { linkText } from './links-around.ts';
 import { confirmed } from './observe/requests.ts';
@@ -116,7 +117,8 @@ async function changed(
   const response = await changing;
   if (response.kind === 'confirmed') return { ...about, members: world.nodes, ...transfer };
   const who = [...(about.left ?? []).map((node) => `without ${node}`), about.joined ?? []].flat();
-  throw new Unconfirmed(`the cluster did not confirm members ${who.join(', ')}: ${response.why}`);
+  const message = `the cluster did not confirm members ${who.join(', ')}: ${response.why}`;
+  throw withCode(response.code, new Unconfirmed(message));
 }
 
 async function add(changer: Changer): Promise<Changed> {

@@ -1,6 +1,7 @@
 /** Leadership transfer, once or repeatedly. */
 
 import { z } from 'zod';
+import { withCode } from '#packages/core/error-code';
 import { sleepFor } from './act.ts';
 import type { During, Firing, ShippedFault } from './fault.ts';
 import { operatorOf } from './membership.ts';
@@ -40,7 +41,8 @@ async function handOver(
     options,
   );
   if (response.kind === 'unconfirmed') {
-    throw new Unconfirmed(`the cluster did not transfer leadership: ${response.why}`);
+    const message = `the cluster did not transfer leadership: ${response.why}`;
+    throw withCode(response.code, new Unconfirmed(message));
   }
   // A second status request could time out or fall into the next election, which does not undo the
   // transfer.

@@ -7,6 +7,7 @@
  *     ^ invoke `kill`                 ^ info `kill`               ^ invoke `heal-kill`   ^ info `heal-kill`
  */
 
+import { codeOf, type ErrorCode } from '#packages/core/error-code';
 import { HarnessFailure } from '#packages/core/errors';
 import type { AffectedLinks } from '#packages/core/metrics/connectivity';
 import { isObservation, missed, type Observation } from '#packages/core/observation';
@@ -35,7 +36,7 @@ export type FaultOutcome =
    * `skipped`: it touched nothing. `aborted`: it could not be completed after a first step, which
    * was undone as far as possible.
    */
-  | { readonly kind: 'skipped' | 'aborted'; readonly reason: string }
+  | { readonly kind: 'skipped' | 'aborted'; readonly reason: string; readonly code?: ErrorCode }
   | { readonly kind: 'failed'; readonly error: string };
 
 /** The outcome of one schedule entry. */
@@ -398,7 +399,8 @@ async function fire(
     // A fault with several steps may turn out to be unavailable only at the last one.
     const left = await healOne(planned, index, options).then(() => undefined, messageOf);
     const kind = error instanceof Unconfirmed || hasStruck() ? 'aborted' : 'skipped';
-    if (left === undefined) return done({ kind, reason: error.message });
+    const code = codeOf(error);
+    if (left === undefined) return done({ kind, reason: error.message, ...(code && { code }) });
     return done({ kind: 'failed', error: `${error.message}; it could not be undone: ${left}` });
   }
 }

@@ -3,6 +3,7 @@
  * cannot tell them apart.
  */
 
+import type { ErrorCode } from '#packages/core/error-code';
 import type { CallGap } from '#packages/faulty-folder/model/calls';
 import type { MessageFilters } from './message-filters.ts';
 import type { Meters } from './meters.ts';
@@ -285,7 +286,7 @@ export interface Lies {
 export type Said =
   | { readonly kind: 'confirmed' }
   /** Refused or timed out. The request may still take effect. */
-  | { readonly kind: 'unconfirmed'; readonly why: string };
+  | { readonly kind: 'unconfirmed'; readonly why: string; readonly code?: ErrorCode };
 
 /**
  * Maps the current members to the desired ones, or to undefined if there is nothing left to change.

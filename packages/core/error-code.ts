@@ -13,7 +13,13 @@ export type ErrorCode =
   /** A cluster did not form behind proxies, and might in network namespaces. */
   | 'unformed-behind-proxies'
   /** Nodes are connected directly. */
-  | 'proxies-bypassed';
+  | 'proxies-bypassed'
+  /** Some nodes of a healed cluster served none of their clients. */
+  | 'unserved-clients'
+  /** An adapter's operation returned, but the nodes do not show its effect. */
+  | 'no-effect'
+  /** An adapter's `members` threw. */
+  | 'members-failed';
 
 const codes = new WeakMap<Error, ErrorCode>();
 

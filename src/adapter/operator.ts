@@ -22,6 +22,9 @@ import { messageOf } from './mistakes.ts';
 import { Poll } from './poll.ts';
 import type { At, Options, System } from './system.ts';
 
+/** How the observed state differs from the requested one. */
+type Mismatch = Omit<Extract<Said, { kind: 'unconfirmed' }>, 'kind'>;
+
 interface Time {
   nowMs(): number;
   /** Without `ref`, the wait does not keep the process alive. */
@@ -175,13 +178,13 @@ class UserOperator implements Operator {
       );
       const patienceMs = this.#timing.patienceMs * (options?.overlap ? overlapPatience : 1);
       let successor: Node | undefined;
-      const mismatch = async (): Promise<string | undefined> => {
+      const mismatch = async (): Promise<Mismatch | undefined> => {
         const leader = await this.#leader();
         current = leader ?? current;
         // A system may ignore the suggested successor, for example one that lags behind.
         const isDone = to === undefined ? leader !== undefined && leader !== from : leader === to;
         if (isDone) successor = leader;
-        return isDone ? undefined : `${leader ?? 'nobody'} leads`;
+        return isDone ? undefined : { why: `${leader ?? 'nobody'} leads`, code: 'no-effect' };
       };
       const outcome = await this.#requestAndConfirm(request, mismatch, patienceMs);
       return successor === undefined ? outcome : { ...outcome, successor };
@@ -285,10 +288,12 @@ class UserOperator implements Operator {
    * comparison after the heal fails a test.
    */
   async #awaitAgreement(): Promise<void> {
-    const mismatch = async (): Promise<string | undefined> => {
+    const mismatch = async (): Promise<Mismatch | undefined> => {
       const [first = [], ...others] = Object.values(await this.memberViews());
       const isAgreed = others.every((one) => sameNodes(one, first));
-      return isAgreed ? undefined : 'the members report different voters after the last change';
+      return isAgreed
+        ? undefined
+        : { why: 'the members report different voters after the last change' };
     };
     const { patienceMs } = this.#timing;
     const outcome = await this.#requestAndConfirm(async () => undefined, mismatch, patienceMs);
@@ -364,11 +369,11 @@ class UserOperator implements Operator {
 
   /** Waits until no member needs the removed node. One that still names it may need its vote. */
   async #retire(node: Node): Promise<Said> {
-    const mismatch = async (): Promise<string | undefined> => {
+    const mismatch = async (): Promise<Mismatch | undefined> => {
       const { nodes } = this.#cluster.members;
       const views = await this.#viewsOf(nodes);
       const lagging = nodes.find((one) => !sameNodes(views[one] ?? [], nodes));
-      return lagging && `${lagging} has not confirmed the removal`;
+      return lagging ? { why: `${lagging} has not confirmed the removal` } : undefined;
     };
     const { patienceMs } = this.#timing;
     const outcome = await this.#requestAndConfirm(async () => undefined, mismatch, patienceMs);
@@ -395,12 +400,15 @@ class UserOperator implements Operator {
     const isReturn = isMember && this.mayHaveLeft(node);
     const isWitness = (one: Node): boolean =>
       isReturn ? one !== node : this.#pending.get(one) !== false;
-    const mismatch = async (): Promise<string | undefined> => {
+    const mismatch = async (): Promise<Mismatch | undefined> => {
       const known = await this.#majorityView(wanted().filter(isWitness));
-      if (hasExited?.()) return 'the new node exits when it joins';
-      if (known === undefined) return this.#membersError ?? 'no majority agrees on the members';
+      if (hasExited?.()) return { why: 'the new node exits when it joins' };
+      if (known === undefined) {
+        const why = this.#membersError;
+        return why ? { why, code: 'members-failed' } : { why: 'no majority agrees on the members' };
+      }
       if (sameNodes(certain(known), certain(wanted()))) return undefined;
-      return `the nodes name ${known.join(', ') || 'no members'}`;
+      return { why: `the nodes name ${known.join(', ') || 'no members'}`, code: 'no-effect' };
     };
     this.#pending.set(node, isMember);
     if (!isMember) this.#mayHaveLeft.add(node);
@@ -428,7 +436,7 @@ class UserOperator implements Operator {
    */
   async #requestAndConfirm(
     request: () => Promise<unknown>,
-    mismatch: () => Promise<string | undefined>,
+    mismatch: () => Promise<Mismatch | undefined>,
     patienceMs: number,
     hasExited?: () => boolean,
   ): Promise<Said> {
@@ -451,7 +459,8 @@ class UserOperator implements Operator {
       }
       const seen = await mismatch();
       if (seen === undefined) return { kind: 'confirmed' };
-      if (this.#time.nowMs() > deadlineMs) return { kind: 'unconfirmed', why: why ?? seen };
+      if (this.#time.nowMs() > deadlineMs)
+        return { kind: 'unconfirmed', ...(why === undefined ? seen : { why }) };
       if (hasExited?.()) isAccepted = false;
       await this.#time.sleep(hasExited?.() ? rejoinMs : pauseMs);
     }

@@ -19,9 +19,6 @@ import type { Stall } from './stall.ts';
 /** The step with which a stall is confirmed: the mean latency of the default network. */
 export const shortStepMs = 1;
 
-/** Identifies the error of a cluster that stalls before its test begins. */
-export const noLeaderText = 'no node became the leader';
-
 export interface LoopContext {
   readonly spec: TestSpec;
   readonly nodes: readonly string[];

@@ -528,8 +528,9 @@ describe('a drafted adapter', () => {
 
 describe('a failed adapter check', () => {
   it('has exactly one next step', () => {
-    const step = (problem?: string) => nextStep([{ name: 'a' }, { name: 'b', problem }]);
-    assert.match(step('n2, n3 did not serve any client within 9 s'), /leaderOnly/);
+    const step = (problem?: string, code?) =>
+      nextStep([{ name: 'a' }, { name: 'b', problem, code }]);
+    assert.match(step('any words', 'unserved-clients'), /leaderOnly/);
     assert.match(step('wrong'), /^next: /);
     assert.deepEqual([step(), step('wrong\nnext: this')], [undefined, undefined]);
     for (const message of ['wrong', 'wrong\nnext: this'])

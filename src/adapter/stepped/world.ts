@@ -3,12 +3,12 @@
 import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
 import type { MembersInForce } from '#nemesis/world/members-in-force';
 import type { World } from '#nemesis/world/world';
+import { withCode } from '#packages/core/error-code';
 import { BadInput } from '#packages/core/errors';
 import type { Transport } from '../../builtin/node/line.ts';
 import type { SimTimeline } from '../../sim/timeline.ts';
 import type { EventRecorder } from '../../system-kind/events/recorder.ts';
 import type { SimProgram } from '../../system-kind/sim-program.ts';
-import { noLeaderText } from '../../system-kind/step-loop.ts';
 import { Joins } from '../joins.ts';
 import { type OperatorTiming, userOperator } from '../operator.ts';
 import type { At, Options, System } from '../system.ts';
@@ -33,9 +33,12 @@ export const touching = (line: Transport, timeline: SimTimeline): Transport => (
 export const firstElectionTimeout = 100;
 
 export const noLeader = (file: string, seed: number): BadInput =>
-  new BadInput(
-    `${file}: ${noLeaderText} within ${firstElectionTimeout} election timeouts (seed ${seed}).\n` +
-      'next: return a `role` effect when a node leads; check `electionTimeoutMs`, or declare `leaderless: true`',
+  withCode(
+    'no-leader',
+    new BadInput(
+      `${file}: no node became the leader within ${firstElectionTimeout} election timeouts (seed ${seed}).\n` +
+        'next: return a `role` effect when a node leads; check `electionTimeoutMs`, or declare `leaderless: true`',
+    ),
   );
 
 export interface WorldParts {

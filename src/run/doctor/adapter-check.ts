@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Call, Connection, Outcome } from '#packages/core/client/connection';
+import type { ErrorCode } from '#packages/core/error-code';
 import { Interrupted } from '#packages/core/errors';
 import { createKv } from '#packages/core/kv/kv';
 import { canMakeProgress, type Roles, uniformRoles } from '#packages/core/roles';
@@ -17,6 +18,8 @@ export interface AdapterCheck {
   readonly name: string;
   /** Omitted if the check passed. */
   readonly problem?: string;
+  /** The cause of the problem, if that has advice of its own. */
+  readonly code?: ErrorCode;
   /** A remark, which neither passes nor fails. */
   readonly isOpen?: true;
   readonly details?: readonly string[];

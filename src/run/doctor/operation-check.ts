@@ -2,6 +2,8 @@
 
 import { join } from 'node:path';
 import type { FaultSpec } from '#nemesis/schedule/schedule';
+import { fieldOf } from '#packages/core/fields';
+import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import type { System } from '../../adapter/system.ts';
@@ -49,13 +51,21 @@ function trialsOf(system: System, nodes: number): readonly Trial[] {
   return [...maintenance, ...others.filter(({ field }) => system[field] !== undefined)];
 }
 
-function adviceOn(reason: string, field: string): string {
-  if (reason.includes('`members`')) return 'correct `members`';
+/** The `ErrorCode` that the history has for the outcome of this schedule entry. */
+const codeIn = (history: History, index: number): unknown =>
+  history
+    .filter(({ process, value }) => process === 'nemesis' && fieldOf(value, 'index') === index)
+    .map(({ value }) => fieldOf(fieldOf(value, 'outcome'), 'code'))
+    .find((code) => code !== undefined);
+
+function adviceOn(reason: string, code: unknown, field: string): string {
+  if (code === 'members-failed') return 'correct `members`';
+  // An adapter's own client reports its timeout only in words.
   if (/no response|timed out/.test(reason))
     return `\`${field}\` hangs: check its address, and that the server responds to it`;
-  if (reason.includes('the nodes name'))
+  if (code === 'no-effect' && field !== 'transfer')
     return `\`${field}\` succeeded without a visible effect: check it, and that \`members\` names the voters n1, n2 and so on`;
-  if (/: \w+ leads$/.test(reason))
+  if (code === 'no-effect')
     return '`transfer` succeeded without a visible effect: check how it names the new leader; if the server abandons a transfer, the request must fail, so that it is retried';
   return `correct \`${field}\`, or add \`ok\` if this response is a success`;
 }
@@ -63,6 +73,7 @@ function adviceOn(reason: string, field: string): string {
 function checkOf(
   { field }: Trial,
   outcome: FaultFigures['outcome'] | undefined,
+  code: unknown,
   folder: string,
 ): AdapterCheck {
   const name = `\`${field}\` takes effect`;
@@ -79,7 +90,7 @@ function checkOf(
       reason,
       `if the request is right, the server may be wrong: see the logs in ${join(folder, 'nodes')}`,
     ],
-    problem: `next: ${adviceOn(reason, field)}; see docs/adapter-reference.md#operations`,
+    problem: `next: ${adviceOn(reason, code, field)}; see docs/adapter-reference.md#operations`,
   };
 }
 
@@ -104,9 +115,15 @@ export async function checkOperations(
   const spec = buildSpec({ ...request, name: 'operations', rate: 20, time, schedule }, 1);
   const run = await runTest(spec, { ...options, store: folder });
   options.signal?.throwIfAborted();
-  const windows = faultWindowsOf((await readRecorded(run.folder)).history);
+  const { history } = await readRecorded(run.folder);
+  const windows = faultWindowsOf(history);
   const checks = trials.map((trial, i) =>
-    checkOf(trial, windows.find(({ index }) => index === i)?.outcome, run.folder),
+    checkOf(
+      trial,
+      windows.find(({ index }) => index === i)?.outcome,
+      codeIn(history, i),
+      run.folder,
+    ),
   );
   if (run.results.valid !== false) return checks;
   return [

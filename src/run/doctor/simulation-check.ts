@@ -15,6 +15,8 @@ import type { SimulatedRun } from '../execute/simulated-run.ts';
 import { unstampedLogs } from '../folder/node-logs.ts';
 import { liveFormatOf } from '../programs/message-watch.ts';
 import { simulatedTrial } from '../programs/simulate-program.ts';
+import { evidenceIn } from '../rules/all.ts';
+import { unservedNodes } from '../rules/service.ts';
 import { finishedRun, runInMemory } from '../run-in-memory.ts';
 import { buildSpec, type TestRequest, withOptions } from '../spec/build-spec.ts';
 import { isExcluded } from '../spec/possible-faults.ts';
@@ -111,6 +113,18 @@ function servingProblem(spec: TestSpec, run: SimulatedRun, liveness: Verdict): s
   return findings(finishedRun(spec, run)).find(({ kind }) => kind === 'interrupted')?.reason;
 }
 
+/** The code of a liveness failure in which some nodes served no client. */
+const unservedCode = (
+  spec: TestSpec,
+  run: SimulatedRun,
+  verdict: Verdict,
+): Pick<AdapterCheck, 'code'> =>
+  verdict.kind === 'failed' &&
+  verdict.by === 'liveness' &&
+  unservedNodes(evidenceIn(finishedRun(spec, run))).length > 0
+    ? { code: 'unserved-clients' }
+    : {};
+
 const silenceIn = ({ captured }: SimulatedRun, nodes: number): string[] =>
   nodes > 1 && captured?.writes.length === 0
     ? [
@@ -202,6 +216,7 @@ export async function checkSimulation(
       name: `the cluster serves requests${restarts ? ' after a restart' : ''}`,
       ...(problem && {
         problem,
+        ...unservedCode(spec, run, verdict),
         details: [...commonErrors(run.history), ...silenceIn(run, nodes)],
       }),
     },

@@ -7,8 +7,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { perCommand } from '#packages/core/command-scope';
+import { codeOf } from '#packages/core/error-code';
 import { Undecided } from '#packages/core/errors';
-import { noLeaderText, shortStepMs } from '../../system-kind/step-loop.ts';
+import { shortStepMs } from '../../system-kind/step-loop.ts';
 import { systems } from '../../systems/index.ts';
 import { checkRun } from '../analyze/check.ts';
 import type { Finding } from '../analyze/findings.ts';
@@ -93,7 +94,7 @@ export async function runConfirmingStalls(job: ProgramJob, run: RunJob): Promise
   const hasLongSteps = sim?.stepLoop !== undefined || (sim?.stepMs ?? 0) > shortStepMs;
   if (!hasLongSteps) return run(job);
   const first = await run(job).catch((error: unknown) => {
-    if (error instanceof Error && error.message.includes(noLeaderText)) return undefined;
+    if (codeOf(error) === 'no-leader') return undefined;
     throw error;
   });
   if (first !== undefined) return confirmed(job, first, run);

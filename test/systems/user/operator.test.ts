@@ -245,6 +245,7 @@ describe("an adapter's administrative operations", () => {
       assert.deepEqual(result, {
         kind: 'unconfirmed',
         why: `the nodes name ${reported.join(', ')}`,
+        code: 'no-effect',
       });
       await operator.settled();
       assert.deepEqual(members.nodes, expected);
@@ -261,10 +262,15 @@ describe("an adapter's administrative operations", () => {
     assert.deepEqual(await operator.changeMembers(join('n4')), {
       kind: 'unconfirmed',
       why: 'the nodes name n1, n2, n3',
+      code: 'no-effect',
     });
     assert.equal((await operator.changeMembers(without('n2'))).kind, 'unconfirmed');
     assert.deepEqual(members.nodes, ['n1', 'n2', 'n3']);
-    assert.deepEqual(await operator.handOver('n2'), { kind: 'unconfirmed', why: 'n1 leads' });
+    assert.deepEqual(await operator.handOver('n2'), {
+      kind: 'unconfirmed',
+      why: 'n1 leads',
+      code: 'no-effect',
+    });
   });
 
   it('are retried after an error, and report a persistent one', async () => {
