@@ -26,6 +26,8 @@ const sampling = { factor: 3, longest: 1000 };
  */
 const restartPatience = 6;
 const fewRestarts = 3;
+/** It waits three times as long to avoid a test with more than these. */
+const manyRestarts = 15;
 /** Under the shim, runs in one process and in many differ anyway, so some tests have many. */
 const isolatedOneIn = 8;
 
@@ -118,6 +120,7 @@ class LoopModes {
     if (this.#compared.size > size) return true;
     const isOverdue = this.#tests === 1 || this.#tests >= this.#dueAt + restartPatience;
     const restarts = restartsIn(outcome);
+    if (restarts > manyRestarts && this.#tests < this.#dueAt + 3 * restartPatience) return false;
     if (!this.#isDue || !(isOverdue || (restarts > 0 && restarts <= fewRestarts))) return false;
     // The first test shows whether the program repeats at all.
     if (this.#tests > 1 || restarts > 0) this.#postpone();

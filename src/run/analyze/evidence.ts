@@ -4,6 +4,7 @@
  */
 
 import type { LogEvent } from '#checkers/invariants/log-event';
+import { withoutUndefined } from '#packages/core/fields';
 import { remarksIn } from '#packages/core/history/long';
 import type { Measured } from '#packages/core/metrics/measure';
 import { duration, plain } from '#reports/kit/text';
@@ -206,13 +207,7 @@ export async function explainRun(
   const steps = withBackgroundFaults(observed, spec, list);
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
   const advice = neverStoredAdvice(recorded, harm.betweenMs?.[1]);
-  const evidence = {
-    headline,
-    harm,
-    steps,
-    ...(advice && { advice }),
-    ...(liveness && { liveness }),
-  };
+  const evidence = { headline, harm, steps, ...withoutUndefined({ advice, liveness }) };
   return {
     results: { ...results, evidence },
     events: { ...events, ...(threads && { threads }) },
