@@ -288,6 +288,7 @@ async function checkReal(
     nativeWorkloads: kind.nativeWorkloads,
     roles: kind.roles?.(nodes, options),
     leaseMs: Object(kind.defaults?.workloadOptions?.['lock']).leaseMs,
+    tolerates: kind.tolerates?.(options),
     survivesKills: !isExcluded('kill', [kind.name]),
     isEventual: kind.consistencyModels?.(options).includes('eventual') === true,
   });

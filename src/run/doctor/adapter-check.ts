@@ -10,6 +10,7 @@ import { canMakeProgress, type Roles, uniformRoles } from '#packages/core/roles'
 import type { Marker } from '#workloads/native';
 import { purposeOf, withPurpose } from '#workloads/purpose';
 import type { RunningSystem, Session } from '../../system-kind/system.ts';
+import type { Tolerance } from '../../system-kind/tolerance.ts';
 import { checkNativeClient, nativeWorkloadNamed } from './native-check.ts';
 
 export interface AdapterCheck {
@@ -252,7 +253,7 @@ async function afterKill(
   session: Session,
   marker: Marker<unknown>,
   roles: Roles,
-  isEventual: boolean,
+  { isEventual, tolerates }: Declared,
 ): Promise<string | undefined> {
   const [killed = roles.servers[0] ?? ''] = await world.leaders();
   const value = 3000;
@@ -278,9 +279,11 @@ async function afterKill(
   await world.processes.kill('check', killed);
   try {
     const rest = world.nodes.filter((node) => node !== killed);
-    const other = canMakeProgress(rest, roles)
-      ? roles.servers.find((node) => node !== killed)
-      : undefined;
+    const failsOver = tolerates !== 'none' && tolerates !== 'backups' && tolerates !== 0;
+    const other =
+      failsOver && canMakeProgress(rest, roles)
+        ? roles.servers.find((node) => node !== killed)
+        : undefined;
     const problem = other === undefined ? undefined : await reads(other);
     if (problem !== undefined) return problem;
   } finally {
@@ -294,6 +297,7 @@ interface Declared {
   readonly nativeWorkloads?: readonly string[] | undefined;
   readonly roles?: Roles | undefined;
   readonly survivesKills?: boolean;
+  readonly tolerates?: Tolerance | undefined;
   /** Whether a client may miss its own writes for a while. */
   readonly isEventual?: boolean;
   readonly leaseMs?: number | undefined;
@@ -308,6 +312,7 @@ export async function checkAdapter(
     nativeWorkloads = [],
     roles = uniformRoles(system.world.nodes),
     survivesKills = true,
+    tolerates,
     isEventual = false,
     leaseMs,
   }: Declared = {},
@@ -343,7 +348,10 @@ export async function checkAdapter(
   const checkKill = async (session: Session): Promise<void> => {
     if (!isKillDue || session.marker === undefined) return;
     isKillDue = false;
-    const problem = await afterKill(system, session, session.marker, roles, isEventual);
+    const problem = await afterKill(system, session, session.marker, roles, {
+      isEventual,
+      tolerates,
+    });
     await note('an acknowledged write survives a killed node', problem);
   };
   for (const name of nativeWorkloads) {
