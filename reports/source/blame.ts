@@ -20,7 +20,7 @@ export function momentsOf({
 }: Pick<ReportData, 'anomalies' | 'results'>): Moment[] {
   const { harm, steps = [] } = results.evidence ?? {};
   const { crash, before, observed } = harm ?? {};
-  if (crash) return [{ node: crash.node, timeMs: crash.timeMs ?? Infinity, effects: [] }];
+  if (crash) return [{ node: crash.node, timeMs: crash.timeMs ?? Infinity, effects: ['panic'] }];
   const cited = (anomalies[0]?.events ?? []).map(({ node, timeNs, message }: LogEvent) => ({
     node,
     timeMs: timeNs / 1e6,

@@ -7,6 +7,8 @@ import { placeKey, stackText } from './places.ts';
 import type { SourceLine, SourceStep } from './types.ts';
 
 const changesShown = 2;
+/** Changes and effects together. */
+const factsShown = 3;
 /** A change is shown only if it has this fraction of the best score. */
 const minRelativeScore = 0.25;
 
@@ -81,6 +83,14 @@ function effectLines({ step: { node, timeMs }, record }: CitedStep): SourceLine[
   ];
 }
 
+/** A panic right after a snapshot is usually its consequence: the indices no longer fit. */
+function snapshotLines(steps: readonly SourceStep[], { step, record }: CitedStep): SourceLine[] {
+  if (record?.effect?.type !== 'panic') return [];
+  const { node, timeMs } = step;
+  const latest = citedStep(steps, { node, timeMs, effects: ['apply', 'snapshot'] });
+  return latest?.record?.effect?.type === 'snapshot' ? effectLines(latest) : [];
+}
+
 /** The block near the violation that the fewest steps have run, here and in the `baseline`. */
 function suspectLines(
   steps: readonly SourceStep[],
@@ -127,7 +137,9 @@ export function sourceLines({ name, moments, steps, baseline }: TracedFailure): 
     cited.map(({ step }) => step),
     last.step,
   );
-  const facts = [...changeLines(steps, name, proximity), ...effectLines(last)];
+  const effects = [...snapshotLines(steps, last), ...effectLines(last)];
+  const changes = changeLines(steps, name, proximity).slice(0, factsShown - effects.length);
+  const facts = [...changes, ...effects];
   return [
     ...facts.sort((a, b) => a.timeMs - b.timeMs),
     ...suspectLines(steps, baseline, proximity),

@@ -22,6 +22,7 @@ import { projectOf } from './module-loader.ts';
 import { Preamble } from './preamble.ts';
 import { ProgramEnd, type ProgramHooks, type RunningProgram } from './program.ts';
 import type { SteppedSystem } from './system.ts';
+import { tracedWords } from './trace/command.ts';
 import { UnshimmedProcess } from './unshimmed.ts';
 
 /** In virtual seconds. The first includes the start of a runtime. */
@@ -68,7 +69,7 @@ export class SimulatedProgram implements RunningProgram {
     const write =
       'module' in program
         ? this.#importModule(program.module, program.cwd, seedsRandom)
-        : this.#launch(program.words, program.cwd);
+        : this.#launch(tracedWords(simulation.nodeEnv) ?? program.words, program.cwd);
   }
 
   close(): void {

@@ -7,7 +7,7 @@ import { BadInput, Undecided } from '#packages/core/errors';
 import { type Edit, editedFiles } from '../../../sim/runtime/go/overlay/edits.ts';
 import { goReleases } from '../../../sim/runtime/go/overlay/standard-library.ts';
 import { overlayFlag } from '../../go/overlay.ts';
-import { goEnvironment, overlayableRoot } from '../../go/toolchain.ts';
+import { type GoEnvironment, goEnvironment, overlayableRoot } from '../../go/toolchain.ts';
 import { runtimeEdits, runtimeSource } from './runtime.ts';
 
 type File = readonly [path: string, text: string];
@@ -69,6 +69,22 @@ export function runtimeFiles(version: string, root: string, warn: (text: string)
   }
 }
 
+/** The overlay that the glue in `folder` needs, and the variables that select its toolchain. */
+export function nodeOverlay(
+  folder: string,
+  environment: GoEnvironment,
+  warn: (text: string) => void,
+): { files: File[]; variables: Record<string, string> } {
+  const has = (name: string): boolean => existsSync(join(folder, name));
+  const GOROOT = overlayableRoot(environment);
+  const files = [
+    ...(has('dissent_async.go') ? runtimeFiles(environment.GOVERSION, GOROOT, warn) : []),
+    ...(has('dissent_lab.go') ? labFiles(dirname(folder)) : []),
+  ];
+  const PATH = [join(GOROOT, 'bin'), process.env['PATH']].join(delimiter);
+  return { files, variables: { GOROOT, GOTOOLCHAIN: 'local', PATH } };
+}
+
 /** Empty unless the glue of an async node is in `folder`, or up to three levels below. */
 export async function asyncGoVariables(
   folder: string,
@@ -83,16 +99,6 @@ export async function asyncGoVariables(
   const PWD = realpathSync(folder);
   const cwd = join(PWD, dirname(glue));
   const environment = await goEnvironment({ cwd });
-  const GOROOT = overlayableRoot(environment);
-  const files = [
-    ...runtimeFiles(environment.GOVERSION, GOROOT, warn),
-    ...(existsSync(join(cwd, 'dissent_lab.go')) ? labFiles(dirname(cwd)) : []),
-  ];
-  return {
-    PWD,
-    GOROOT,
-    GOTOOLCHAIN: 'local',
-    GOFLAGS: `${environment.GOFLAGS} "${overlayFlag(new Map(files))}"`,
-    PATH: [join(GOROOT, 'bin'), process.env['PATH']].join(delimiter),
-  };
+  const { files, variables } = nodeOverlay(cwd, environment, warn);
+  return { PWD, ...variables, GOFLAGS: `${environment.GOFLAGS} "${overlayFlag(new Map(files))}"` };
 }

@@ -8,6 +8,7 @@ import { readBusySeconds } from '../../../sim/runtime/kernel/turns.ts';
 import { wordsOf } from '../module-command.ts';
 import { Preamble } from '../preamble.ts';
 import type { Program } from '../system.ts';
+import { tracedWords } from '../trace/command.ts';
 import { StderrFile } from './stderr-file.ts';
 
 type Child = ChildProcessByStdio<Socket, Socket, null>;
@@ -49,7 +50,7 @@ export class OrdinaryProcess {
   #guardian: Promise<Guardian | undefined> | undefined;
 
   constructor(program: Program, env: object | undefined) {
-    const [file = '', ...args] = wordsOf(program);
+    const [file = '', ...args] = tracedWords(env) ?? wordsOf(program);
     // In its own process group, so that Ctrl-C does not look like a crash.
     const options = { cwd: program.cwd, env: { ...environment, ...process.env, ...env } };
     const child = spawn(file, args, {

@@ -1,12 +1,19 @@
 /** Prepares the program of a stepped node for a traced run. */
 
+import { basename, dirname, join } from 'node:path';
 import type { PrepareTrace } from '../../../system-kind/source-trace.ts';
+import { copiesOfAdapter } from '../../sdk/find.ts';
 import type { SteppedSystem } from '../system.ts';
 
 export const traceOf =
-  ({ program }: SteppedSystem): PrepareTrace =>
-  async ({ sim }) => {
+  ({ program, file }: SteppedSystem): PrepareTrace =>
+  async ({ sim }, scratch) => {
     if ('module' in program && (sim?.stepLoop === undefined || sim.stepLoop.shim))
       throw new Error('a module is not traced in the simulated runtime');
-    return {};
+    if ('module' in program) return {};
+    const copies = copiesOfAdapter(join(program.cwd, basename(file)));
+    const glue = copies.find(({ path }) => basename(path) === 'dissent.go');
+    if (glue === undefined) return {};
+    const { buildTracedGo } = await import('./go/build.ts');
+    return buildTracedGo(program, dirname(glue.path), scratch);
   };

@@ -17,6 +17,7 @@ function effectText(effect: Effect): string | undefined {
   if (effect.type === 'apply') return `applied index ${effect.index}`;
   if (effect.type === 'snapshot') return `installed a snapshot at index ${effect.index}`;
   if (effect.type === 'role') return `was ${effect.role} in term ${effect.term}`;
+  if (effect.type === 'panic') return 'panicked';
   if (effect.type === 'respond') return 'responded';
   return effect.type === 'refuse' ? 'refused a request' : undefined;
 }

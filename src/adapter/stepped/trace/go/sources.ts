@@ -1,0 +1,83 @@
+/** The sources of a traced Go program: the tested code with probes, and the glue with the tracer. */
+
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { atStartOf, type Edits, editedFiles } from '../../../../sim/runtime/go/overlay/edits.ts';
+import type { Files } from '../../../go/overlay.ts';
+import type { GoPackage } from '../../../go/packages.ts';
+import { type GoEnvironment, go, type Invocation, isDownloaded } from '../../../go/toolchain.ts';
+import { packagePath, packageText, sdkFileNames } from '../../../sdk/files.ts';
+
+export const tracerNames: readonly string[] = ['dissent_trace.go', 'dissent_state.go'];
+
+const hooks: Edits = {
+  'dissent.go': [
+    [/^func \(io \*IO\) step\(.*isLast bool\) \{/m, '$& defer dissentStep(io, isLast)();'],
+    [/line := steppedEffects\b/, 'fields = dissentEffect(kind, fields); $&'],
+  ],
+  'dissent_lab.go': [atStartOf('(n *labNode) apply', 'dissentReceive(message)')],
+};
+
+/** By path: the tracer, and the glue of the main package with calls of it. */
+export function tracerFiles({ Dir = '', GoFiles = [] }: GoPackage): Files {
+  const glue = editedFiles(
+    Object.fromEntries(Object.entries(hooks).filter(([name]) => GoFiles.includes(name))),
+    (name) => readFileSync(join(Dir, name), 'utf8'),
+    () => new Error('the glue is old or edited; `dissent init` updates it'),
+  );
+  const tracer = tracerNames.map((name) => [name, packageText(`sdk/go/${name}`)] as const);
+  return new Map([...glue, ...tracer].map(([name, text]) => [join(Dir, name), text]));
+}
+
+/** Other dependencies, such as codecs and loggers, would cost time and explain nothing. */
+const consensusLibrary = /raft|paxos|consensus/i;
+const labFramework = /^(labrpc|labgob|tester1)$/;
+
+export function isTraced(
+  { Standard, Dir, Module }: GoPackage,
+  environment: GoEnvironment,
+): boolean {
+  if (Standard || Dir === undefined || labFramework.test(basename(Dir))) return false;
+  const isVendored = Module !== undefined && Module.Dir === undefined;
+  return (
+    !(isVendored || isDownloaded(Dir, environment)) || consensusLibrary.test(Module?.Path ?? '')
+  );
+}
+
+/** In the syntax of any release, since a module of the lab may declare Go 1.15. */
+const probes = Object.entries({
+  dissentBlock: 'int',
+  dissentChange: 'int',
+  dissentReturn: '',
+  dissentSend: 'int, interface{}, interface{}',
+})
+  .map(([name, parameters]) => `//go:linkname ${name} main.${name}\nfunc ${name}(${parameters})\n`)
+  .join('');
+
+/** By import path and file name. It skips the glue, and the files that are `overlaid` already. */
+export async function instrumentedFiles(
+  packages: readonly GoPackage[],
+  overlaid: Files,
+  invocation: Invocation,
+): Promise<Files> {
+  const sources = packages
+    .flatMap(({ ImportPath, Dir = '', GoFiles = [] }) =>
+      GoFiles.map((name) => ({ name, key: join(ImportPath, name), path: join(Dir, name) })),
+    )
+    .filter(({ name, path }) => !sdkFileNames.includes(name) && !overlaid.has(path));
+  const output = await go(['run', '.', ...sources.map(({ path }) => path)], {
+    ...invocation,
+    cwd: packagePath('sdk/go-instrument'),
+    // The project's flags and workspace do not apply. Go would ignore an empty GOFLAGS.
+    env: { ...invocation.env, GOFLAGS: '-buildvcs=false', GO111MODULE: 'off' },
+  });
+  const texts: Record<string, string> = JSON.parse(output);
+  const files = new Map<string, string>();
+  for (const { key, path } of sources) if (texts[path]) files.set(key, texts[path]);
+  for (const { ImportPath, Name } of packages.filter((one) => one.Name !== 'main'))
+    files.set(
+      join(ImportPath, 'dissent_probes.go'),
+      `package ${Name}\nimport _ "unsafe"\n${probes}`,
+    );
+  return files;
+}
