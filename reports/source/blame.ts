@@ -13,6 +13,9 @@ export interface Moment {
   readonly to?: string | undefined;
 }
 
+/** The time of a crash comes from the node's log, which rounds it down. */
+const logResolutionMs = 1;
+
 /** In the order of time. The last one is the violation, and its node is blamed. */
 export function momentsOf({
   anomalies,
@@ -20,7 +23,14 @@ export function momentsOf({
 }: Pick<ReportData, 'anomalies' | 'results'>): Moment[] {
   const { harm, steps = [] } = results.evidence ?? {};
   const { crash, before, observed } = harm ?? {};
-  if (crash) return [{ node: crash.node, timeMs: crash.timeMs ?? Infinity, effects: ['panic'] }];
+  if (crash)
+    return [
+      {
+        node: crash.node,
+        timeMs: (crash.timeMs ?? Infinity) + logResolutionMs,
+        effects: ['panic'],
+      },
+    ];
   const cited = (anomalies[0]?.events ?? []).map(({ node, timeNs, message }: LogEvent) => ({
     node,
     timeMs: timeNs / 1e6,

@@ -178,13 +178,14 @@ func dissentGoroutine() string {
 	return strings.Fields(string(header[:runtime.Stack(header[:], false)]))[1]
 }
 
-// dissentStack returns the frames in traced files. A line other than 0 replaces that of the first.
+// dissentStack returns the frames in traced files, except the call of Serve.
+// A line other than 0 replaces that of the first.
 func dissentStack(line int) string {
 	var callers [32]uintptr
 	var places []string
 	for frames, more := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])]), true; more; {
 		var frame runtime.Frame
-		if frame, more = frames.Next(); dissentFiles[frame.File] {
+		if frame, more = frames.Next(); dissentFiles[frame.File] && frame.Function != "main.main" {
 			if line > 0 && places == nil {
 				frame.Line = line
 			}

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { createContext, runInContext } from 'node:vm';
+import { momentsOf } from '#reports/source/blame';
 import { sourceLines } from '#reports/source/lines';
 import { ModuleTracer } from '#src/adapter/stepped/trace/module/tracer';
 
@@ -112,6 +113,19 @@ describe('the source lines of a failure', () => {
       'n1 sent Vote to n3 at raft.go:20',
       'Suspect: n1 ran raft.go:40, as did 1 of 6 steps',
     ]);
+  });
+
+  it('name the snapshot before a panic, whose logged time is rounded down', () => {
+    const effect = (line, type) => ({ stack: [at(line)], effect: { type, text: type } });
+    const harm = { crash: { node: 'n1', timeMs: 2 } };
+    const moments = momentsOf({ anomalies: [], results: { evidence: { harm } } });
+    const textsAfter = (...records) => {
+      const steps = [step(1, records), step(2.7, [effect(9, 'panic')])];
+      return sourceLines({ name: '', moments, steps, baseline: [] }).map(({ text }) => text);
+    };
+    const [snapshot, panic] = [effect(5, 'snapshot'), 'n1 panic at raft.go:9'];
+    assert.deepEqual(textsAfter(snapshot), ['n1 snapshot at raft.go:5', panic]);
+    assert.deepEqual(textsAfter(snapshot, effect(7, 'apply')), [panic]);
   });
 
   it('name where a value was set that a restart has lost', () => {

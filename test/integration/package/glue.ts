@@ -18,6 +18,6 @@ export function assertHasGlue(root: string): void {
     assert.ok(lstatSync(path).isFile(), path);
     assert.deepEqual(copyAt(path), { path, age: 'current', isEdited: false });
   }
-  for (const file of globSync('sdk/{go,python,rust/src}/*.{go,py,rs}'))
+  for (const file of globSync('sdk/{go,go-instrument,python,rust/src}/*.{go,py,rs}'))
     assert.deepEqual(readFileSync(join(root, file)), readFileSync(file), file);
 }

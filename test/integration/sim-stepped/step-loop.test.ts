@@ -253,6 +253,7 @@ describe('the step loop', () => {
     if (!executableIn(process.env.PATH, 'gdb')) skip(this, 'gdb is not installed');
     const { cwd, dissent, edit } = project('go');
     edit('main.go', 'n.Applied(entry.Index,', 'if entry.Term > 2 { panic("third term") }; $&');
+    edit('dissent.yaml', 'stepped:', '$&\n  source: false');
     const found = await dissent('hunt --workers 1 --runs 20 --shrink-budget 4', 1, {
       msPerRun: 100,
     });
