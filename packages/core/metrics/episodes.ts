@@ -292,8 +292,9 @@ export const faultFree = 'no faults';
 const settleNs = 1e9;
 
 /**
- * The warm-up of real processes may take all the time before the first fault, so their latency
- * counts sooner after a healing. A catch-up weighs on a cost, but hardly on a median.
+ * The warm-up of real processes may take all the time before the first fault. If no other time is
+ * left either, their latency counts sooner after a healing. A catch-up weighs on a cost, but hardly
+ * on a median.
  */
 const latencySettleNs = 0.5e9;
 
@@ -318,10 +319,16 @@ export function faultFreeEpisode(evidence: EpisodeEvidence): Episode | undefined
   const spans = spansAfter(settleNs);
   if (spans.every((span) => successesIn(attempts, span) === 0)) return undefined;
   const warmNs = baselineFromNs(attempts, evidence);
-  const warm = (evidence.isColdStart ? spans : spansAfter(latencySettleNs)).map(
-    ({ fromNs, toNs }) => ({ fromNs: Math.max(fromNs, warmNs), toNs }),
+  const warm = (among: Span[]): Span[] =>
+    among.map(({ fromNs, toNs }) => ({ fromNs: Math.max(fromNs, warmNs), toNs }));
+  const hasWarmTime = warm(spans).some(
+    (span) => span.fromNs < span.toNs && successesIn(attempts, span) > 0,
   );
-  const { p50, p99 } = latencyIn(attempts, warm, true);
+  const { p50, p99 } = latencyIn(
+    attempts,
+    warm(hasWarmTime ? spans : spansAfter(latencySettleNs)),
+    true,
+  );
   // In short spans, counting operations and costs over different times would bias their ratio.
   const sampled = spans.flatMap((span) => betweenSamples(evidence.samples, span));
   const okCount = sampled.reduce((sum, span) => sum + successesIn(attempts, span), 0);
