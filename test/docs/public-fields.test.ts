@@ -18,6 +18,11 @@ import { regenerated } from '../../tools/docs/pages.ts';
 
 /** The page of each field that is new since `surface.txt`. */
 const documented: Readonly<Record<string, string>> = {
+  bootClocks: 'formats.md',
+  decide: 'clients.md',
+  files: 'histories.md',
+  filter: 'write-a-fault.md',
+  hasStored: 'write-a-fault.md',
   longerCommand: 'nightly.md',
   dependsOn: 'compare.md',
   isBlocked: 'compare.md',

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import type { PeerMessage } from '#src/builtin/consensus/replica';
 import { redialMsMax, redialMsMin } from '#src/builtin/node/limits';
-import { labelOf } from '#src/builtin/sim/events';
+import { labelOf } from '#src/builtin/node/message-label';
 import type { SimEvent } from '#src/sim/events';
 import { Network } from '#src/sim/network';
 import { nodeTurns } from '#src/sim/node-turns';

@@ -166,7 +166,7 @@ describe('a stepped node', () => {
       using _ = { [Symbol.dispose]: () => program.close() };
       return program.exchange(line, timeoutMs);
     }
-    const long = `${'é'.repeat(200_000)}\n`;
+    const long = `[{"text":"${'é'.repeat(200_000)}"}]\n`;
     assert.ok(exchange(['cat'], long).stdout === long);
     const { failure, stderr } = exchange(['./absent'], long);
     assert.match(`${failure}: ${stderr}`, /exited: .*absent/);
