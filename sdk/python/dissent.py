@@ -62,7 +62,7 @@ _encode = json.JSONEncoder(default=_encode_bytes).encode
 def _place_in(frames: Iterable[traceback.FrameSummary]) -> str:
     """Describes the innermost frame outside the glue and the standard library."""
     stem = os.path.splitext(__file__)[0]
-    glue = [f"{stem}{part}.py" for part in ("", "_async", "_clock", "_loop", "_patches")]
+    glue = [f"{stem}{part}.py" for part in ("", "_async", "_clock", "_loop", "_patches", "_trace")]
     skipped = (os.path.dirname(traceback.__file__), "<", *glue)
     for frame in reversed(list(frames)):
         file = frame.filename
@@ -195,11 +195,26 @@ def _step(
         io._emit("panic", text=traceback.format_exc())
 
 
+def _traced(running: dict[str, tuple[IO, Node]], level: str) -> Callable[..., None]:
+    """Returns _step with a trace, and adds stacks to the effects."""
+    from dissent_trace import Tracer
+
+    def node_of(name: str) -> object:
+        node: Any = running[name][1] if name in running else None
+        return node._node if type(node).__module__ == "dissent_async" else node
+
+    tracer = Tracer(level, lambda effect: _effects.append(_encode(effect)), node_of)
+    IO._emit = tracer.located(IO._emit)  # type: ignore[method-assign]
+    return tracer.traced(_step)
+
+
 def serve(start: Callable[[IO, Start], Node]) -> None:
     """Runs all nodes. It calls start(io, input) for each of them, and again after every crash."""
     output = os.fdopen(_output, "w")
     running: dict[str, tuple[IO, Node]] = {}
     seeds: dict[str, int] = {}
+    level = os.environ.get("DISSENT_TRACE")
+    step = _traced(running, level) if level else _step
     for line in sys.stdin.buffer:
         batches: dict[str, list[dict[str, Any]]] = {}
         hook = _decode_bytes if _BYTES_FIELD.encode() in line else None
@@ -210,7 +225,7 @@ def serve(start: Callable[[IO, Start], Node]) -> None:
             seeds[name] = batch[0]["seed"] << 32 if "seed" in batch[0] else seeds[name] + 1
             random.seed(seeds[name])
             for given in [*batch, {**batch[-1], "type": "flush"}]:
-                _step(running, start, given)
+                step(running, start, given)
         output.write(f"[{','.join(_effects)}]\n")
         output.flush()
         _effects.clear()

@@ -2,6 +2,9 @@
 //! docs/sdk-rust.md. It needs no edits. It uses `serde_json`, and `serde` with the feature `derive`.
 #![allow(dead_code)]
 
+#[path = "dissent_trace.rs"]
+mod trace;
+
 use serde::{de::DeserializeOwned, Deserialize, Serialize};
 pub use serde_json::Value;
 use std::cell::Cell;
@@ -10,7 +13,7 @@ use std::fs::File;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::io::{stdin, stdout, Write};
 use std::os::fd::AsFd;
-use std::panic::{catch_unwind, set_hook, AssertUnwindSafe};
+use std::panic::{catch_unwind, set_hook, AssertUnwindSafe, Location};
 use std::sync::{LazyLock, Mutex};
 use std::time::Duration;
 
@@ -60,6 +63,10 @@ pub struct Io {
     pub(crate) has_timers: bool,
     /// The time of the outstanding `wake` input.
     timer: Option<i64>,
+    /// The state that was last reported. None unless the node is traced.
+    traced: Option<trace::Fields>,
+    /// The place of the next effect, if the glue emits that from a closure.
+    pub(crate) place: Option<&'static Location<'static>>,
 }
 
 impl Io {
@@ -69,16 +76,19 @@ impl Io {
         BuildHasherDefault::<DefaultHasher>::default().hash_one(self.seed)
     }
 
+    #[track_caller]
     pub fn send(&mut self, to: &str, body: impl Serialize) {
         self.emit("send", &[("to", encode(to)), ("body", encode(body))]);
     }
 
     /// Appends a record. Whatever the node does afterwards waits until that is durable.
+    #[track_caller]
     pub fn write(&mut self, record: impl Serialize) {
         self.emit("write", &[("record", encode(record))]);
     }
 
     /// A `write` that also deletes all earlier records, atomically.
+    #[track_caller]
     pub fn replace(&mut self, record: impl Serialize) {
         self.emit(
             "write",
@@ -87,6 +97,7 @@ impl Io {
     }
 
     /// A `write` that delays nothing. See `Node::synced`.
+    #[track_caller]
     pub fn write_async(&mut self, record: impl Serialize) {
         self.emit(
             "write",
@@ -95,6 +106,7 @@ impl Io {
     }
 
     /// Does nothing unless this node has received the request.
+    #[track_caller]
     pub fn respond(&mut self, id: u64, value: impl Serialize) {
         if self.pending.remove(&id) {
             self.emit("respond", &[("id", encode(id)), ("value", encode(value))]);
@@ -102,6 +114,7 @@ impl Io {
     }
 
     /// Promises that the request will never take effect.
+    #[track_caller]
     pub fn refuse(&mut self, id: u64, leader: Option<String>) {
         if self.pending.remove(&id) {
             self.emit("refuse", &[("id", encode(id)), ("leader", encode(leader))]);
@@ -109,6 +122,7 @@ impl Io {
     }
 
     /// Reports "leader", "candidate" or "follower", whether or not that has changed.
+    #[track_caller]
     pub fn role(&mut self, role: &str, term: u64) {
         if role != self.role.0 || term != self.role.1 {
             self.role = (role.into(), term);
@@ -117,6 +131,7 @@ impl Io {
     }
 
     /// Reports a log entry. All nodes must report the same value for an index.
+    #[track_caller]
     pub fn applied(&mut self, index: u64, value: impl ToString) {
         self.emit(
             "apply",
@@ -127,6 +142,7 @@ impl Io {
         );
     }
 
+    #[track_caller]
     pub fn installed_snapshot(&mut self, index: u64) {
         self.emit("snapshot", &[("index", encode(index))]);
     }
@@ -139,6 +155,17 @@ impl Io {
         self.emit("log", &[("text", encode(text.to_string()))]);
     }
 
+    /// Reports the node's state for the evidence of a failure. Only a traced replay formats it.
+    pub fn trace_state(&mut self, state: &impl std::fmt::Debug) {
+        let Some(fields) = &mut self.traced else {
+            return;
+        };
+        let changes = trace::update(fields, state);
+        if !changes.is_empty() {
+            self.emit("state", &[("changes", encode(changes))]);
+        }
+    }
+
     /// Asks for a `wake` input, unless an earlier one is outstanding.
     pub(crate) fn wake_after(&mut self, delay: Duration) {
         let at = self.now + (delay.as_millis() as i64).max(1);
@@ -148,10 +175,17 @@ impl Io {
         }
     }
 
+    #[track_caller]
     pub(crate) fn emit(&mut self, kind: &str, fields: &[(&str, String)]) {
         let mut effect = format!(r#"{{"type":"{kind}","node":"{}""#, self.name);
         for (field, json) in fields {
             effect.extend([",\"", field, "\":", json]);
+        }
+        if self.traced.is_some() {
+            let place = self.place.take().unwrap_or(Location::caller());
+            if place.file() != file!() {
+                effect += &format!(r#","stack":{}"#, trace::stack_of(place));
+            }
         }
         self.effects.push(effect + "}");
     }
@@ -167,6 +201,7 @@ pub struct Store {
 
 impl Store {
     /// Executes a request and responds to it. Reads may also be applied outside the log.
+    #[track_caller]
     pub fn apply(&mut self, io: &mut Io, request: Request) {
         if request.f != "read" {
             let last_id = self.last_ids.entry(request.client).or_default();
@@ -430,6 +465,7 @@ fn step<N: Node>(
                 now,
                 seed: seed << 32,
                 has_timers: input.timers,
+                traced: std::env::var_os("DISSENT_TRACE").map(|_| trace::Fields::new()),
                 ..Io::default()
             };
             assert!(

@@ -13,7 +13,9 @@ use std::{
     cell::{Cell, RefCell},
     collections::VecDeque,
     future::Future,
-    mem, panic, thread,
+    mem,
+    panic::{self, Location},
+    thread,
     time::Duration,
 };
 use tokio::runtime::{Builder, RngSeed, Runtime}; // It needs RUSTFLAGS="--cfg tokio_unstable".
@@ -58,11 +60,35 @@ pub fn io<T>(act: impl FnOnce(&mut Io) -> T) -> T {
     with_context(|context| act(&mut context.io))
 }
 
-pub fn send(to: &str, body: impl Serialize) {
-    io(|io| io.send(to, body));
+/// Like `with_context`, for one effect that the node's code has caused at `place`.
+fn emit_at<T>(place: &'static Location<'static>, act: impl FnOnce(&mut Context) -> T) -> T {
+    with_context(|context| {
+        context.io.place = Some(place);
+        act(context)
+    })
 }
 
-pub async fn call(to: &str, request: impl Serialize, timeout: Duration) -> Result<Value, Timeout> {
+#[track_caller]
+pub fn send(to: &str, body: impl Serialize) {
+    emit_at(Location::caller(), |context| context.io.send(to, body));
+}
+
+// An `async fn` cannot learn its caller.
+#[track_caller]
+pub fn call<'a, R: Serialize>(
+    to: &'a str,
+    request: R,
+    timeout: Duration,
+) -> impl Future<Output = Result<Value, Timeout>> + use<'a, R> {
+    call_at(Location::caller(), to, request, timeout)
+}
+
+async fn call_at(
+    place: &'static Location<'static>,
+    to: &str,
+    request: impl Serialize,
+    timeout: Duration,
+) -> Result<Value, Timeout> {
     /// The library may also drop the future.
     struct Waiting(u64);
     impl Drop for Waiting {
@@ -72,7 +98,7 @@ pub async fn call(to: &str, request: impl Serialize, timeout: Duration) -> Resul
     }
     let (sender, response) = oneshot::channel();
     let wake = move |value| drop(sender.send(value));
-    let _waiting = Waiting(with_context(|Context { io, calls, .. }| {
+    let _waiting = Waiting(emit_at(place, |Context { io, calls, .. }| {
         calls.begin(io, to, request, wake)
     }));
     time::timeout(timeout, response)
@@ -82,25 +108,31 @@ pub async fn call(to: &str, request: impl Serialize, timeout: Duration) -> Resul
         .ok_or(Timeout)
 }
 
+#[track_caller]
 pub fn reply(caller: Caller, response: impl Serialize) {
-    io(|io| caller.reply(io, response));
+    emit_at(Location::caller(), |context| {
+        caller.reply(&mut context.io, response)
+    });
 }
 
 pub type Durable = std::pin::Pin<Box<dyn Future<Output = ()> + Send>>;
 
 /// Appends a record at once, and completes when it is durable. The node's other tasks continue.
+#[track_caller]
 pub fn write(record: impl Serialize) -> Durable {
     persist(encode(record), false)
 }
 
 /// A `write` that also deletes all earlier records, atomically.
+#[track_caller]
 pub fn replace(record: impl Serialize) -> Durable {
     persist(encode(record), true)
 }
 
+#[track_caller]
 fn persist(record: String, replace: bool) -> Durable {
     let (sender, synced) = oneshot::channel();
-    with_context(|Context { io, writes, .. }| {
+    emit_at(Location::caller(), |Context { io, writes, .. }| {
         io.emit(
             "write",
             &[

@@ -10,7 +10,7 @@ export const nodeFolder = 'dissent-node';
 interface SdkFile {
   /** The folder of its source in the package. */
   readonly folder: string;
-  /** All the files that must be beside it. */
+  /** The files that must be beside it, with those that they need. */
   readonly needs?: readonly string[];
 }
 
@@ -22,7 +22,7 @@ const sdkFiles: Readonly<Record<string, SdkFile>> = {
   'dissent.go': { folder: go },
   'dissent_async.go': { folder: go, needs: ['dissent.go'] },
   'dissent_lab.go': { folder: go, needs: ['dissent.go', 'dissent_async.go'] },
-  'dissent.py': { folder: python },
+  'dissent.py': { folder: python, needs: ['dissent_state.py', 'dissent_trace.py'] },
   'dissent_async.py': {
     folder: python,
     needs: ['dissent.py', 'dissent_clock.py', 'dissent_loop.py', 'dissent_patches.py'],
@@ -30,10 +30,12 @@ const sdkFiles: Readonly<Record<string, SdkFile>> = {
   'dissent_clock.py': { folder: python },
   'dissent_loop.py': { folder: python },
   'dissent_patches.py': { folder: python },
+  'dissent_state.py': { folder: python },
+  'dissent_trace.py': { folder: python },
   'dissent.ts': { folder: reexports },
   'dissent-async.ts': { folder: reexports },
   'dissent-runtime.ts': { folder: reexports },
-  'dissent.rs': { folder: rust },
+  'dissent.rs': { folder: rust, needs: ['dissent_trace.rs'] },
   'dissent_calls.rs': { folder: rust },
   'dissent_libc.rs': { folder: rust },
   'dissent_threads.rs': { folder: rust, needs: ['dissent.rs', 'dissent_calls.rs'] },
@@ -41,6 +43,7 @@ const sdkFiles: Readonly<Record<string, SdkFile>> = {
     folder: rust,
     needs: ['dissent.rs', 'dissent_calls.rs', 'dissent_libc.rs'],
   },
+  'dissent_trace.rs': { folder: rust },
 };
 
 export const sdkFileNames: readonly string[] = Object.keys(sdkFiles).flatMap((name) =>
@@ -54,7 +57,7 @@ export const packageText = (path: string): string => readFileSync(packagePath(pa
 
 /** These file names, after those of the files that they need. */
 export const withNeeded = (...names: readonly string[]): readonly string[] => [
-  ...new Set(names.flatMap((name) => [...(sdkFiles[name]?.needs ?? []), name])),
+  ...new Set(names.flatMap((name) => [...withNeeded(...(sdkFiles[name]?.needs ?? [])), name])),
 ];
 
 /** The stamped text that a project's file of this name should have. */

@@ -35,5 +35,7 @@ async fn run(start: Start, mut inputs: Inputs) {
             }
             Input::Request(request) => io(|io| io.refuse(request.id, Some("n1".into()))),
         }
+        // Optional: the evidence of a failure shows this state, which needs `Debug`.
+        io(|io| io.trace_state(&store));
     }
 }

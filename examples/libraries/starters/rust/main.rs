@@ -41,4 +41,9 @@ impl Node for Replica {
         io.write(&request);
         self.store.apply(io, request);
     }
+
+    fn flush(&mut self, io: &mut Io) {
+        // Optional: the evidence of a failure shows this state, which needs `Debug`.
+        io.trace_state(&self.store);
+    }
 }

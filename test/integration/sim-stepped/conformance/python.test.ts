@@ -16,6 +16,21 @@ const variantOf = (kind: Variant['kind'], glue: string, limits?: Variant['limits
   source: `${kind}_probe.py`,
   survivesLimits: true,
   limits: { set: ['call', /^io\.send .*the type set.* at .*actions\.py:\d+$/], ...limits },
+  trace: {
+    changes: [
+      [{ 'raft.vote': 'None' }, 'self.raft.vote = None'],
+      [{ 'raft.log.length': '99', 'raft.log[95]': '95', 'raft.log[99]': null }, 'log.pop()'],
+      [{ 'raft.peers[n2]': `"${'x'.repeat(40)}…"` }, 'self.raft.peers.update(n2="x" * 99)'],
+      [{ 'raft.advance.term': '2' }, 'term += 1'],
+      ...(kind === 'sync' ? [[{ flush_count: '2' }, 'self.flush_count += 1'] as const] : []),
+    ],
+    blocks: [
+      'self.raft.vote = None',
+      'log.pop()',
+      'self.raft.peers.update(n2="x" * 99)',
+      'term += 1',
+    ],
+  },
   build(cwd) {
     for (const name of withNeeded(glue)) writeFileSync(join(cwd, name), copyOf(name));
     const [command, idioms] = [`${kind}_probe.py`, 'idioms.py'].map(python);

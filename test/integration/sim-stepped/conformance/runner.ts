@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cases, type Probe } from './cases.ts';
 import { openStepped } from './session.ts';
+import { traceCases } from './trace-cases.ts';
 import type { Built, Envelope, Variant } from './variant.ts';
 
 const plain: Envelope = {
@@ -68,6 +69,13 @@ export function conforms(variant: Variant, more?: (probe: () => Probe) => void):
 
     for (const { title, run } of casesOf(variant)) it(title, () => run(probe()));
     more?.(probe);
+
+    for (const { title, run } of variant.trace ? traceCases : [])
+      it(title, async () => {
+        const env = { ...built.env, DISSENT_TRACE: 'all' };
+        const traced = openProbe(variant, { ...built, env });
+        await run(traced, probe()).finally(traced.close);
+      });
 
     for (const [action, [what, text]] of Object.entries(variant.limits ?? {}))
       it(`names its limit "${action}", and reports no panic`, async () => {

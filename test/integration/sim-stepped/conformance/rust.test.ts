@@ -20,6 +20,13 @@ const asyncLimits: Variant['limits'] = {
   nested: ['call', /within the closure of `io`/],
 };
 
+const trace: Variant['trace'] = {
+  changes: [
+    [{ 'state.peers[n2]': '"a\\", }: é"', 'state.vote': 'Some(2)' }],
+    [{ 'state.log.len': '99', 'state.log[95]': '95', 'state.log[99]': null, 'state.vote': 'None' }],
+  ],
+};
+
 const realClock = 'it has the clocks and random numbers of its process';
 const onlyLinKv = "Maelstrom's lin-kv has only read, write and cas";
 
@@ -51,6 +58,7 @@ describe('the SDK for Rust', () => {
     kind: 'sync',
     source,
     build: build('stepped', 'sync'),
+    trace,
     limits: jsonLimits,
   });
 
@@ -60,6 +68,7 @@ describe('the SDK for Rust', () => {
       kind: 'async',
       source,
       build: build('stepped', 'tokio'),
+      trace,
       limits: {
         ...asyncLimits,
         file: ['file', /^wal at stepped::act/],

@@ -23,6 +23,7 @@
  * - `date` (async): → the wall clock, in whole milliseconds
  * - `call` (async): calls n2 with "ping" and a timeout of 100 ms → the response, or "timeout"
  * - `idioms` (async): → a line "name: result" for each idiom, and then "done"
+ * - `change` (with `trace`): changes its state, which is cyclic and has a log of 100 items
  * - each key of `limits`: makes that call
  */
 
@@ -75,6 +76,13 @@ export interface Variant {
   readonly limits?: Readonly<Record<string, readonly [what: string, text: RegExp]>>;
   /** Whether the process can start another node after such an effect. */
   readonly survivesLimits?: boolean;
+  /** Only for glue that traces itself. */
+  readonly trace?: {
+    /** For each `state` effect of `change`: some of its changes, and the code of its place. */
+    readonly changes: readonly (readonly [changes: Fields, code?: string])[];
+    /** The code of the last blocks that `change` runs. */
+    readonly blocks?: readonly string[];
+  };
   /** Why a case of its kind cannot apply, by the case's key. */
   readonly notApplicable?: Readonly<Record<string, string>>;
 }

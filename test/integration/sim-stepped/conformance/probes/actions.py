@@ -9,11 +9,27 @@ from dissent import Store
 print("noise at import")
 
 
+class Raft:
+    __slots__ = ("advance", "itself", "log", "peers", "vote")
+
+    def __init__(self, term=1):
+        def advance():
+            nonlocal term
+            term += 1
+
+        self.advance, self.itself = advance, self
+        self.log, self.peers, self.vote = list(range(100)), {}, "n2"
+
+    def __getattr__(self, name):
+        raise AssertionError("a trace must not run the node's code")
+
+
 class Actions:
     """Each action returns what to log."""
 
     def __init__(self, io, start):
         self.io, self.given, self.values, self.refuses = io, start, Store(), False
+        self.raft = Raft()
         for record in start["records"]:
             if isinstance(record, dict):
                 io.log(self.act(record))
@@ -29,6 +45,15 @@ class Actions:
     def start(self):
         nodes, records = (",".join(map(str, self.given[name])) for name in ("nodes", "records"))
         return f"{self.io.name} {nodes} {records} {self.given['options']['size']}"
+
+    def change(self):
+        self.raft.vote = None
+        if log := self.raft.log:
+            log.pop()
+        else:
+            log.clear()
+        self.raft.peers.update(n2="x" * 99)
+        self.raft.advance()
 
     def send(self):
         self.io.send("n2", "hello")

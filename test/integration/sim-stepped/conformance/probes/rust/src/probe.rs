@@ -8,6 +8,34 @@ struct Blob {
     data: Vec<u8>,
 }
 
+#[derive(Debug)]
+#[allow(dead_code)]
+struct Raft {
+    peers: BTreeMap<&'static str, &'static str>,
+    log: Vec<u32>,
+    vote: Option<u32>,
+    cycle: &'static Cycle,
+}
+
+#[derive(Debug)]
+#[allow(dead_code)]
+struct Cycle(&'static Cycle);
+static CYCLE: Cycle = Cycle(&CYCLE);
+
+fn change(io: &mut Io) {
+    let mut raft = Raft {
+        peers: [("n2", "a\", }: é")].into(),
+        log: (0..100).collect(),
+        vote: Some(2),
+        cycle: &CYCLE,
+    };
+    io.trace_state(&raft);
+    io.trace_state(&raft);
+    raft.vote = None;
+    raft.log.pop();
+    io.trace_state(&raft);
+}
+
 pub struct Probe {
     start: Start,
     store: Store,
@@ -71,6 +99,7 @@ impl Probe {
                 ));
             }
             "send" => io.send("n2", "hello"),
+            "change" => change(io),
             "events" => {
                 io.role("leader", 2);
                 io.applied(3, "x");
