@@ -45,6 +45,24 @@ export interface SourceLine {
   readonly stack: readonly Place[];
 }
 
+export type RecordedStep = Omit<SourceStep, 'blocks'>;
+
+/** What a report embeds. Its places have the `name` of one of its files, and no absolute path. */
+export interface SourceRecording {
+  readonly lines: readonly SourceLine[];
+  /** Only those that started a node, changed its state or had an effect. */
+  readonly steps: readonly RecordedStep[];
+  /** The lines around each place, by their number. */
+  readonly files: readonly {
+    readonly name: string;
+    readonly lines: Readonly<Record<number, string>>;
+  }[];
+  /** Steps up to this time are omitted. */
+  readonly fromMs?: number | undefined;
+  /** Steps from this time on are omitted. */
+  readonly toMs?: number | undefined;
+}
+
 export type SourceEvidence =
-  | { readonly kind: 'traced'; readonly lines: readonly SourceLine[] }
+  | ({ readonly kind: 'traced' } & SourceRecording)
   | { readonly kind: 'unavailable'; readonly reason: string };

@@ -51,6 +51,8 @@ describe('the README', () => {
     );
     assert.match(printed, /pass 1\n.*small-raft and paxos: linearizable.*✓ Linearizable/s);
     assert.match(printed, /✗ Invariant violated: up-to-date-vote.*Vote term=\d+ granted=true/s);
+    const [, line] = /sent Vote to n\d at raft\.ts:(\d+)/.exec(readFileSync('README.md', 'utf8'));
+    assert.match(printed, new RegExp(`sent Vote to n\\d at raft\\.ts:${line}\\b`));
   });
 
   // Simulated, because the real comparison takes two minutes.

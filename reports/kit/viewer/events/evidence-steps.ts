@@ -2,12 +2,15 @@
 
 import type { EvidenceStep } from '../../../run/results.ts';
 import type { RunEvent } from '../../../run/types.ts';
+import type { SourceLine } from '../../../source/types.ts';
 import { seconds } from '../../text.ts';
 import type { Cursor } from '../cursor.ts';
 import { h } from '../dom.ts';
 
+export type Step = EvidenceStep | SourceLine;
+
 export function evidenceSteps(
-  steps: readonly EvidenceStep[],
+  steps: readonly Step[],
   cursor: Cursor,
   eventOf: (step: EvidenceStep) => RunEvent | undefined,
 ): HTMLElement {
@@ -19,7 +22,9 @@ export function evidenceSteps(
       seconds(timeMs),
     );
     const item = h('li', { class: `step-${kind}` }, link, h('span', {}, text));
-    item.addEventListener('click', () => cursor.move(timeMs, eventOf(step)));
+    item.addEventListener('click', () =>
+      cursor.move(timeMs, 'stack' in step ? undefined : eventOf(step), step),
+    );
     cursor.onMove(() => {
       item.ariaCurrent = timeMs === cursor.timeMs ? 'time' : null;
     });

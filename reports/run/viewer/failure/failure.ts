@@ -1,6 +1,7 @@
 /** What the parts of a failure's page share. */
 
 import type { Cursor } from '../../../kit/viewer/cursor.ts';
+import type { Step } from '../../../kit/viewer/events/evidence-steps.ts';
 import { type NumberedFault, spansOn, tookEffect } from '../../../kit/viewer/fault-words.ts';
 import type { Outage } from '../../../state/outages.ts';
 import type { Evidence } from '../../results.ts';
@@ -9,6 +10,8 @@ import type { ReportData, RunEvent } from '../../types.ts';
 export interface Failure {
   readonly data: ReportData;
   readonly evidence: Evidence;
+  /** Those of the evidence, with the source lines. */
+  readonly steps: readonly Step[];
   readonly faults: readonly NumberedFault[];
   /** With the operations, in order of time. */
   readonly events: readonly RunEvent[];

@@ -4,7 +4,7 @@ import { getHashParam, setHashParam, watchHashParam } from '../../../kit/viewer/
 import { Cursor } from '../../../kit/viewer/cursor.ts';
 import { h } from '../../../kit/viewer/dom.ts';
 import type { EventList } from '../../../kit/viewer/events/event-list.ts';
-import { evidenceSteps } from '../../../kit/viewer/events/evidence-steps.ts';
+import { evidenceSteps, type Step } from '../../../kit/viewer/events/evidence-steps.ts';
 import type { TimelineEvents } from '../../../kit/viewer/events/nodes-timeline.ts';
 import { linksToDiagram } from '../../../kit/viewer/linked-view.ts';
 import { messagesSection } from '../../../kit/viewer/sequence/diagram.ts';
@@ -16,6 +16,7 @@ import { isBlocked } from '../../../threads/groups.ts';
 import { anomaliesSection } from '../anomalies.ts';
 import type { Failure } from './failure.ts';
 import { scrubber } from './scrubber.ts';
+import { sourceSection } from './source.ts';
 import { statePane } from './state.ts';
 import { stepper } from './stepper.ts';
 import { tabs } from './tabs.ts';
@@ -61,13 +62,30 @@ function firstTab({ data }: Failure, hasMessages: boolean): string {
   return data.anomalies[0]?.operations.length ? 'anomalies' : 'events';
 }
 
-function evidencePane({ data, evidence, cursor }: Failure, list: EventList): HTMLElement {
-  const steps = evidenceSteps(evidence.steps, cursor, (step) => list.eventOf(step));
+/** A source line precedes the steps of its own instant, which it caused. */
+function stepsOf({
+  data: { source },
+  evidence,
+}: Pick<Failure, 'data' | 'evidence'>): readonly Step[] {
+  if (source?.kind !== 'traced') return evidence.steps;
+  return [...source.lines, ...evidence.steps].sort((a, b) => a.timeMs - b.timeMs);
+}
+
+function whyNoLines({ source }: Failure['data']): HTMLElement | null {
+  if (source === undefined || (source.kind === 'traced' && source.lines.length > 0)) return null;
+  const reason =
+    source.kind === 'traced' ? 'no traced step is linked to this failure' : source.reason;
+  return h('p', { class: 'note' }, `No source lines: ${reason}`);
+}
+
+function evidencePane({ data, steps: all, cursor }: Failure, list: EventList): HTMLElement {
+  const steps = evidenceSteps(all, cursor, (step) => list.eventOf(step));
   const pane = h(
     'details',
     { id: 'evidence', class: 'pane', open: '' },
     h('summary', {}, 'Evidence'),
     causeList(data, steps),
+    whyNoLines(data),
   );
   cursor.onMove(() => {
     if (pane.scrollHeight > pane.clientHeight)
@@ -85,11 +103,12 @@ export function failurePage(
   // A final check ends its outage at the instant at which it gives up.
   const shownMs = evidence.liveness ? evidence.liveness.toMs - 0.001 : failureMs(evidence);
   const cursor = new Cursor(Number.isFinite(shownMs) ? shownMs : data.durationMs);
-  const failure = { ...given, events, cursor, outages: outagesIn(events) };
+  const failure = { ...given, steps: stepsOf(given), events, cursor, outages: outagesIn(events) };
   const messages = messagesSection(data, timeline, cursor);
   const panels = tabs(
     {
       Messages: [messages],
+      Source: [data.source?.kind === 'traced' ? sourceSection(data.source, cursor) : null],
       Threads: [data.events?.threads ? threadsSection(data.events.threads) : null],
       Events: [list.element],
       Anomalies: [anomaliesSection(data, view)],

@@ -9,6 +9,7 @@ import type { NodeStates } from '../../../state/types.ts';
 import { stopCommands } from '../../stop-commands.ts';
 import { activityView } from './activity.ts';
 import type { Failure } from './failure.ts';
+import { fieldsView } from './fields.ts';
 import { logsView } from './logs.ts';
 import { statusView } from './status.ts';
 
@@ -41,6 +42,7 @@ export function statePane(failure: Failure): HTMLElement {
   const choice = groupChoice(states, witness?.['group']);
   const opened = new Set([Number(witness?.['index'] ?? witness?.['slot'])]);
   const activity = activityView(failure);
+  const fields = fieldsView(failure);
   const [title, body] = [h('h2'), h('div')];
   const redraw = (): void => {
     const { timeMs } = cursor;
@@ -55,6 +57,7 @@ export function statePane(failure: Failure): HTMLElement {
         ? null
         : note(`Entries seen before ${seconds(states.fromMs)} are omitted.`),
       ...states.gaps.map(note),
+      ...fields(),
       ...activity(),
       isPartial ? note('Far from the failure, this page lacks some events.') : null,
       stopList(stopCommands(data.test, { timeMs, node: '', kind: 'process', text: '' })),

@@ -4,7 +4,7 @@ import { h } from '../../../kit/viewer/dom.ts';
 import type { EventList } from '../../../kit/viewer/events/event-list.ts';
 import type { Failure } from './failure.ts';
 
-export function stepper({ cursor, evidence: { steps } }: Failure, list: EventList): HTMLElement {
+export function stepper({ cursor, steps }: Failure, list: EventList): HTMLElement {
   const toEvent = (by: 1 | -1) => (): void => {
     const next = list.beside(cursor, by);
     if (next) cursor.move(next.timeMs, next);
@@ -14,7 +14,7 @@ export function stepper({ cursor, evidence: { steps } }: Failure, list: EventLis
       by === 1
         ? steps.find(({ timeMs }) => timeMs > cursor.timeMs)
         : steps.findLast(({ timeMs }) => timeMs < cursor.timeMs);
-    if (next) cursor.move(next.timeMs, list.eventOf(next));
+    if (next) cursor.move(next.timeMs, 'stack' in next ? undefined : list.eventOf(next));
   };
   const actions = [
     { key: '[', sign: '«', name: 'Previous evidence ([)', act: toEvidence(-1) },

@@ -2,13 +2,14 @@
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { readHistory } from '#packages/core/history/index';
 import type { History } from '#packages/core/history/operation';
 import type { ReportData } from '#reports/run/types';
 import { momentsOf } from '#reports/source/blame';
 import { sourceLines } from '#reports/source/lines';
+import { recordingOf } from '#reports/source/recording';
 import type { SourceEvidence, SourceStep } from '#reports/source/types';
 import { runFiles } from '../../../run/folder/run-files.ts';
 import { runFresh } from '../../../run/programs/run-program.ts';
@@ -17,6 +18,7 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type TraceLevel, traceVariable } from '../../../system-kind/source-trace.ts';
 import { programSimulatorOf } from '../../../systems/index.ts';
 import { variationOf } from '../shrink/variations.ts';
+import { readSource } from './read-source.ts';
 import type { Repro } from './repro.ts';
 
 /** The variations that show which blocks are common. Limits in time would change the result. */
@@ -44,6 +46,9 @@ async function baselineOf(repro: Repro, traced: Traced): Promise<SourceStep[]> {
 
 const outlineOf = (history: History): unknown => history.map(({ time, type }) => [time, type]);
 
+/** A page must not depend on where the project and the temporary files are. */
+const absoluteFolders = /(?<![\w.])\/(?:[^\s/]*\/)+/g;
+
 const unavailable = (reason: string): SourceEvidence => ({ kind: 'unavailable', reason });
 
 async function trace(
@@ -57,7 +62,9 @@ async function trace(
   if (
     !steps.some(({ records }) => records.some(({ changes, stack }) => changes || stack.length > 0))
   )
-    return unavailable('the program reported none; see docs/source-lines.md');
+    return unavailable(
+      'the program reported no trace. `dissent init` updates old glue; for your own, see docs/source-lines.md',
+    );
   // Outside the step loop, the hash also covers the program's output, and so the trace itself.
   const isSame = repro.spec.sim?.stepLoop
     ? run.traceHash === data.results.traceHash
@@ -70,9 +77,11 @@ async function trace(
     ? await baselineOf(repro, traced)
     : [];
   const name = data.results.failure?.name ?? '';
+  const lines = sourceLines({ name, moments: momentsOf(data), steps, baseline });
+  const project = dirname(repro.spec.systemFile ?? '.');
   return {
     kind: 'traced',
-    lines: sourceLines({ name, moments: momentsOf(data), steps, baseline }),
+    ...recordingOf(lines, steps, (file) => readSource(resolve(project, file))),
   };
 }
 
@@ -95,7 +104,8 @@ export async function sourceEvidence(
       env: { ...spec.env, ...variables, [traceVariable]: level },
     }));
   } catch (error) {
-    return unavailable(String(Object(error).message ?? error).split('\n')[0] ?? '');
+    const [reason = ''] = String(Object(error).message ?? error).split('\n');
+    return unavailable(reason.replace(absoluteFolders, ''));
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }

@@ -1,0 +1,67 @@
+/** The fields of each traced node at the cursor. */
+
+import { plural } from '../../../kit/text.ts';
+import { h } from '../../../kit/viewer/dom.ts';
+import { fieldsAt, type NodeFields } from '../../../source/fields.ts';
+import type { SourceRecording } from '../../../source/types.ts';
+import type { Failure } from './failure.ts';
+import { grid, gridRow } from './grid.ts';
+
+/** Undefined if the page has no steps for that time. */
+export function tracedNodesAt(
+  { steps, fromMs = -Infinity, toMs = Infinity }: SourceRecording,
+  atMs: number,
+): Map<string, NodeFields> | undefined {
+  if (atMs <= fromMs || atMs >= toMs) return undefined;
+  const byNode = Map.groupBy(steps, ({ node }) => node);
+  return new Map([...byNode].map(([node, own]) => [node, fieldsAt(own, atMs)]));
+}
+
+const isChanged = (node: NodeFields | undefined, field: string): boolean =>
+  node !== undefined && node.before.size > 0 && node.before.get(field) !== node.values.get(field);
+
+/** All the digits of a float would fill several lines of a cell. */
+const brief = (value = ''): string => value.replace(/^(-?\d+\.\d{3})\d{4,}$/, '$1…');
+
+function cell(node: NodeFields | undefined, field: string): HTMLElement {
+  const [old, value] = [node?.before.get(field), node?.values.get(field)];
+  if (!isChanged(node, field)) return h('td', { title: value ?? '' }, brief(value));
+  return h(
+    'td',
+    { class: 'changed' },
+    old ? h('del', { title: old }, brief(old)) : null,
+    ' ',
+    h('ins', { title: value ?? '' }, brief(value)),
+  );
+}
+
+const byPath = new Intl.Collator('en', { numeric: true }).compare;
+
+/** Returns a function that draws them. The list of unchanged fields stays open or closed. */
+export function fieldsView({ data: { source, test }, cursor }: Failure): () => HTMLElement[] {
+  const others = h('details');
+  return () => {
+    const traced = source?.kind === 'traced' ? tracedNodesAt(source, cursor.timeMs) : undefined;
+    const names = [...new Set([...test.nodes, ...(traced?.keys() ?? [])])];
+    const nodes = names.map((name) => traced?.get(name));
+    const paths = nodes.flatMap((one) => (one ? [...one.values.keys(), ...one.before.keys()] : []));
+    if (paths.length === 0) return [];
+    const { changed = [], same = [] } = Object.groupBy([...new Set(paths)].sort(byPath), (field) =>
+      nodes.some((node) => isChanged(node, field)) ? 'changed' : 'same',
+    );
+    const row = (field: string): HTMLElement =>
+      gridRow(
+        field,
+        nodes.map((node) => cell(node, field)),
+      );
+    others.replaceChildren(
+      h('summary', {}, plural(same.length, 'unchanged field')),
+      grid('unchanged-fields', names, same.map(row)),
+    );
+    return [
+      h('h3', {}, 'Fields, with the changes of each node’s last step'),
+      ...(changed.length > 0 ? [grid('changed-fields', names, changed.map(row))] : []),
+      others,
+    ];
+  };
+}
