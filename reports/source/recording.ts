@@ -38,7 +38,12 @@ const folded = (steps: readonly RecordedStep[]): RecordedStep[] =>
 
 /** The shortest end of a path that no other has, which does not depend on the project's folder. */
 function nameAmong(files: readonly string[], file: string): string {
-  const parts = file.split('/').filter(Boolean);
+  const all = file.split('/');
+  const namesakes = files.map((one) => one.split('/')).filter((one) => one.at(-1) === all.at(-1));
+  // Without the folders that they share, which include that of the project.
+  const parts = all
+    .slice(all.findIndex((part, i) => namesakes.some((one) => one[i] !== part)))
+    .filter(Boolean);
   const ends = parts.map((_, i) => parts.slice(-1 - i).join('/'));
   const isUnique = (end: string): boolean =>
     files.every((other) => other === file || !`/${other}`.endsWith(`/${end}`));

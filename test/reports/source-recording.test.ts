@@ -14,14 +14,14 @@ const code = () => `${'x'.repeat(300)}\r\n`.repeat(10_000);
 describe('the source in a report', () => {
   it('has excerpts, under names that do not depend on the folder', () => {
     const [one, other] = ['/home/a', '/ci/b/c'].map((root) => {
-      const names = ['lib/node.py', 'glue/node.py', 'lib/log.py'];
+      const names = ['lib/node.py', 'glue/node.py', 'lib/log.py', 'node.py'];
       const stack = names.map((name) => ({ file: `${root}/${name}`, line: 20 }));
       return recordingOf([{ timeMs: 0, stack }], [step(0, {}, stack)], code);
     });
     assert.deepEqual(one, other);
     assert.deepEqual(
       one.files.map(({ name }) => name),
-      ['lib/node.py', 'glue/node.py', 'log.py'],
+      ['lib/node.py', 'glue/node.py', 'log.py', 'node.py'],
     );
     assert.deepEqual(Object.values(one.files[0].lines), Array(17).fill(`${'x'.repeat(200)}…`));
   });

@@ -74,7 +74,11 @@ export function conforms(variant: Variant, more?: (probe: () => Probe) => void):
       it(title, async () => {
         const env = { ...built.env, DISSENT_TRACE: 'all' };
         const traced = openProbe(variant, { ...built, env });
-        await run(traced, probe()).finally(traced.close);
+        try {
+          await run(traced, probe());
+        } finally {
+          await traced.close();
+        }
       });
 
     for (const [action, [what, text]] of Object.entries(variant.limits ?? {}))

@@ -33,7 +33,10 @@ export const traceCases: readonly {
       for (const [input, code] of [...rows, [act('panic')] as const]) {
         const effects = ordinary(await traced.step(0, input));
         assert.deepEqual(
-          effects.map(({ stack: _, ...effect }) => effect),
+          effects.map((effect) => {
+            const { stack: _, ...rest } = effect;
+            return rest;
+          }),
           await untraced.step(0, input),
         );
         if (code) assert.match(codeAt(effects[0].stack[0]), code);
