@@ -19,7 +19,7 @@ const topics: readonly (readonly [failure: RegExp, field: RegExp])[] = [
   [/vote/, /voted|vote_?for|vote$/i],
   [/election/, /vot|role|state$|status$/i],
   [/commit/, /commit|match/i],
-  [/promise|ballot|highest|proposal|decision/, /promis|ballot|accept/i],
+  [/promise|ballot|highest|proposal|decision/, /promis|ballot|accept|voted|vote_?for|vote$/i],
   [/term/, /term$/i],
   [/./, /log|entries|commit|appl|snapshot/i],
 ];

@@ -98,7 +98,7 @@ describe('the source lines of a failure', () => {
       [3.5, 'n3'],
     ].map(([timeMs, to]) => ({ node: 'n1', timeMs, to, effects: ['send'] }));
     const baseline = [step(1, [], [19, 30])];
-    return sourceLines({ name: 'one-vote-per-term', moments, steps, baseline }).map(
+    return sourceLines({ name: 'promise-respected', moments, steps, baseline }).map(
       ({ text }) => text,
     );
   }

@@ -1,6 +1,6 @@
 /**
- * Builds a traced copy of a Go node through an overlay. The adapter's `build` is not run, because it
- * would replace the program that a hunt is using.
+ * Builds a traced copy of a Go node through an overlay. The adapter's `build` is not run, because
+ * it would replace the program that a hunt is using.
  */
 
 import { readdirSync, statSync } from 'node:fs';

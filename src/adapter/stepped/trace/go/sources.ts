@@ -1,4 +1,6 @@
-/** The sources of a traced Go program: the tested code with probes, and the glue with the tracer. */
+/**
+ * The sources of a traced Go program: the tested code with probes, and the glue with the tracer.
+ */
 
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
