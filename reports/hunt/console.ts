@@ -95,9 +95,11 @@ function slowerTestLines({ fallbacks = {}, runs }: HuntSummary): string[] {
     outside === runs
       ? ': the loop has no regions, closed loops, or custom workloads and faults'
       : '';
+  const { difference } = fallbacks.shim ?? fallbacks.unrepeatable ?? {};
   return [
     fallbacks.unrepeatable !== undefined &&
       `${plural(fallbacks.unrepeatable.tests, 'test')} ran as ordinary processes and will not repeat, nor will their repros: the program depends on random numbers, the real time or the order of a map, and this platform cannot simulate those; use a Linux container or virtual machine, and see \`dissent doctor\``,
+    difference !== undefined && `the first effect that differs between two runs: ${difference}`,
     outside > 0 &&
       `${plural(outside, 'test')} ran outside the step loop, in the slower simulator${why}`,
     longer > 0 &&

@@ -85,7 +85,9 @@ export interface HuntSummary {
         Partial<
           Record<
             'isolated' | 'shim' | 'unrepeatable' | 'outsideLoop' | 'lengthened',
-            Readonly<Record<'tests' | 'ms' | 'plainMs', number>>
+            Readonly<Record<'tests' | 'ms' | 'plainMs', number>> & {
+              readonly difference?: string | undefined;
+            }
           >
         >
       >

@@ -10,6 +10,9 @@ import type { Options, System } from './system.ts';
 
 const defaultElectionTimeoutMs = 1000;
 
+/** The election timeouts for which stepped nodes get no request unless they hold an election. */
+export const silenceBeforeRequests = 10;
+
 export const electionTimeoutOf = (system: System, { electionTimeoutMs: set }: Options): number =>
   typeof set === 'number' ? set : (system.electionTimeoutMs ?? defaultElectionTimeoutMs);
 

@@ -9,6 +9,9 @@ import { limits } from '../cluster/limits.ts';
 import { unusedLinks } from '../cluster/network/proven-links.ts';
 import { earlyExitText } from '../cluster/node-process.ts';
 import type { RealCluster } from '../cluster/real-world.ts';
+import { EffectPattern } from '../system-kind/events/patterns.ts';
+import { roleEvents } from '../system-kind/events/recorder.ts';
+import { electionTimeoutOf, silenceBeforeRequests } from './events.ts';
 import { hasLeads, isLeaderless } from './groups.ts';
 import { adapterError } from './mistakes.ts';
 import type { UserView } from './program.ts';
@@ -44,6 +47,16 @@ function throwIfExited(file: string, cluster: RealCluster<UserView>): void {
   throw adapterError(file, `the cluster did not start: ${why}`);
 }
 
+/** Whether these are stepped nodes that seem to elect their first leader only for a request. */
+function awaitsRequest(system: System, { recorder }: UserProgram, waitedMs: number): boolean {
+  const limitMs = silenceBeforeRequests * electionTimeoutOf(system, {});
+  return (
+    Object(system.events).leader instanceof EffectPattern &&
+    !recorder.matches.has(roleEvents.candidate) &&
+    waitedMs >= Math.min(limitMs, formTimeoutOf(system))
+  );
+}
+
 /**
  * Waits until every node reports its status and one is the leader. Throws BadInput for a user's
  * system.
@@ -56,14 +69,16 @@ export async function untilAllRespond(
   signal: AbortSignal,
 ): Promise<void> {
   const formTimeoutMs = formTimeoutOf(system);
-  const deadlineMs = performance.now() + formTimeoutMs;
+  const startMs = performance.now();
   for (;;) {
     signal.throwIfAborted();
     throwIfExited(file, cluster);
     const views = await cluster.statuses();
     const hasLeader = [...views.values()].some(({ role }) => role === 'leader');
-    if (views.size === cluster.nodes.length && (hasLeader || isLeaderless(system))) return;
-    if (performance.now() > deadlineMs) {
+    const waitedMs = performance.now() - startMs;
+    const needsNone = isLeaderless(system) || awaitsRequest(system, program, waitedMs);
+    if (views.size === cluster.nodes.length && (hasLeader || needsNone)) return;
+    if (waitedMs > formTimeoutMs) {
       const silent = cluster.nodes.filter((node) => !views.has(node));
       const details = silent.map(
         (node) => `\n  ${node}: ${program.lastError(node) ?? 'no response'}`,

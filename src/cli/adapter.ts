@@ -17,16 +17,18 @@ import { checkRealEvents } from '../run/doctor/event-check.ts';
 import { exceptionChecks } from '../run/doctor/log-check.ts';
 import { checkOperations } from '../run/doctor/operation-check.ts';
 import { saveMapping } from '../run/doctor/save-mapping.ts';
-import { checkSimulation } from '../run/doctor/simulation-check.ts';
+import { checkSimulation, isNode } from '../run/doctor/simulation-check.ts';
 import { checkWorkload } from '../run/doctor/workload-check.ts';
 import { createRunFolder } from '../run/folder/folder.ts';
 import { servesOf, startAlone, workloadsFor } from '../run/spec/abilities.ts';
 import type { TestRequest } from '../run/spec/build-spec.ts';
 import { isExcluded } from '../run/spec/possible-faults.ts';
+import type { TestSpec } from '../run/spec/spec.ts';
 import { systemNamed } from '../run/spec/system-files.ts';
 import { worldKindOf } from '../run/spec/worlds.ts';
 import { adapterOf, type RunningSystem, type SystemKind, systems } from '../systems/index.ts';
 import { nextStep, withNextStep } from './adapter-advice.ts';
+import { reportBug } from './adapter-bug.ts';
 import { newCommand } from './command.ts';
 import { jsonObject, number } from './options.ts';
 import { applyDeclaredWorld, enterProject } from './project.ts';
@@ -50,6 +52,8 @@ interface Flags {
 
 type Checked = Outcome & {
   readonly result: { readonly checks: readonly AdapterCheck[]; readonly [field: string]: unknown };
+  /** The test that has shown a bug of a node. */
+  readonly failed?: TestSpec | undefined;
 };
 
 async function linkProblem(system: RunningSystem): Promise<Undecided | undefined> {
@@ -161,11 +165,12 @@ async function run(
       : createRunFolder(flags.out, `adapter-${kind.name}`, new Date());
   let keepsLogs = true;
   try {
-    const outcome = await check(shell, kind, { ...flags, nodes }, folder);
-    const next = nextStep(outcome.result.checks, kind.ownWorkloads === undefined);
+    const { failed, ...outcome } = await check(shell, kind, { ...flags, nodes }, folder);
+    const next = failed ? undefined : nextStep(outcome.result.checks, !isNode(kind));
     if (next !== undefined) shell.line(withPages(next));
-    keepsLogs = flags.out !== undefined || outcome.exitCode === exitCodes.violation;
+    keepsLogs = flags.out !== undefined || (outcome.exitCode === exitCodes.violation && !failed);
     if (flags.saveMapping) shell.line(saveMapping(kind.file, outcome.result.checks));
+    if (failed) await reportBug(shell, failed, flags.out);
     return outcome;
   } catch (error) {
     throw withNextStep(error);
@@ -209,7 +214,11 @@ async function checkSimulated(
 ): Promise<Checked> {
   const { nodes, systemOptions, simOptions: sim } = flags;
   const request = withoutUndefined({ nodes, systemOptions, sim });
-  const { checks: basic, workloads } = await checkSimulation(kind, request, shell.signal, folder);
+  const {
+    checks: basic,
+    workloads,
+    failed,
+  } = await checkSimulation(kind, request, shell.signal, folder);
   for (const check of basic) shell.line(checkLine(check));
   const checks = [
     ...basic,
@@ -221,7 +230,7 @@ async function checkSimulated(
   const valid = checks.every(({ problem }) => problem === undefined);
   if (valid)
     shell.line('\nThe system can be simulated. --world real checks its client in more depth.');
-  return { result: { valid, checks, workloads }, exitCode: exitCodeOfValid(valid) };
+  return { result: { valid, checks, workloads }, exitCode: exitCodeOfValid(valid), failed };
 }
 
 /** A Maelstrom node has no client whose requests could be checked one by one. */

@@ -308,8 +308,11 @@ function writeIfNode(project: Project, name = project.name): boolean {
 
 async function run(given: string | undefined, flags: Flags): Promise<void> {
   if (!describesServer(flags) && updateNode(given, flags.stepped, flags.name)) return;
-  if (flags.stepped !== undefined)
-    return writeStepped(given ?? projectFile, flags.stepped, flags.name ?? usual.name);
+  if (flags.stepped !== undefined) {
+    const file = given ?? projectFile;
+    const name = flags.name ?? inspectProject(dirname(file))?.name ?? usual.name;
+    return writeStepped(file, flags.stepped, name);
+  }
   const client = flags.client === undefined ? undefined : clientTemplate(flags.client);
   if (client !== undefined && (flags.protocol ?? flags.path) !== undefined) {
     throw new BadInput('--client replaces --protocol and --path: edit the program that it writes');

@@ -29,6 +29,16 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
     },
     /glue for a stepped node/,
   ],
+  [
+    'tokio for timeouts on the real clock',
+    { ...crate, 'src/lib.rs': 'Instant::now() > deadline' },
+    /on tokio, because src.lib.rs:1 has `Instant::now`/,
+  ],
+  [
+    'threads before the clock',
+    { ...crate, 'src/lib.rs': `Instant::now();\n${spawns}` },
+    /threads and channels, because/,
+  ],
   ['asyncio', { 'pyproject.toml': '', 'raft/core.py': 'import asyncio' }, /glue for .* asyncio/],
   [
     'a warning for threads in Python',

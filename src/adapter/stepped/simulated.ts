@@ -16,6 +16,7 @@ import { SteppedCluster } from './simulated-cluster.ts';
 import type { SteppedSystem } from './system.ts';
 import {
   atOf,
+  awaitsRequest,
   firstElectionTimeout,
   noAddress,
   noLeader,
@@ -62,6 +63,7 @@ async function untilLeading(
   while (program.exchange.responses === 0) await delay(pollMs);
   for (let waited = 0; waited < firstElectionTimeout; waited += poll) {
     if (isLeaderless(system) || cluster.ends.length + events.recorder.leaders().length > 0) return;
+    if (awaitsRequest(cluster.counters.messages, waited)) return;
     await delay(pollMs);
   }
   throw noLeader(file, seed);

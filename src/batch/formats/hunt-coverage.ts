@@ -108,7 +108,13 @@ const operationsSchema = z.record(
 export type OperationCounts = z.infer<typeof operationsSchema>;
 
 /** `ms` and `plainMs`: a sample of the tests, with the fallback and without. */
-const fallbackSchema = z.strictObject({ tests: z.int(), ms: z.number(), plainMs: z.number() });
+const fallbackSchema = z.strictObject({
+  tests: z.int(),
+  ms: z.number(),
+  plainMs: z.number(),
+  /** The first effect in which two runs of a program that does not repeat differed. */
+  difference: z.string().optional(),
+});
 export type Fallback = z.infer<typeof fallbackSchema>;
 
 export const untimedFallback: Fallback = { tests: 1, ms: 0, plainMs: 0 };
@@ -200,9 +206,19 @@ function sumOfOutcomes(a: OperationCounts = {}, b: OperationCounts = {}): Operat
   return Object.fromEntries(sum);
 }
 
+const noFallback: Fallback = { tests: 0, ms: 0, plainMs: 0 };
+
+const sumOfFallback = (a = noFallback, b = noFallback): Fallback => ({
+  ...b,
+  ...a,
+  tests: a.tests + b.tests,
+  ms: a.ms + b.ms,
+  plainMs: a.plainMs + b.plainMs,
+});
+
 function sumOfFallbacks(a: Fallbacks = {}, b: Fallbacks = {}): Fallbacks {
   const modes = Object.keys({ ...a, ...b }) as (keyof Fallbacks)[];
-  return Object.fromEntries(modes.map((mode) => [mode, sumOfCounts(a[mode], b[mode])]));
+  return Object.fromEntries(modes.map((mode) => [mode, sumOfFallback(a[mode], b[mode])]));
 }
 
 const union = (a: readonly string[], b: readonly string[]): string[] => [...new Set([...a, ...b])];

@@ -50,22 +50,33 @@ const hasCrash = ({ outcome }: LoopRun): boolean => outcome.ends.length > 0;
 
 type RunTest = (spec: TestSpec) => Promise<SimulatedOutcome>;
 
+/** Resolves with the first effect that differs between two runs of the test, if any does. */
+type FindDifference = (spec: TestSpec, mode: { isolated: true }) => Promise<string | undefined>;
+
 class LoopModes {
   #fallback: keyof Mode | undefined;
   #tests = 0;
   #dueAt = 1;
   readonly #compared = new Set<string>();
 
-  async run(spec: TestSpec, run: RunTest, hasShim: () => boolean): Promise<LoopRun> {
+  async run(
+    spec: TestSpec,
+    run: RunTest,
+    hasShim: () => boolean,
+    findDifference: FindDifference,
+  ): Promise<LoopRun> {
     const timed = async (mode: Mode) => {
       const [test, startMs] = [inMode(spec, mode), performance.now()];
       return { spec: test, outcome: await run(test), ms: performance.now() - startMs };
     };
     this.#tests += 1;
+    let difference: string | undefined;
     if (this.#fallback === undefined) {
       const plain = await this.#plain(timed);
       if (this.#fallback === undefined && plain) return plain;
+      if (this.#fallback === 'shim') difference = await findDifference(spec, { isolated: true });
     }
+    const untimed = { ...untimedFallback, ...(difference && { difference }) };
     const fallback = this.#fallback ?? 'shim';
     const isolated = fallback === 'isolated' || spec.seed % isolatedOneIn === 0;
     const { ms, ...done } = await timed({
@@ -73,12 +84,11 @@ class LoopModes {
       ...(fallback === 'shim' && { shim: true }),
     });
     this.#fallback = fallback;
-    if (fallback === 'shim' && !hasShim())
-      return { ...done, fallbacks: { unrepeatable: untimedFallback } };
+    if (fallback === 'shim' && !hasShim()) return { ...done, fallbacks: { unrepeatable: untimed } };
     // The user should know what the remedy would gain.
     const plain = this.#isDue ? await timed({}).catch(() => undefined) : undefined;
     if (this.#isDue) this.#postpone();
-    const cost: Fallback = { tests: 1, ms: plain ? ms : 0, plainMs: plain?.ms ?? 0 };
+    const cost: Fallback = { ...untimed, ms: plain ? ms : 0, plainMs: plain?.ms ?? 0 };
     return { ...done, fallbacks: { [fallback]: cost } };
   }
 
@@ -136,10 +146,11 @@ export async function runInLoop(
   spec: TestSpec,
   run: RunTest,
   hasShim: () => boolean,
+  findDifference: FindDifference,
 ): Promise<LoopRun> {
   const { isolated, shim } = spec.sim?.stepLoop ?? {};
   if (isolated !== undefined || shim !== undefined) return { spec, outcome: await run(spec) };
   const modes = states().get(spec.system) ?? new LoopModes();
   states().set(spec.system, modes);
-  return modes.run(spec, run, hasShim);
+  return modes.run(spec, run, hasShim, findDifference);
 }

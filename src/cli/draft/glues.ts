@@ -43,6 +43,8 @@ export interface Glue {
   readonly page: string;
   /** Selects it, if a line of the library's code matches. Omitted for the language's default. */
   readonly evidence?: RegExp;
+  /** Matches a use of the real clock, which this glue controls. Any `evidence` takes precedence. */
+  readonly clockEvidence?: RegExp;
   /** If its libraries have a usual one. */
   readonly electionTimeoutMs?: number;
   /** The adapter's `options` that it reads, in YAML. */
@@ -164,6 +166,7 @@ export const glues: readonly Glue[] = [
     purpose: 'an async node on tokio',
     page: asyncPage,
     evidence: /\btokio::\w*|\basync fn\b/,
+    clockEvidence: /\b(?:Instant|SystemTime|Utc|Local)::now\b/,
     draft: (tree, library) => ({
       build: `RUSTFLAGS="$RUSTFLAGS --cfg tokio_unstable" ${cargoBuild}`,
       program: `command: ${cargoBinary}`,

@@ -76,9 +76,11 @@ export function chooseGlue(
   const [all, language] = [withoutAuxiliaries(tree), languages[last.language]];
   const { folder, ...library } = algorithmPackage(all, language) ?? { ...all, folder: '.' };
   if (last.name === wanted) return { glue: last, folder };
-  for (const glue of candidates) {
-    const reason = glue.evidence && search(library, glue.language, glue.evidence);
-    if (reason) return { glue, folder, reason };
+  for (const kind of ['evidence', 'clockEvidence'] as const) {
+    for (const glue of candidates) {
+      const reason = glue[kind] && search(library, glue.language, glue[kind]);
+      if (reason) return { glue, folder, reason };
+    }
   }
   const reason = library.files.some((file) => language.sources.test(file))
     ? 'no source shows a need for other glue'

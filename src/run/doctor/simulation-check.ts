@@ -3,12 +3,13 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessageSummary } from '#checkers/invariants/log-event';
+import { plain } from '#reports/kit/text';
 import { huntSpaceOf } from '../../adapter/hunt-space.ts';
 import { earlySnapshots } from '../../adapter/snapshot-options.ts';
 import type { Options } from '../../adapter/system.ts';
 import type { Mapped } from '../../system-kind/messages/mapping.ts';
 import type { SystemKind } from '../../system-kind/system.ts';
-import { adapterOf } from '../../systems/index.ts';
+import { adapterOf, programSimulatorOf } from '../../systems/index.ts';
 import { findings } from '../analyze/findings.ts';
 import type { Verdict } from '../analyze/verdict.ts';
 import type { SimulatedRun } from '../execute/simulated-run.ts';
@@ -26,6 +27,7 @@ import { deposeTimeouts, eventChecks, invariantChecks, powerLossChecks } from '.
 import { anomalyChecks, commonErrors } from './history-check.ts';
 import { exceptionChecks, logChecks } from './log-check.ts';
 import { mappingChecks, proofChecks, proposalChecks } from './message-check.ts';
+import { repeatChecks } from './repeat-check.ts';
 
 /** A restart and, with `deposes`, a pause of the leader. */
 function faultsFor(kind: SystemKind, options: unknown, restarts: boolean, deposes: boolean) {
@@ -133,6 +135,39 @@ const silenceIn = ({ captured }: SimulatedRun, nodes: number): string[] =>
       ]
     : [];
 
+function servingCheck(
+  spec: TestSpec,
+  run: SimulatedRun,
+  verdict: Verdict,
+  { nodes, restarts }: { readonly nodes: number; readonly restarts: boolean },
+): AdapterCheck {
+  const problem = servingProblem(spec, run, verdict);
+  return {
+    name: `the cluster serves requests${restarts ? ' after a restart' : ''}`,
+    ...(problem && {
+      problem,
+      ...unservedCode(spec, run, verdict),
+      details: [...commonErrors(run.history), ...silenceIn(run, nodes)],
+    }),
+  };
+}
+
+/** Whether Dissent supplies the clients and the transport, as for stepped and Maelstrom nodes. */
+export const isNode = ({ name, ownWorkloads }: SystemKind): boolean =>
+  ownWorkloads !== undefined || programSimulatorOf(name)?.loop !== undefined;
+
+/** Returns a failed check if a node failed the test. Its adapter has no requests to blame. */
+async function bugCheck(
+  kind: SystemKind,
+  spec: TestSpec,
+  finished: SimulatedRun,
+): Promise<AdapterCheck | undefined> {
+  if (!isNode(kind)) return undefined;
+  const { verdict } = await runInMemory(spec, { finished });
+  if (verdict.kind !== 'failed') return undefined;
+  return { name: 'the nodes pass a short test', problem: plain(verdict.signature ?? verdict.name) };
+}
+
 /** Only `deposing` is sure to have an election, and one in which the logs are not empty. */
 async function proposedMappings(
   { simulation, file }: SystemKind,
@@ -169,6 +204,13 @@ async function provenMappings(
   return proofChecks(summary, unprovenRules(mapped, messages));
 }
 
+interface SimulationChecks {
+  readonly checks: readonly AdapterCheck[];
+  readonly workloads: readonly string[];
+  /** The test, if it has shown a bug of a node. */
+  readonly failed?: TestSpec;
+}
+
 /**
  * Rejects with Undecided for a system that cannot be simulated or is not deterministic, and with
  * BadInput for one that does not start.
@@ -178,7 +220,7 @@ export async function checkSimulation(
   request: Pick<TestRequest, 'nodes' | 'systemOptions' | 'sim'>,
   signal: AbortSignal,
   folder: string,
-): Promise<{ readonly checks: readonly AdapterCheck[]; readonly workloads: readonly string[] }> {
+): Promise<SimulationChecks> {
   const { name: system, workloads: declared = [] } = kind;
   const restarts = !isExcluded('kill', [system]);
   const base = { ...request, system, world: 'sim', rate: 20 } as const;
@@ -206,30 +248,28 @@ export async function checkSimulation(
   const writes = run.events?.some(
     ({ kind, text }) => kind === 'disk' && /^write to [^/]/.test(text),
   );
-  const problem = servingProblem(spec, run, verdict);
   const logs = unstampedLogs(folder);
+  const bug = await bugCheck(kind, spec, run);
   const checks = [
     { name: `${nodes} nodes start in simulation${isNative ? ', as native programs' : ''}` },
     ...(await exceptionChecks(logs)),
     { name: 'two runs of a seed are identical' },
-    {
-      name: `the cluster serves requests${restarts ? ' after a restart' : ''}`,
-      ...(problem && {
-        problem,
-        ...unservedCode(spec, run, verdict),
-        details: [...commonErrors(run.history), ...silenceIn(run, nodes)],
-      }),
-    },
-    ...anomalyChecks((await runInMemory(spec, { by: ['checker'], finished: run })).verdict),
-    ...(await logChecks(logs, kind.logRules?.(options))),
-    ...eventChecks(kind.events?.(options), run.matches),
-    ...mappingChecks(offer, run.invariants),
-    ...invariantChecks(run.invariants),
+    ...(bug
+      ? [bug]
+      : [
+          ...(await repeatChecks(spec, signal)),
+          servingCheck(spec, run, verdict, { nodes, restarts }),
+          ...anomalyChecks((await runInMemory(spec, { by: ['checker'], finished: run })).verdict),
+          ...(await logChecks(logs, kind.logRules?.(options))),
+          ...eventChecks(kind.events?.(options), run.matches),
+          ...mappingChecks(offer, run.invariants),
+          ...invariantChecks(run.invariants),
+        ]),
     ...(writes ? powerLossChecks(kind) : []),
     ...(offer?.readsMessages
       ? await provenMappings(kind, offer.mapped ?? [], run)
       : await proposedMappings(kind, run, deposing)),
   ];
   signal.throwIfAborted();
-  return { checks, workloads };
+  return { checks, workloads, ...(bug && { failed: spec }) };
 }

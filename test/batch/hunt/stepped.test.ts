@@ -219,7 +219,12 @@ describe('the mode of the step loop', () => {
         return { ...usual, ...program(stepLoop, seed) };
       };
       results.push(
-        await runInLoop({ system: 'x', seed, sim: { stepLoop: {} } }, run, () => hasShim),
+        await runInLoop(
+          { system: 'x', seed, sim: { stepLoop: {} } },
+          run,
+          () => hasShim,
+          async () => 'a field',
+        ),
       );
     }
     const { fallbacks } = results.reduce(sumOfCoverage, {});
@@ -257,6 +262,7 @@ describe('the mode of the step loop', () => {
     assert.ok(modes.every(({ shim }) => shim));
     assert.equal(modes.filter(({ isolated }) => isolated).length, 4);
     assert.match(notes, /^30 tests ran in the simulated runtime.*times as long.*from `seed`/);
+    assert.match(notes, /the first effect that differs between two runs: a field/);
   });
 
   it('is reported as unrepeatable on a platform without the shim', async () => {

@@ -189,6 +189,8 @@ describe('the step loop', () => {
     edit('node.mjs', 'record: {', '$& salt: crypto.randomUUID(),');
     const output = await dissent(`${hunt} --nemesis kill --time 1 --rate 20 --runs 3`);
     assert.match(output, /3 tests ran in the simulated runtime, which took [\d.]+ times.*`seed`/);
+    assert.match(output, /first effect that differs between two runs: a written record/);
+    assert.match(await dissent('adapter --nodes 1'), /first effect that differs: a written record/);
   });
 
   it('has a repro that is inconclusive once the effect that it needs is gone', async () => {

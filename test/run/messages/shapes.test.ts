@@ -60,6 +60,22 @@ describe('a proposal for Paxos', () => {
     );
   });
 
+  it('reads a prepare whose whole body is its ballot', () => {
+    const { prepare, accept } = proposePaxos((phase, { from, ok, ballot, slot, value, log }) => {
+      const held = log.map((one) => [one.slot, one.ballot, one.value]);
+      if (phase % 2 === 1 && !ok) return { Reject: [from, ballot] };
+      const bodies = [
+        ballot,
+        [from, ballot, held],
+        [ballot, slot, value],
+        [from, ballot, slot],
+        [slot, value],
+      ];
+      return { [phases[phase]]: bodies[phase] };
+    });
+    assert.deepEqual([prepare.ballot.join(), accept.ballot.join()], ['0,1', '0.0,0.1']);
+  });
+
   for (const types of [
     ['1a', '1b', '2a', '2b', 'chosen'],
     ['ask', 'tell', 'store', 'stored', 'done'],

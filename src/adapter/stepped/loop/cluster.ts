@@ -26,6 +26,7 @@ import { ProgramOutput } from '../output.ts';
 import type { SteppedSystem } from '../system.ts';
 import {
   atOf,
+  awaitsRequest,
   firstElectionTimeout,
   noAddress,
   noLeader,
@@ -144,10 +145,12 @@ export class StepLoopCluster implements LoopCluster {
     timeline.push(0, this.#steps);
     if (shortStepsFromNs !== undefined)
       timeline.push(shortStepsFromNs, { fire: () => this.#shortenSteps() });
+    const waited = (): number => timeline.nowNs() / 1e6 / this.#electionTimeoutMs;
     const isReady = (): boolean =>
       this.#roundTrips.output.hasResponded &&
       (!this.#hasLeader ||
         this.#steps.hasStorm ||
+        awaitsRequest(this.#network.traffic.messages, waited()) ||
         electionEvents.some((ev) => this.#recorder.matches.has(ev)) ||
         this.#nodes.some(({ end }) => end));
     await new Promise<void>((resolve, reject) => {

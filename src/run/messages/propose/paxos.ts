@@ -3,6 +3,7 @@
 import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
 import { integerOf, scalarText } from '../../../system-kind/messages/values.ts';
 import { withBallotOrder, withTieBreaker } from './ballot-order.ts';
+import { withBareBallot, withNestedBallot } from './bare-ballot.ts';
 import { matchesOf, type NoteField } from './matches.ts';
 import { ballotAt, ballotFieldOf, names, overlaps, partsOfBallot } from './paxos-fields.ts';
 import { withLayouts } from './paxos-layout.ts';
@@ -257,6 +258,8 @@ function phaseMappings(
 export function paxosMappings(all: readonly MessageType[], note: NoteField): MessageMappings {
   const granting = all.filter(({ name }) => !refusalWord.test(name));
   const named = phasesIn(granting, ballotFieldOf) ?? phasesIn(granting, () => true);
+  const nested = named && withNestedBallot(...named);
+  if (nested) return withBareBallot(paxosMappings(all.with(all.indexOf(named[0]), nested), note));
   const types = (named && withLayouts(granting, ...named)) ?? granting;
   const phases = phasesIn(types, ballotFieldOf);
   const instances = phases && instancesOf(...phases);

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { useWarmWorker } from '#test/support/warm-worker';
+import { useProjects } from './support.ts';
+
+describe('the first steps with a stepped node', () => {
+  useWarmWorker();
+  const project = useProjects();
+
+  it('name it after its project, so that two nodes can be compared', async () => {
+    const { cwd, dissent } = project();
+    writeFileSync(join(cwd, 'Cargo.toml'), '[package]\nname = "synod"\n');
+    await dissent('init --stepped rust');
+    assert.match(readFileSync(join(cwd, 'dissent.yaml'), 'utf8'), /^name: "synod"$/m);
+  });
+
+  it('report a crash as a bug, with a repro and without advice on the adapter', async () => {
+    const { edit, dissent } = project('typescript');
+    edit('raft.ts', 'Request): void {', "$& if (this.log.length > 5) throw new Error('full');");
+    const output = await dissent('adapter --nodes 2', 1, { msPerRun: 10_000 });
+    assert.doesNotMatch(output, /logs\.ignore|client\.refused|with the adapter|No source lines/);
+    const [, replay] = /replay: npx dissent (.*)\n.*\nnext: fix this bug/.exec(output) ?? [];
+    assert.ok(replay, output);
+    assert.match(await dissent(replay, 1), /full/);
+  });
+
+  for (const options of ['{}', '{"stepLoop":{}}']) {
+    it(`need no leader before the first request, with the simulator options ${options}`, async () => {
+      const { edit, dissent } = project('typescript');
+      edit('raft.ts', 'tick(): void {', '$& if (!this.isAsked && this.term === 0) return;');
+      edit('raft.ts', 'Request): void {', '$& this.isAsked = true;');
+      await dissent(`test --seed 1 --nodes 3 --time 4 --rate 10 --sim-options ${options}`);
+    });
+  }
+});
