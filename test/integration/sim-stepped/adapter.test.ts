@@ -15,15 +15,18 @@ describe('the first steps with a stepped node', () => {
     assert.match(readFileSync(join(cwd, 'dissent.yaml'), 'utf8'), /^name: "synod"$/m);
   });
 
-  it('report a crash as a bug, with a repro and without advice on the adapter', async () => {
-    const { edit, dissent } = project('typescript');
-    edit('raft.ts', 'Request): void {', "$& if (this.log.length > 5) throw new Error('full');");
-    const output = await dissent('adapter --nodes 2', 1, { msPerRun: 10_000 });
-    assert.doesNotMatch(output, /logs\.ignore|client\.refused|with the adapter|No source lines/);
-    const [, replay] = /replay: npx dissent (.*)\n.*\nnext: fix this bug/.exec(output) ?? [];
-    assert.ok(replay, output);
-    assert.match(await dissent(replay, 1), /full/);
-  });
+  for (const source of [false, true]) {
+    it(`report a crash as a bug, with a repro${source ? ' and its lines @nightly' : ''}`, async () => {
+      const { edit, dissent } = project('typescript');
+      edit('dissent.yaml', /^ *module: /m, `  source: ${source}\n$&`);
+      edit('raft.ts', 'Request): void {', "$& if (this.log.length > 5) throw new Error('full');");
+      const output = await dissent('adapter --nodes 2', 1, { msPerRun: 10_000 });
+      assert.doesNotMatch(output, /logs\.ignore|client\.refused|with the adapter|No source lines/);
+      const [, replay] = /replay: npx dissent (.*)\n.*\nnext: fix this bug/.exec(output) ?? [];
+      assert.ok(replay, output);
+      assert.match(await dissent(replay, 1), /full/);
+    });
+  }
 
   for (const options of ['{}', '{"stepLoop":{}}']) {
     it(`need no leader before the first request, with the simulator options ${options}`, async () => {
