@@ -48,6 +48,22 @@ const restartsIn = ({ faults }: SimulatedOutcome): number =>
 
 const hasCrash = ({ outcome }: LoopRun): boolean => outcome.ends.length > 0;
 
+/**
+ * Whether a stall ends in the simulated runtime, where the system's clock follows virtual time. As
+ * an ordinary process, a node that reads that clock never times out, and stalls alike in every run.
+ */
+async function waitsForRealTime(
+  { outcome }: LoopRun,
+  run: (mode: Mode) => Promise<LoopRun>,
+): Promise<boolean> {
+  const isStall = ({ verdict }: SimulatedOutcome): boolean =>
+    verdict.kind === 'failed' && verdict.by === 'liveness';
+  if (!isStall(outcome)) return false;
+  // A program that the runtime cannot run keeps its failure.
+  const simulated = (await run({ shim: true }).catch(() => undefined))?.outcome;
+  return simulated !== undefined && simulated.verdict.kind !== 'undecided' && !isStall(simulated);
+}
+
 type RunTest = (spec: TestSpec) => Promise<SimulatedOutcome>;
 
 /** Resolves with the first effect that differs between two runs of the test, if any does. */
@@ -110,12 +126,13 @@ class LoopModes {
     if (shared === undefined || !this.#needsComparison(shared.outcome)) return shared;
     const { traceHash } = shared.outcome;
     const isolated = await run({ isolated: true });
-    if (isolated.outcome.traceHash === traceHash) return shared;
+    const isSame = isolated.outcome.traceHash === traceHash;
+    if (isSame && !(await waitsForRealTime(shared, run))) return shared;
     // When a shared process exits, it takes the other nodes' effects with it, and any may be the
     // cause.
-    if (hasCrash(shared) && hasCrash(isolated) && (await this.#repeats(isolated, run)))
+    if (!isSame && hasCrash(shared) && hasCrash(isolated) && (await this.#repeats(isolated, run)))
       return isolated;
-    this.#fallback = (await this.#repeats(isolated, run)) ? 'isolated' : 'shim';
+    this.#fallback = !isSame && (await this.#repeats(isolated, run)) ? 'isolated' : 'shim';
     this.#dueAt = this.#tests;
     return undefined;
   }

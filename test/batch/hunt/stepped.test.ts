@@ -239,6 +239,17 @@ describe('the mode of the step loop', () => {
     assert.equal(notes, '');
   });
 
+  it('is the shim for a stall that ends there, and only then', async () => {
+    const stall = { verdict: { kind: 'failed', by: 'liveness', name: 'stall', signature: 's' } };
+    const undecided = { verdict: { kind: 'undecided' } };
+    const modeIf = async (underShim) =>
+      (await hunt(({ shim }) => (shim ? underShim : stall), 2)).modes[1];
+    assert.deepEqual(
+      [await modeIf({}), await modeIf(stall), await modeIf(undecided)],
+      [{ shim: true }, {}, {}],
+    );
+  });
+
   it('is checked in tests with few restarts, or else a little later', async () => {
     const isolatedAt = async (cheapSeed) => {
       const many = { faults: Array(9).fill(restart) };
