@@ -25,7 +25,6 @@ const documented: Readonly<Record<string, string>> = {
   hasStored: 'write-a-fault.md',
   longerCommand: 'nightly.md',
   dependsOn: 'compare.md',
-  isBlocked: 'compare.md',
   spareClients: 'compare.md',
   toxiproxy: 'compare.md',
   outsideLoop: 'stepped-nodes.md',

@@ -71,7 +71,9 @@ const tests: Record<Use, (cell: Cell, world: World) => Promise<void>> = {
   hunt: forBoth(hunt),
   async replay(cell, world) {
     const twin = await subjectOf(cell, true);
-    await hunt(cell, world, twin, true);
+    // Under faults, one short real attempt may serve too few operations to pass after the fix.
+    const words = twin.words + (world === 'real' ? ' --nemesis none' : '');
+    await hunt(cell, world, { ...twin, words }, true);
     const [repro] = globSync('store/hunt/*.repro.json', { cwd: twin.cwd });
     await twin.dissent(`replay ${repro}`, 1);
     const limit = world === 'sim' ? '--variations 2' : '--attempts 1';
