@@ -217,7 +217,7 @@ describe('the step loop', () => {
   }
 
   it('keeps the results before a malformed line, and names its cause', async () => {
-    const { dissent } = store(`if (++writesInProcess === 80) writeSync(1, '[{"type":\\n')`);
+    const { dissent } = store(`if (++writesInProcess === 80) writeSync(3, '[{"type":\\n')`);
     const { runs, undecidedSeeds } = jsonIn(
       await dissent(`${hunt} --nemesis none --runs 20 --json`, 2),
     );

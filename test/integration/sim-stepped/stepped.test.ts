@@ -165,11 +165,11 @@ describe('the glue that init writes', () => {
     });
   }
 
-  it('reports an exit as a failure, and stray output as a mistake', async () => {
+  it('reports an exit as a failure, but not a print to descriptor 1', async () => {
     const exits = await starter('python', '__import__("os")._exit(7)');
     assert.match(await exits.dissent(test, 1), /exit code 7/);
     const prints = await starter('python', '__import__("os").write(1, b"hi\\n")');
-    assert.match(await prints.dissent(test, 254), /stray output on stdout: "hi"/);
+    assert.match(await prints.dissent(test), /✓/);
   });
 
   for (const language of ['go', 'typescript']) {
