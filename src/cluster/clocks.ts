@@ -4,6 +4,7 @@
  */
 
 import { Claims } from '#nemesis/world/claims';
+import { combinedRate, slowestRate } from '#nemesis/world/clock-rate';
 import { all, serial } from '#nemesis/world/serial';
 import type { ClockReading, Node, World } from '#nemesis/world/world';
 import { Unavailable } from '#nemesis/world/world';
@@ -21,9 +22,6 @@ export interface NodeClock {
   /** Whether the program has ever read the skewed clock; undefined if that is not known. */
   wasRead?(): Promise<boolean | undefined>;
 }
-
-/** Below this rate, a node's timers would practically never fire. */
-const slowestRate = 0.01;
 
 /** `nodes` is empty if the system does not support clock faults; `reason` then says why. */
 export function clocksOf(nodes: ReadonlyMap<Node, NodeClock>, reason: string): World['clocks'] {
@@ -62,9 +60,3 @@ export function clocksOf(nodes: ReadonlyMap<Node, NodeClock>, reason: string): W
 }
 
 const isRate = (rate: number): boolean => rate >= slowestRate && rate <= 1 / slowestRate;
-
-/** The product of the rates, clamped to the supported range. */
-function combinedRate(rates: readonly number[]): number {
-  const product = rates.reduce((all, rate) => all * rate, 1);
-  return Math.min(1 / slowestRate, Math.max(slowestRate, product));
-}

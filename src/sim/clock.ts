@@ -1,10 +1,8 @@
 /** A simulated node's clock. It survives the node's restarts. */
 
+import { slowestRate } from '#nemesis/world/clock-rate';
 import type { ClockReading } from '#nemesis/world/world';
 import { unit } from './mix.ts';
-
-/** At a lower rate, a node would practically never tick again. */
-const slowestRate = 0.01;
 
 /**
  * A random uptime of up to a day, so that code cannot compare the monotonic clocks of two nodes.

@@ -4,6 +4,7 @@
  */
 
 import { Claims } from '#nemesis/world/claims';
+import { combinedRate } from '#nemesis/world/clock-rate';
 import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
 import type { MessageFilters } from '#nemesis/world/message-filters';
 import { all } from '#nemesis/world/serial';
@@ -241,9 +242,7 @@ async function startUnlessBroken(node: SimProcess): Promise<void> {
 
 function clocks({ timeline }: WorldParts, nodeOf: (name: Node) => SimProcess): World['clocks'] {
   const owned = new Claims<number>((name, rates) => {
-    // Concurrent rate changes of one clock multiply.
-    const both = rates.reduce((product, rate) => product * rate, 1);
-    nodeOf(name).setClock((clock, nowNs) => clock.setRate(nowNs, both));
+    nodeOf(name).setClock((clock, nowNs) => clock.setRate(nowNs, combinedRate(rates)));
   });
   return {
     async adjust(owner, name, { offsetMs = 0, rate = 1 }) {

@@ -156,6 +156,20 @@ describe('sim: clients', () => {
 });
 
 describe('sim: clocks', () => {
+  it('overlapping drifts multiply, up to the limits of a clock', async () => {
+    const rates = [];
+    await run({
+      100: async ({ world: { clocks } }) => {
+        for (const rate of [3, 12, 0.05]) {
+          await clocks.adjust('a', 'n1', { rate });
+          rates.push((await clocks.adjust('b', 'n1', { rate })).rate);
+          for (const owner of ['a', 'b']) await clocks.release(owner);
+        }
+      },
+    });
+    assert.deepEqual(rates, [9, 100, 0.01]);
+  });
+
   it('a fast clock triggers elections until it is healed', async () => {
     const result = await run({
       1500: async (cluster) => {
