@@ -56,6 +56,7 @@ const checks = [
   'shortFinalPhase',
   'startDate',
   'stepLoop',
+  'bootClocks',
   'stopsAtAnomaly',
   'workBudget',
 ];
