@@ -83,6 +83,8 @@ export interface Matched extends Captured {
   readonly transitNs?: number;
   /** In `ruleViolated`. */
   readonly violation?: RuleViolation;
+  /** In `entryRejected`: the index that the state machine needed next. */
+  readonly expected?: string;
   /** Of the log entry at `index`. */
   readonly entryTerm?: string;
   /** It is only checked, and triggers nothing. For example, the log gives such events too. */

@@ -9,6 +9,7 @@ import { type Excuse, excuse, sumOfExcuses } from '#packages/core/excuse';
 import { catalogue } from '#packages/core/invariant-catalogue';
 import { pushTo } from '#packages/core/maps';
 import { DecidedSlots } from './decided-slots.ts';
+import { Deliveries } from './deliveries.ts';
 import { type Disturbance, lastCalmStart } from './disturbances.ts';
 import { type Fact, factsOf, invariantName, type Rule } from './facts.ts';
 import type { LogEvent, RuleViolation } from './log-event.ts';
@@ -119,6 +120,7 @@ export class LogInvariants {
   readonly #decided = new DecidedSlots();
   readonly #secondVotes = new SecondVotes();
   readonly #rollbacks = new Rollbacks();
+  readonly #deliveries = new Deliveries();
   readonly #nodes = new Map<string, NodeState>();
 
   constructor(disturbances: readonly Disturbance[]) {
@@ -127,6 +129,7 @@ export class LogInvariants {
 
   observe(event: LogEvent): void {
     if (event.violation) return this.#violate(event);
+    this.#checkDelivery(event);
     const node = this.#stateOf(event.node);
     if (event.ev === 'started') this.#restart(node, event);
     if (event.ev === 'started' || event.ev === 'snapshotInstalled') {
@@ -191,6 +194,15 @@ export class LogInvariants {
     keep(node.applied, own);
     this.#checkRollback(own);
     return isCompared;
+  }
+
+  #checkDelivery(event: LogEvent): void {
+    const found = this.#deliveries.observe(event);
+    if (found === undefined) return;
+    if (
+      this.conflicts.every(({ name, variant }) => name !== found.name || variant !== found.variant)
+    )
+      this.conflicts.push({ ...found, causes: [] });
   }
 
   #checkRollback(fact: Fact): void {

@@ -128,10 +128,11 @@ function rollbackSteps(rollback: Rollback, list: readonly RunEvent[]): EvidenceS
     ({ label = '', text }) => /snap/i.test(label) && index.test(text),
   );
   const text = `${plain(node)} installed a snapshot of index ${to}, although it had reached index ${from}.`;
-  return [
-    ...(input ? [inputStep(input)] : []),
-    { kind: 'protocol', timeMs, node, text, isLeadUp: true },
-  ];
+  const steps = input ? [inputStep(input)] : [];
+  const isCited = list.some(
+    (one) => one.isWitness && one.label === 'snapshotInstalled' && one.timeMs === timeMs,
+  );
+  return isCited ? steps : [...steps, { kind: 'protocol', timeMs, node, text, isLeadUp: true }];
 }
 
 /** How Node, Python and Rust begin a report, before the line with its message. */

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"encoding/gob"
 	"encoding/json"
-	"fmt"
 	"log"
 	"reflect"
 	"slices"
@@ -30,6 +29,7 @@ type labNode struct {
 	state         labState
 	snapshotEvery int
 	isCandidate   bool // GetState does not tell, so it is inferred from the RPCs.
+	hasRejected   bool // The state machine then stops, so that one bug causes one failure.
 }
 
 // labState is the state machine, and as JSON its snapshot.
@@ -146,6 +146,9 @@ func (n *labNode) Report() {
 
 // apply demands of an ApplyMsg what the course's tester does. Its fields differ between years.
 func (n *labNode) apply(message reflect.Value) {
+	if n.hasRejected {
+		return
+	}
 	field := message.FieldByName
 	older, isConditional := n.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool })
 	if valid := field("SnapshotValid"); valid.IsValid() && valid.Bool() {
@@ -160,7 +163,9 @@ func (n *labNode) apply(message reflect.Value) {
 		return
 	}
 	if index != n.state.Index+1 {
-		panic(fmt.Sprintf("Raft sent index %d on applyCh after index %d", index, n.state.Index))
+		n.hasRejected = true
+		n.emit("apply", "index", max(0, index), "value", "", "expected", n.state.Index+1)
+		return
 	}
 	n.state.Index = index
 	command, _ := field("Command").Interface().(string)
@@ -177,7 +182,9 @@ func (n *labNode) apply(message reflect.Value) {
 func (n *labNode) restore(snapshot []byte) {
 	n.state = labState{}
 	if json.Unmarshal(snapshot, &n.state) != nil {
-		panic("Raft delivered or saved a snapshot that is not the one it was given")
+		n.hasRejected = true
+		n.emit("snapshot", "index", 0, "foreign", true)
+		return
 	}
 	n.InstalledSnapshot(uint64(n.state.Index))
 }

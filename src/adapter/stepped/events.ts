@@ -3,6 +3,7 @@
  * another process, so there the patterns read the lines that describe the effects.
  */
 
+import { rejectionPrefix } from '#checkers/invariants/deliveries';
 import type { Captured } from '#checkers/invariants/log-event';
 import type { Events, PresetName } from '../../system-kind/events/events.ts';
 import { abridged, EffectPattern } from '../../system-kind/events/patterns.ts';
@@ -14,7 +15,18 @@ export type EventEffect = Extract<Effect, { type: 'role' | 'apply' | 'snapshot' 
 /** Its value is data, whatever it looks like. */
 export const appliedLine = new EffectPattern(/^event: applied (?<index>\d+) "(?<value>.*)"$/s);
 
+/** What the node's state machine has rejected, if the effect reports a rejection. */
+export function rejectedIn(effect: EventEffect): string | undefined {
+  if (effect.type === 'snapshot' && 'foreign' in effect && effect.foreign === true)
+    return 'a foreign snapshot';
+  if (effect.type !== 'apply' || !('expected' in effect)) return undefined;
+  const expected = Number(effect.expected ?? effect.index);
+  return expected === effect.index ? undefined : `index ${effect.index}, and expected ${expected}`;
+}
+
 export function eventLine(effect: EventEffect): string {
+  const rejected = rejectedIn(effect);
+  if (rejected) return rejectionPrefix + rejected;
   switch (effect.type) {
     case 'role':
       return `event: ${effect.role} in term ${effect.term}`;
@@ -36,6 +48,7 @@ function capturedOf(effect: EventEffect): Captured {
 
 /** `line` is its `eventLine`. */
 export function recordEffect(recorder: EventRecorder, effect: EventEffect, line: string): void {
+  if (rejectedIn(effect)) return recorder.line(effect.node, line);
   const key = effect.type === 'role' ? effect.role : effect.type;
   recorder.report(effect.node, key, capturedOf(effect), line);
 }

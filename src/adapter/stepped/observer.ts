@@ -15,7 +15,7 @@ import { SimLog } from '../../sim/runtime/node-log.ts';
 import type { EventRecorder } from '../../system-kind/events/recorder.ts';
 import { type MessageSink, type Receipt, unbatched } from '../../system-kind/messages/message.ts';
 import { opened } from '../../system-kind/messages/values.ts';
-import { type EventEffect, eventLine, recordEffect } from './events.ts';
+import { type EventEffect, eventLine, recordEffect, rejectedIn } from './events.ts';
 import { type StackCounts, threadsOf } from './go/stacks.ts';
 import { wireBytesOf } from './message-cost.ts';
 import type { Payload } from './payload.ts';
@@ -96,7 +96,7 @@ export class NodeObserver {
         if (printsEvents) this.#print(node, line);
         onNodeEvent({ node, source: 'log', text: line });
         onActivity?.(node, `the effect "${effect.type === 'role' ? effect.role : effect.type}"`);
-        this.#noteProgress(effect);
+        if (!rejectedIn(effect)) this.#noteProgress(effect);
         recordEffect(recorder, effect, line);
         this.#detector.reported(effect);
       },

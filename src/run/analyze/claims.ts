@@ -1,6 +1,8 @@
 /** The claims of one run, each with its evidence (docs/verdicts.md). */
 
 import type { Checker, CheckResult } from '#checkers/checker';
+import { isOfDelivery } from '#checkers/invariants/deliveries';
+import { applyOrder } from '#checkers/invariants/facts';
 import { observationOf } from '#checkers/observe';
 import { messageTypeIn } from '#nemesis/message-type';
 import { type Claim, combined, gapsOfRun, isExcused, isMissed } from '#packages/core/claim';
@@ -103,8 +105,10 @@ export function whyUnchecked(
   const named = (kind: Claim['kind'], wanted: string) =>
     claims.find((one) => one.kind === kind && one.name === wanted);
   if (by === 'invariant') {
+    // A state machine checks its deliveries itself, whenever it applies entries.
+    const claimed = isOfDelivery(name) ? applyOrder : name;
     // The invariants of a built-in algorithm are checked together.
-    const claim = named(by, withoutInvariantId(name)) ?? named('checker', 'invariants');
+    const claim = named(by, withoutInvariantId(claimed)) ?? named('checker', 'invariants');
     // The bug may have been that a node applied an index again.
     if (claim && isMissed(claim) && claim.observation.lacksRepeat) return undefined;
     if (claim !== undefined) return gapTexts([claim].filter(isMissed))[0];

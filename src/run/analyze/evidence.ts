@@ -3,6 +3,7 @@
  * led to it.
  */
 
+import { deliveryText, rejectionIn } from '#checkers/invariants/deliveries';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import { withoutUndefined } from '#packages/core/fields';
 import { remarksIn } from '#packages/core/history/long';
@@ -90,7 +91,11 @@ function focusOf({ betweenMs }: Harm, { history }: Recorded, endMs: number): Foc
 /** The conflicting lines or messages of a program. A message marks its own arrow, if it has one. */
 export function withLoggedWitness(events: RunEvents, witness: readonly LogEvent[]): RunEvents {
   const list = [...events.list];
-  for (const { timeNs, node, ev, line, message, transitNs } of witness) {
+  const isRejection = witness.some(({ line = '' }) => rejectionIn(line));
+  for (const event of witness) {
+    const { timeNs, node, ev, message, transitNs } = event;
+    const told = isRejection ? deliveryText(event) : undefined;
+    const line = event.line ?? told;
     if (line === undefined) continue;
     if (message && transitNs !== undefined) {
       const text = plain(
@@ -114,7 +119,7 @@ export function withLoggedWitness(events: RunEvents, witness: readonly LogEvent[
     const arrow = alike.length > 1 ? alike.find(({ text }) => text === line) : alike[0];
     if (arrow === undefined) {
       const text = message ? `sent to ${message.to}: ${line}` : `logged “${logText(line)}”`;
-      list.push({ ...at, kind: 'protocol', label: plain(ev), text: plain(text) });
+      list.push({ ...at, kind: 'protocol', label: plain(ev), text: plain(told ?? text) });
     } else {
       const { isHeartbeat: _, isRoutine: __, ...unfolded } = arrow;
       list[list.indexOf(arrow)] = { ...unfolded, ...at };

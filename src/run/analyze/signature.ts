@@ -12,6 +12,7 @@
  */
 
 import type { Anomaly, CheckResult } from '#checkers/checker';
+import { formerPanics, isOfDelivery } from '#checkers/invariants/deliveries';
 import { exitCodes } from '#packages/core/errors';
 import {
   anomalyIdentity,
@@ -65,7 +66,10 @@ function symptomsOf(checker: string, result: CheckResult): Symptom[] {
         explanation: anomaly.explanation,
         ...signed(identityOf(checker, anomaly)),
         ...(by === 'invariant' &&
-          anomaly.signature && { formerSignature: ruleIdentity(by, anomaly.name).signature }),
+          anomaly.signature && {
+            formerSignature:
+              formerPanics.get(anomaly.name) ?? ruleIdentity(by, anomaly.name).signature,
+          }),
         ...(checker === oldDataSurvives.name && { formerSignature: signatureInHistory(anomaly) }),
       }),
     ),
@@ -76,7 +80,13 @@ function symptomsOf(checker: string, result: CheckResult): Symptom[] {
   ];
 }
 
-/** A crash explains every later stall. */
+/** When state machines have stopped, because they rejected an entry or a snapshot. */
+const rejectionsMs = ({ invariants }: CheckResults): number[] =>
+  (invariants?.anomalies ?? [])
+    .filter(({ name }) => isOfDelivery(name))
+    .map(({ events }) => (events?.at(-1)?.timeNs ?? Infinity) / 1e6);
+
+/** A crash or a stopped state machine explains every later stall. */
 const stallSymptoms = (found: readonly Finding[], crashMs: number): Symptom[] =>
   found.flatMap(({ rule, reason, duringNs }) =>
     rule === undefined || (duringNs?.[1] ?? Number.MAX_VALUE) / 1e6 >= crashMs
@@ -116,7 +126,10 @@ export async function withSymptoms(
         ...(formerSignature && { formerSignature }),
       };
     }),
-    ...stallSymptoms(found, Math.min(...crashes.map(({ crash }) => crash.timeMs ?? 0))),
+    ...stallSymptoms(
+      found,
+      Math.min(...crashes.map(({ crash }) => crash.timeMs ?? 0), ...rejectionsMs(checkers)),
+    ),
   ];
   const first = all.find(({ by }) => by === verdict.by);
   if (first === undefined) return verdict;

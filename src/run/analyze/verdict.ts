@@ -171,14 +171,13 @@ interface Named {
 
 /**
  * The name of a panic lacks its message. Its signature has that, and a source line, which an edit
- * may have moved.
+ * may have moved. A recorded panic of the glue may have become an invariant.
  */
 const isAlike = (a: Named, b: Named): boolean =>
-  a.by === b.by &&
-  (a.by === 'crash' && a.signature !== undefined && b.signature !== undefined
+  b.by === 'crash' && a.signature !== undefined && b.signature !== undefined
     ? isSameCrash(a.signature, b.signature) ||
       isSameCrash(a.formerSignature ?? a.signature, b.signature)
-    : withoutLineCount(a.name) === withoutLineCount(b.name));
+    : a.by === b.by && withoutLineCount(a.name) === withoutLineCount(b.name);
 
 /**
  * Whether a verdict shows this failure, possibly among others: the same checker, invariant,

@@ -1,5 +1,6 @@
 /** Records the protocol events of external nodes, from their logs, messages and statuses. */
 
+import { rejectionIn } from '#checkers/invariants/deliveries';
 import { invariantName } from '#checkers/invariants/facts';
 import type { Captured, DeclaredPattern, LogEvent, Matched } from '#checkers/invariants/log-event';
 import { precedes } from '#checkers/invariants/rank';
@@ -137,6 +138,8 @@ export class EventRecorder {
   /** A complete line of the node's current process. */
   line(node: string, text: string, origin?: Pick<LogEvent, 'lateNs' | 'source'>): void {
     if (this.#splices.isProof(node, text)) this.#traces.get(node)?.event({ ev: 'spliced' });
+    const rejection = rejectionIn(text);
+    if (rejection) return this.#record(node, rejection, origin);
     const events = eventsIn(this.#ofLines, text, (ev, ending) =>
       this.#splices.isSuspect(node, ev, ending),
     );

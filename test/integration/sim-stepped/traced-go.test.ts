@@ -64,6 +64,7 @@ describe('a traced node in Go', () => {
       1,
     );
     assert.match(output, /n1: Raft\.log\.length \d → \d at raft\.go:60/);
-    assert.match(output, /n1 panicked at raft\.go:63/);
+    assert.match(output, /n1 applied index 2 at raft\.go:63/);
+    assert.match(output, /signature: invariant: I21 no-gap \(gap\)/);
   });
 });
