@@ -52,6 +52,11 @@ export interface LogPatternOptions {
 export const stallMarker = 'dissent: a goroutine stalls at';
 export const threadStallMarker = 'dissent: a thread stalls at';
 
+/** The log of an async node has this line for each stall. */
+export const timedStallLine = (site: string, ms: number): string =>
+  `${stallMarker} ${site} for ${ms} ms`;
+export const timedStall = new RegExp(`${stallMarker} (.*) for (\\d+) ms$`);
+
 const limits = {
   /**
    * Matches reported with their text; an error loop can log millions. As many again are kept if

@@ -300,6 +300,10 @@ func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool)
 		io.node.(interface{ Synced() }).Synced()
 	case input.Type == "wake":
 		io.node.(interface{ wake() }).wake()
+	case input.Type == "schedule":
+		if node, ok := io.node.(interface{ schedule(json.RawMessage) }); ok {
+			node.schedule(input.Body)
+		}
 	}
 	if node, ok := io.node.(interface{ Flush() }); ok && isLast {
 		node.Flush()

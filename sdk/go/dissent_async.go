@@ -171,6 +171,10 @@ type asyncDriver struct {
 	hasFailed, hasTimer    bool
 	timerMs                int64 // The outstanding timer, if hasTimer.
 	lastLine               string
+	// For dissent_stalls.go.
+	seed   uint64
+	stalls []*time.Timer
+	isFifo bool
 }
 
 // ServeAsync runs all nodes. It calls start for each of them, and again after every crash.
@@ -185,7 +189,7 @@ func ServeAsync(start func(*Async, Start) AsyncNode) {
 			// IDs differ between incarnations, so that a late response matches no new call.
 			// With more than 15 digits, Dissent would need its slower JSON parser.
 			a := &Async{IO: io, CallTimeout: time.Second, lastCall: uint64(s.Seed) * 1e5, calls: map[uint64]chan asyncMessage{}}
-			d := &asyncDriver{io: a, handled: map[[2]uint64]bool{}, hasJumped: true, lastMs: io.Now}
+			d := &asyncDriver{io: a, handled: map[[2]uint64]bool{}, hasJumped: true, lastMs: io.Now, seed: uint64(s.Seed)}
 			// Programs use the nanoseconds as a seed.
 			d.clock = time.Date(2001, 1, 1, 0, 0, 0, io.Rand.IntN(1e6), time.UTC).UnixNano() + io.Now*1e6
 			d.group, d.wakeups = newGroup(d), []func(){func() { d.node = start(a, s) }}
@@ -244,15 +248,29 @@ func (d *asyncDriver) Receive(from string, text json.RawMessage) {
 			d.wakeups = append(d.wakeups, func() { result <- m })
 		}
 	} else if m.idField == "" {
-		d.handlers = append(d.handlers, func() { d.node.Handle(from, m.method, m.body) })
+		d.handlers = append(d.handlers, func() { d.handle(from, m) })
 	} else if call := [2]uint64{Number(from), m.id}; !d.handled[call] {
 		d.handled[call] = true
 		d.handlers = append(d.handlers, func() { d.respond(from, m) })
 	}
 }
 
+func (d *asyncDriver) handle(from string, m asyncMessage) any {
+	if d.isFifo {
+		d.exempt()
+	}
+	return d.node.Handle(from, m.method, m.body)
+}
+
+// exempt keeps the calling goroutine from being preempted.
+func (d *asyncDriver) exempt() {
+	if group, ok := d.group.(interface{ Exempt() }); ok {
+		group.Exempt()
+	}
+}
+
 func (d *asyncDriver) respond(from string, m asyncMessage) {
-	switch response := d.node.Handle(from, m.method, m.body).(type) {
+	switch response := d.handle(from, m).(type) {
 	case nil:
 	case error:
 		d.io.send(from, responseField, m.id, m.method+"Rejected", response.Error())
@@ -284,18 +302,42 @@ func (d *asyncDriver) Flush() {
 	}
 	if node, ok := d.node.(interface{ Report() }); ok && !d.isReporting {
 		d.isReporting = true
-		d.run(func() { node.Report(); d.isReporting = false })
+		d.run(func() { d.exempt(); node.Report(); d.isReporting = false })
 	}
 	if d.ticks >= ticksPerStackDump && goOverlay != nil {
-		stacks := map[string]int{}
-		for stack, count := range d.group.Stacks() {
-			stacks[stackText(stack[:])] += count
-		}
 		d.ticks = 0
-		d.io.emit("stacks", "stacks", stacks)
+		d.io.emit("stacks", "stacks", d.stacks())
 	}
 	d.reportTimer()
 	nodeLog.current = nil
+}
+
+// stacks counts the goroutines by their stack. That of a lock's holder begins with where it locked.
+func (d *asyncDriver) stacks() map[string]int {
+	counts, stacks := d.group.Stacks(), map[string]int{}
+	type tracksLocks interface {
+		Holders(func([8]uintptr, [24]uintptr))
+	}
+	if group, ok := d.group.(tracksLocks); ok {
+		group.Holders(func(lockedAt [8]uintptr, stack [24]uintptr) {
+			counts[stack]--
+			stacks["holds a lock from "+callerOfLock(lockedAt[:])+"\n"+stackText(stack[:])]++
+		})
+	}
+	for stack, count := range counts {
+		if count > 0 {
+			stacks[stackText(stack[:])] += count
+		}
+	}
+	return stacks
+}
+
+func callerOfLock(callers []uintptr) string {
+	for frames := runtime.CallersFrames(callers); ; {
+		if frame, more := frames.Next(); !more || !strings.HasPrefix(frame.Function, "sync.") {
+			return frame.File + ":" + strconv.Itoa(frame.Line)
+		}
+	}
 }
 
 // startInOrder gives each input a goroutine, and keeps the order of a link's messages.

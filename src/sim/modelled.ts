@@ -42,6 +42,22 @@ const ofPrograms = [
   'startDate',
 ] as const;
 
+const ofSteppedNodes = [
+  ...everywhere,
+  ...withNetwork,
+  ...withDatagrams,
+  'followsEvents',
+  'stopsAtAnomaly',
+  'continuesPast',
+  'startDate',
+  'statusMs',
+  'startMs',
+  'stepMs',
+  'stepLoop',
+  'bootClocks',
+  'network.lateDuplicates',
+] as const;
+
 export const modelledOptions = {
   'built-in': [
     ...everywhere,
@@ -57,21 +73,8 @@ export const modelledOptions = {
     'startMs',
   ],
   adapters: [...ofPrograms, ...withNetwork, 'network.segmentBytes', 'statusMs', 'clientRestartMs'],
-  'stepped nodes': [
-    ...everywhere,
-    ...withNetwork,
-    ...withDatagrams,
-    'followsEvents',
-    'stopsAtAnomaly',
-    'continuesPast',
-    'startDate',
-    'statusMs',
-    'startMs',
-    'stepMs',
-    'stepLoop',
-    'bootClocks',
-    'network.lateDuplicates',
-  ],
+  'stepped nodes': ofSteppedNodes,
+  'async Go': [...ofSteppedNodes, 'goroutines'],
   // Its router has latency options of its own.
   Maelstrom: ofPrograms,
 } as const satisfies Record<string, readonly SimOptionName[]>;

@@ -18,6 +18,9 @@ export const allSites: StallSites = { from: 0, to: 1 };
 /** The sites of source lines form this many equal ranges. See `line-sites.ts`. */
 export const lineClasses = 4;
 
+/** As in `dissent_stalls.go`. */
+export const stallGroups = 256;
+
 const goroutinesSchema = z.strictObject({
   yields: share
     .default(0.02)
@@ -31,6 +34,17 @@ const goroutinesSchema = z.strictObject({
     .exactOptional()
     .describe(
       'native threads with debug information stall at the source lines in this range instead, for the fraction `stalls` of the time',
+    ),
+  groups: z
+    .array(
+      z
+        .int()
+        .min(0)
+        .max(stallGroups - 1),
+    )
+    .exactOptional()
+    .describe(
+      `limits an async node's stalls, each of which draws one of ${stallGroups} groups, to these; shrinking sets it`,
     ),
   atEveryCall: z
     .boolean()

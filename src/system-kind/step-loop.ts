@@ -66,6 +66,8 @@ export interface StepLoop {
   readonly isModule: boolean;
   /** Whether messages must be neither reordered nor duplicated. */
   readonly needsFifo: boolean;
+  /** Whether the glue preempts goroutines, as the simulator option `goroutines` asks. */
+  readonly canStall: boolean;
   /** A scale-down leaves at least this many voters. */
   readonly minVoters: number;
   /** Whether a node can return after it was demoted, and after it was removed. */

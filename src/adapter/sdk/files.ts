@@ -20,8 +20,9 @@ const reexports = 'examples/libraries/typescript';
 
 const sdkFiles: Readonly<Record<string, SdkFile>> = {
   'dissent.go': { folder: go },
-  'dissent_async.go': { folder: go, needs: ['dissent.go'] },
+  'dissent_async.go': { folder: go, needs: ['dissent.go', 'dissent_stalls.go'] },
   'dissent_lab.go': { folder: go, needs: ['dissent.go', 'dissent_async.go'] },
+  'dissent_stalls.go': { folder: go },
   'dissent.py': { folder: python, needs: ['dissent_state.py', 'dissent_trace.py'] },
   'dissent_async.py': {
     folder: python,

@@ -1,7 +1,7 @@
 /** Finds the copies of the SDK that a node uses. */
 
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { readAdapterYaml } from '../yaml/read.ts';
 import { type Copy, copiesIn } from './copies.ts';
 import { nodeFolder, packagePath } from './files.ts';
@@ -40,10 +40,17 @@ function foldersBelow(folder: string, depth: number): readonly string[] {
  * the adapter of a server. Throws BadInput for a file that is not YAML.
  */
 export function copiesOfAdapter(file: string): readonly Copy[] {
-  const { stepped, maelstrom, build } = Object(readAdapterYaml(file));
+  return copiesUsedBy(readAdapterYaml(file), dirname(resolve(file)));
+}
+
+/** Whether the node of this parsed adapter, whose folder is `root`, can stall its goroutines. */
+export const hasStallingGlue = (adapter: unknown, root: string): boolean =>
+  copiesUsedBy(adapter, root).some(({ path }) => basename(path) === 'dissent_stalls.go');
+
+function copiesUsedBy(adapter: unknown, root: string): readonly Copy[] {
+  const { stepped, maelstrom, build } = Object(adapter);
   const node = stepped ?? maelstrom;
   if (!node) return [];
-  const root = dirname(resolve(file));
   const words = [build, node.command, node.module]
     .flat()
     .join(' ')

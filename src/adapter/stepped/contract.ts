@@ -2,6 +2,7 @@
 
 import { show } from '#reports/kit/text';
 import { isRecord, parseJson } from '#reports/trace/message-text';
+import type { Goroutines } from '../../sim/options.ts';
 import { ContractError, problemField } from './contract-error.ts';
 import type { StackCounts } from './go/stacks.ts';
 import { Payload, payloadTexts, textOf } from './payload.ts';
@@ -22,6 +23,9 @@ export interface Request {
   readonly [field: string]: unknown;
 }
 
+/** How a glue preempts its goroutines from now on. Without rates, it does not. */
+export type Schedule = Partial<Goroutines> & { readonly fifo: boolean };
+
 export type Input = { readonly node: string; readonly now: number } & (
   | {
       readonly type: 'start';
@@ -36,6 +40,7 @@ export type Input = { readonly node: string; readonly now: number } & (
   | { readonly type: 'tick' | 'wake' | 'synced' }
   | { readonly type: 'message'; readonly from: string; readonly body: unknown }
   | { readonly type: 'request'; readonly body: Request }
+  | { readonly type: 'schedule'; readonly body: Schedule }
 );
 
 const roles = ['leader', 'candidate', 'follower'] as const;
@@ -51,11 +56,17 @@ export type Effect = { readonly node: string } & (
   | { readonly type: 'respond'; readonly id: number; readonly value?: unknown }
   | { readonly type: 'refuse'; readonly id: number; readonly leader?: unknown }
   | { readonly type: 'role'; readonly role: (typeof roles)[number]; readonly term: number }
-  | { readonly type: 'apply'; readonly index: number; readonly value: string }
-  | { readonly type: 'snapshot'; readonly index: number }
+  | {
+      readonly type: 'apply';
+      readonly index: number;
+      readonly value: string;
+      readonly expected?: number;
+    }
+  | { readonly type: 'snapshot'; readonly index: number; readonly foreign?: boolean }
   | { readonly type: 'members'; readonly members: readonly string[] }
   | { readonly type: 'timer'; readonly at: number }
   | { readonly type: 'stacks'; readonly stacks: StackCounts }
+  | { readonly type: 'stall'; readonly site: string; readonly ms: number }
   | { readonly type: 'log'; readonly text: string }
   | { readonly type: 'panic'; readonly text: string }
 );
@@ -82,8 +93,12 @@ const fieldsByType = new Map(
     respond: { id: count },
     refuse: { id: count },
     role: { role: [roles.join(', '), (value) => roles.some((one) => one === value)], term: count },
-    apply: { index: count, value: text },
-    snapshot: { index: count },
+    apply: {
+      index: count,
+      value: text,
+      expected: [count[0], (value, nodes) => count[1](value ?? 0, nodes)],
+    },
+    snapshot: { index: count, foreign: flag },
     members: {
       members: [
         'a list of node names',
@@ -99,6 +114,7 @@ const fieldsByType = new Map(
     },
     state: { changes: ['an object of strings and nulls', areChanges] },
     blocks: { blocks: ['a list of places with `file` and `line`', arePlaces] },
+    stall: { site: text, ms: count },
     log: { text },
     panic: { text },
     unsupported: {
@@ -169,6 +185,7 @@ export function inputText(input: Input): string {
     case 'message':
       return `${head},"from":"${input.from}","body":${textOf(input.body)}}`;
     case 'request':
+    case 'schedule':
       return `${head},"body":${JSON.stringify(input.body)}}`;
     case 'start': {
       const { version, nodes, records, options, seed, timers } = input;

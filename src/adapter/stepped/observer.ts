@@ -3,6 +3,7 @@
  * that those of any simulated program have.
  */
 
+import { timedStallLine } from '#checkers/log-pattern';
 import { nothingDiscarded } from '#nemesis/world/discarded';
 import { shorten } from '#reports/kit/text';
 import type { NodeThreads } from '#reports/threads/types';
@@ -79,7 +80,7 @@ export class NodeObserver {
   /** Returns what the new incarnation reports to. */
   started(
     node: string,
-  ): Required<Omit<ReplicaParts, 'exchange' | 'wake' | 'wakeAfter' | 'hasTimers'>> {
+  ): Required<Omit<ReplicaParts, 'exchange' | 'wake' | 'wakeAfter' | 'hasTimers' | 'stalls'>> {
     const { recorder, printsEvents, onNodeEvent, onActivity } = this.#parts;
     this.logOf(node).startProcess();
     recorder.started(node);
@@ -102,6 +103,7 @@ export class NodeObserver {
       },
       onReplace: () => onActivity?.(node, 'the effect "write" with `replace`'),
       onStacks: (stacks) => this.#stacks.set(node, stacks),
+      onStall: (site, ms) => this.#print(node, timedStallLine(site, ms)),
       onSend: (to, body) => this.#onSend(node, to, body),
     };
   }

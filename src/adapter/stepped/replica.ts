@@ -13,6 +13,7 @@ import type {
   ReplicaInput,
   ReplicaSetup,
 } from '../../builtin/consensus/replica.ts';
+import type { Goroutines } from '../../sim/options.ts';
 import { contractVersion, type Effect, type Request } from './contract.ts';
 import type { EventEffect } from './events.ts';
 import type { Exchange, Receiver } from './exchange.ts';
@@ -36,6 +37,9 @@ export interface ReplicaParts {
    * Has `wake` called after this delay, for a driver whose own ticks are too coarse for a timer.
    */
   wakeAfter?(ms: number): void;
+  /** Only for a glue that can stall its goroutines. `current` is undefined while it must not. */
+  readonly stalls?: { current(): Goroutines | undefined; readonly fifo: boolean } | undefined;
+  onStall?(site: string, ms: number): void;
   log(line: string): void;
   onEvent(event: EventEffect): void;
   /** Before the write is durable, because a crash may keep it all the same. */
@@ -49,7 +53,7 @@ type Setup = Pick<ReplicaSetup, 'options' | 'durable' | 'random' | 'nowMs'> & {
   readonly config: Pick<ReplicaSetup['config'], 'self' | 'members' | 'timing'>;
 };
 
-type Output = Exclude<Effect, { type: 'write' | 'log' | 'panic' | 'stacks' | 'timer' }>;
+type Output = Exclude<Effect, { type: 'write' | 'log' | 'panic' | 'stacks' | 'stall' | 'timer' }>;
 
 /** A node gets the ticks that it missed in a pause or a clock jump, for this many timeouts. */
 const missedTimeoutsMax = 2;
@@ -80,6 +84,8 @@ export class SteppedReplica implements Replica, Receiver {
   #lastWrite = 0;
   #lastBlockingWrite = 0;
   #durable = 0;
+  /** The rates that the glue has. */
+  #goroutines: Goroutines | undefined;
 
   /** The setup's `heartbeatMs` is the interval of ticks. */
   constructor(setup: Setup, parts: ReplicaParts) {
@@ -110,6 +116,7 @@ export class SteppedReplica implements Replica, Receiver {
       seed: setup.random.below(2 ** 31),
       timers: parts.hasTimers,
     });
+    this.#updateSchedule();
   }
 
   receive(effect: Effect): void {
@@ -138,6 +145,7 @@ export class SteppedReplica implements Replica, Receiver {
     const [node, now] = [this.#node, Math.floor(input.nowMs)];
     const effects: ReplicaEffect[] = [];
     this.#now = now;
+    this.#updateSchedule();
     // Before any input, so that a node that counts ticks knows how much time has passed.
     this.#tick(input.nowMs);
     if (input.kind === 'peer' && input.message.kind === 'algorithm') {
@@ -160,6 +168,15 @@ export class SteppedReplica implements Replica, Receiver {
     }
     if (effects.some(isVisible)) this.#parts.detector?.sent(node, this.#lastWrite > this.#durable);
     return effects;
+  }
+
+  #updateSchedule(): void {
+    const { stalls, exchange } = this.#parts;
+    const goroutines = stalls?.current();
+    if (stalls === undefined || goroutines === this.#goroutines) return;
+    this.#goroutines = goroutines;
+    const body = { ...goroutines, fifo: stalls.fifo };
+    exchange.submit({ type: 'schedule', node: this.#node, now: this.#now, body });
   }
 
   #tick(nowMs: number): void {
@@ -201,6 +218,7 @@ export class SteppedReplica implements Replica, Receiver {
       for (const line of effect.text.trimEnd().split(/\r?\n/)) this.#parts.log(line);
       if (effect.type === 'panic') throw new Panic(effect.text);
     } else if (effect.type === 'stacks') this.#parts.onStacks?.(effect.stacks);
+    else if (effect.type === 'stall') this.#parts.onStall?.(effect.site, effect.ms);
     else if (this.#lastBlockingWrite <= this.#durable) this.#release(effect, effects);
     else this.#held.push({ after: this.#lastBlockingWrite, output: effect });
   }

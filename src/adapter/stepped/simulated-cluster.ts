@@ -16,7 +16,7 @@ import { NodeObserver } from './observer.ts';
 import { ProgramOutput } from './output.ts';
 import { summaryOf } from './panic.ts';
 import { testErrorOf } from './program.ts';
-import { SteppedReplica } from './replica.ts';
+import { type ReplicaParts, SteppedReplica } from './replica.ts';
 import { SimulatedProgram } from './simulated-program.ts';
 import type { SteppedSystem } from './system.ts';
 import { type TraceRecorder, traceRecorder } from './trace/recorder.ts';
@@ -37,6 +37,7 @@ export class SteppedCluster {
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
   readonly #context: SimulatedContext;
   readonly #clocks: ClockSetup;
+  readonly #stalls: ReplicaParts['stalls'];
 
   constructor(stepped: SteppedSystem, context: SimulatedContext) {
     const { simulation, nodes, spares = [], seed } = context;
@@ -45,6 +46,11 @@ export class SteppedCluster {
     const all = [...nodes, ...spares];
     this.#context = context;
     this.#clocks = clockSetupOf(options);
+    this.#stalls = stepped.stalls?.(() =>
+      simulation.timeline.nowNs() < simulation.stallsUntilNs
+        ? simulation.environment.goroutines
+        : undefined,
+    );
     this.events = new SimulatedEvents(context, stepped.sources, program.timing.electionTimeoutMs);
     this.observer = new NodeObserver({
       recorder: this.events.recorder,
@@ -144,6 +150,7 @@ export class SteppedCluster {
         exchange: this.program.exchange,
         wake,
         hasTimers: this.#clocks.hasTimers,
+        stalls: this.#stalls,
         wakeAfter: (ms) => {
           const delayNs = Math.ceil((ms * 1e6) / this.cluster.node(id).clock.rate) + 1;
           simulation.timeline.push(simulation.timeline.nowNs() + delayNs, { fire: wake });

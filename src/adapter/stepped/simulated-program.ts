@@ -38,7 +38,7 @@ export class SimulatedProgram implements RunningProgram {
 
   /** `name` is that of its machine. `seedsRandom`: see `lineHandlerOf`. */
   constructor(
-    { file, program }: SteppedSystem,
+    { file, program, stalls }: SteppedSystem,
     simulation: Simulation,
     hooks: ProgramHooks,
     {
@@ -54,6 +54,7 @@ export class SimulatedProgram implements RunningProgram {
     this.#process = process;
     this.#deadline = new Deadline(timeline, () => this.#onTimeout());
     process.failsInBusyLoop = true;
+    process.stallsItself = stalls !== undefined;
     process.onExit = ({ code, error }) =>
       harness.at(0, () => {
         if (error instanceof ContractError) return hooks.onError(error);

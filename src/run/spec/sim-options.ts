@@ -3,7 +3,7 @@
 import { BadInput } from '#packages/core/errors';
 import { fieldOf, isRecord, withoutUndefined } from '#packages/core/fields';
 import { ignoredOptions, modelledOptions, type SimOptionName } from '../../sim/modelled.ts';
-import { systems } from '../../systems/index.ts';
+import { programSimulatorOf, systems } from '../../systems/index.ts';
 import { warnOnce } from '../warn-once.ts';
 import type { TestSpec } from './spec.ts';
 
@@ -12,6 +12,10 @@ export function modelledIn(spec: TestSpec): readonly SimOptionName[] {
   // A stored test may be read without loading its adapter.
   return simulator?.models ?? modelledOptions.adapters;
 }
+
+/** Whether the glue stalls goroutines, instead of the simulated runtime. */
+export const stallsItself = ({ system }: Pick<TestSpec, 'system'>): boolean =>
+  programSimulatorOf(system)?.loop?.canStall === true;
 
 /** `given`: the options as the user wrote them. */
 export function warnOfIgnoredOptions(given: unknown, spec: TestSpec): void {

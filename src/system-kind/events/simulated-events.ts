@@ -2,23 +2,13 @@
 
 import type { LogEvent } from '#checkers/invariants/log-event';
 import { outside } from '../../sim/runtime/kernel/running.ts';
-import type { Simulation } from '../../sim/runtime/kernel/simulation.ts';
 import type { MessageSink } from '../messages/message.ts';
 import type { SimulatedContext } from '../simulated-system.ts';
+import { batchGapNsOf, persistMsOf } from './allowances.ts';
 import { EventList } from './event-list.ts';
 import { hasPattern } from './patterns.ts';
 import { EventRecorder, type EventSources } from './recorder.ts';
 import { SentVotes } from './sent-votes.ts';
-
-/** The mean of an injected scheduling delay, in ms. */
-const stallMsOf = ({ environment: { goroutines } }: Simulation): number =>
-  goroutines?.stalls ? goroutines.stallMs.mean : 0;
-
-/** How many injected delays and syncs of mean length a correct node is allowed. */
-const allowance = { stallsToPersist: 40, syncsToPersist: 20, stallsBetweenBatches: 10 };
-
-const batchGapNsOf = (simulation: Simulation): number =>
-  (1 + allowance.stallsBetweenBatches * stallMsOf(simulation)) * 1e6;
 
 export class SimulatedEvents {
   readonly recorder: EventRecorder;
@@ -37,14 +27,11 @@ export class SimulatedEvents {
     const hasVotes =
       hasPattern(options.patterns, 'vote') || hasPattern(options.patterns, 'promise');
     this.#votes = hasVotes ? this.#watchVotes() : undefined;
-    const persistMs =
-      electionTimeoutMs +
-      allowance.stallsToPersist * stallMsOf(simulation) +
-      allowance.syncsToPersist * simulation.environment.disk.fsyncMs.mean;
+    const persistMs = persistMsOf(simulation.environment, electionTimeoutMs);
     const nowNs = (): number => simulation.timeline.nowNs();
     this.#list = new EventList({
       nowNs,
-      lateNs: () => batchGapNsOf(simulation),
+      lateNs: () => batchGapNsOf(simulation.environment),
       onEvent: (event) => {
         if (!('message' in event)) this.#votes?.observe(event);
         context.onEvent?.(event);
@@ -94,7 +81,7 @@ export class SimulatedEvents {
           0,
         );
       },
-      batchGapNs: batchGapNsOf(simulation),
+      batchGapNs: batchGapNsOf(simulation.environment),
     });
     const { onNodeEvent } = simulation;
     simulation.onNodeEvent = (event) => {

@@ -8,6 +8,7 @@ import { type Edit, editedFiles } from '../../../sim/runtime/go/overlay/edits.ts
 import { goReleases } from '../../../sim/runtime/go/overlay/standard-library.ts';
 import { overlayFlag } from '../../go/overlay.ts';
 import { type GoEnvironment, goEnvironment, overlayableRoot } from '../../go/toolchain.ts';
+import { preemptionSource } from './preemption.ts';
 import { runtimeEdits, runtimeSource } from './runtime.ts';
 
 type File = readonly [path: string, text: string];
@@ -58,7 +59,11 @@ export function runtimeFiles(version: string, root: string, warn: (text: string)
     if (!goReleases.includes(`1.${minor}`)) throw new Undecided('it is for other releases');
     const read = (path: string): string => readFileSync(pathOf(path), 'utf8');
     const edited = editedFiles(runtimeEdits, read, (reason) => new Undecided(reason));
-    const files: File[] = [...edited, ['runtime/dissent.go', runtimeSource]];
+    const files: File[] = [
+      ...edited,
+      ['runtime/dissent.go', runtimeSource],
+      ['runtime/dissent_preemption.go', preemptionSource],
+    ];
     return files.map(([path, text]) => [pathOf(path), text]);
   } catch (error) {
     if (!(error instanceof Undecided)) throw error;

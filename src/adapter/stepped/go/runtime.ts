@@ -5,13 +5,9 @@
  */
 
 import { atStartOf, type Edit, type Edits } from '../../../sim/runtime/go/overlay/edits.ts';
+import { importRuntime, lockEdits } from './preemption.ts';
 
-const importRuntime: Edit = [/^package \w+/m, '$&; import stepped "runtime"'];
 const ownRandom: Edit[] = [importRuntime, [/(?<!func )runtime_rand\(\)/g, 'stepped.StepRandom()']];
-const polls = (name: string, lock: string): Edit[] => [
-  importRuntime,
-  atStartOf(name, `stepped.StepLock(${lock})`),
-];
 
 export const runtimeEdits: Edits = {
   'runtime/rand.go': [
@@ -21,9 +17,14 @@ export const runtimeEdits: Edits = {
   ],
   'runtime/select.go': [
     [/cheaprandn\(uint32\(norder \+ 1\)\)/, 'stepChoice() % uint32(norder+1)'],
-    atStartOf('selectgo', 'if !block { stepPoll() }'),
+    atStartOf('selectgo', 'if !block { stepPoll() }; stepPoint()'),
   ],
-  'runtime/chan.go': [atStartOf('selectnbrecv', 'stepPoll()')],
+  'runtime/chan.go': [
+    atStartOf('selectnbrecv', 'stepPoll()'),
+    atStartOf('chansend', 'stepPoint()'),
+    atStartOf('chanrecv', 'stepPoint()'),
+  ],
+  'runtime/runtime2.go': [[/valgrindStackID uintptr/, '$&; step stepTask']],
   'runtime/time.go': [
     [/t\.rand = cheaprand\(\)/, 't.rand = stepChoice()'],
     atStartOf('time_runtimeNow', 'stepReadClock()'),
@@ -38,6 +39,8 @@ export const runtimeEdits: Edits = {
   ],
   'runtime/proc.go': [
     atStartOf('retake', 'if stepDriver != nil { return 0 }'),
+    atStartOf('newproc', 'fn = stepSpawn(fn)'),
+    [/newg\.gopc = callerpc/, '$&; newg.step = stepTask{}'],
     atStartOf('ready', 'stepCheckWaker(gp)'),
     atStartOf(
       'runqput',
@@ -54,8 +57,8 @@ export const runtimeEdits: Edits = {
   ],
   'math/rand/rand.go': ownRandom,
   'math/rand/v2/rand.go': ownRandom,
-  'sync/mutex.go': polls('(m *Mutex) Lock', 'm'),
-  'sync/rwmutex.go': polls('(rw *RWMutex) RLock', 'rw'),
+  'sync/mutex.go': lockEdits('m', 'Mutex'),
+  'sync/rwmutex.go': lockEdits('rw', 'RWMutex', 'R'),
   'net/sock_posix.go': [importRuntime, atStartOf('socket', 'stepped.StepFail("socket", net)')],
   'os/file.go': [
     importRuntime,
@@ -89,6 +92,9 @@ type stepNode struct {
 	isShared bool
 	polls, clockReads int // Since the running goroutine was scheduled.
 	fail func(kind string, detail any)
+	held []stepHeld // In the order of their acquisition.
+	decide stepDecider
+	join func(_, _ func()) func()
 }
 
 var (
@@ -222,13 +228,6 @@ func stepReadClock() {
 		if n.clockReads++; n.clockReads > 20000 {
 			timeSleep(10e6)
 		}
-	}
-}
-
-// Global locks guard the caches of the process, so their number of uses differs between runs.
-func StepLock(lock any) {
-	if at := uintptr(efaceOf(&lock).data); at < firstmoduledata.noptrdata || at >= firstmoduledata.end {
-		stepPoll()
 	}
 }
 

@@ -14,6 +14,7 @@ import { mixName } from '../../../sim/mix.ts';
 import { Network } from '../../../sim/network.ts';
 import { defaultSimOptions, type SimOptions } from '../../../sim/test-options.ts';
 import { faultSurface } from '../../../sim/world.ts';
+import { batchGapNsOf, persistMsOf } from '../../../system-kind/events/allowances.ts';
 import { EventList } from '../../../system-kind/events/event-list.ts';
 import { EventRecorder, roleEvents } from '../../../system-kind/events/recorder.ts';
 import type { LoopCluster, LoopContext } from '../../../system-kind/step-loop.ts';
@@ -96,12 +97,12 @@ export class StepLoopCluster implements LoopCluster {
     this.#electionTimeoutMs = program.timing.electionTimeoutMs;
     this.#events = new EventList({
       nowNs,
-      lateNs: () => 1e6,
+      lateNs: () => batchGapNsOf(options),
       onEvent: (one) => this.#onEvent(one),
     });
     this.#recorder = new EventRecorder({
       ...stepped.sources,
-      persistMs: this.#electionTimeoutMs + 20 * options.disk.fsyncMs.mean,
+      persistMs: persistMsOf(options, this.#electionTimeoutMs),
       nowNs,
       openTrace: (node, incarnation) => this.#events.openTrace(node, incarnation),
     });
@@ -120,9 +121,10 @@ export class StepLoopCluster implements LoopCluster {
     const roundTrips = new RoundTrips(stepped, context, output);
     const pace = new Pace(program.timing, options);
     [this.#roundTrips, this.#pace] = [roundTrips, pace];
-    const shared = { program, context, options, network: this.#network, roundTrips };
     const conditions = (): SimOptions =>
       pace.phase === 'faults' && !pace.isConfirmingStall ? options : defaultSimOptions;
+    const stalls = stepped.stalls?.(() => conditions().goroutines);
+    const shared = { program, context, options, network: this.#network, roundTrips, stalls };
     this.#nodes = all.map((id, index) => {
       const key = mixName(spec.seed, `node/${id}`);
       return new LoopNode({ ...shared, id, index, key, observer: this.#observer, conditions });

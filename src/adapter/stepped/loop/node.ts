@@ -17,7 +17,7 @@ import type { EventEffect } from '../events.ts';
 import type { NodeObserver } from '../observer.ts';
 import { summaryOf } from '../panic.ts';
 import { textOf } from '../payload.ts';
-import { Panic, SteppedReplica } from '../replica.ts';
+import { Panic, type ReplicaParts, SteppedReplica } from '../replica.ts';
 import { LoopDisk } from './disk.ts';
 import { LateDuplicates, type Occasion } from './late-duplicates.ts';
 import type { RoundTrips } from './round-trips.ts';
@@ -34,6 +34,7 @@ export interface NodeParts {
   readonly observer: NodeObserver;
   /** The options that hold at present. */
   readonly conditions: () => SimOptions;
+  readonly stalls: ReplicaParts['stalls'];
 }
 
 interface Delivery {
@@ -124,6 +125,7 @@ export class LoopNode implements SimProcess {
         exchange: roundTrips.attach(id),
         wake: () => undefined,
         hasTimers,
+        stalls: this.#parts.stalls,
       },
     );
     network.started(index, this.starts);

@@ -5,6 +5,7 @@
  */
 
 import { independentStream, pick, type Random } from '#packages/core/random/random';
+import { stallsItself } from '../../../run/spec/sim-options.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptionName } from '../../../sim/modelled.ts';
 import { lineClasses } from '../../../sim/options.ts';
@@ -91,7 +92,7 @@ function drawGoroutines(random: Random, lines: Random | undefined) {
 /** A status request costs about as much as an operation. */
 const statusMs = 1000;
 
-/** So does a refused attempt, in a Go or native server. */
+/** Clients retry slowly, because a refused request costs as much CPU time as a served one. */
 const slowRetries = { retryPauseMs: 400 };
 
 export const isGo = ({ system }: HuntSubject): boolean => adapterOf(system)?.go !== undefined;
@@ -100,7 +101,9 @@ const models = ({ system }: HuntSubject, option: SimOptionName): boolean =>
   programSimulatorOf(system)?.models.includes(option) === true;
 
 const hasThreads = (subject: HuntSubject): boolean =>
-  (isGo(subject) || subject.isNative === true) && models(subject, 'goroutines');
+  (isGo(subject) || subject.isNative === true) &&
+  models(subject, 'goroutines') &&
+  !stallsItself(subject);
 
 /** A round trip to a program that handles its inputs in steps costs more than the inputs in it. */
 const stepsPerTimeout = 50;
@@ -122,6 +125,7 @@ function drawSimulation(subject: HuntSubject, seed: number, random: Streams) {
       ...(models(subject, 'stepMs') && {
         stepMs: electionTimeoutOf({ system, systemOptions }) / stepsPerTimeout,
       }),
+      ...(stallsItself(subject) && { goroutines: drawGoroutines(random('goroutines'), undefined) }),
       ...(hasThreads(subject) && {
         goroutines: drawGoroutines(
           random('goroutines'),

@@ -16,11 +16,12 @@ import { analyzeFailure } from '../../../run/analyze/analyze.ts';
 import { readReport } from '../../../run/analyze/render.ts';
 import { noteExecution } from '../../../run/programs/run-program.ts';
 import { simulateIntoFolder } from '../../../run/run-test.ts';
+import { stallsItself } from '../../../run/spec/sim-options.ts';
 import { factsOf } from './explain-facts.ts';
 import { type Replayed, replayRepro } from './replay.ts';
 import type { Repro } from './repro.ts';
 import { sourceEvidence } from './source-evidence.ts';
-import { stallSitesIn } from './stall-sites.ts';
+import { stallSitesIn, stallsIn } from './stall-sites.ts';
 
 export interface FailurePage {
   readonly html: string;
@@ -33,7 +34,7 @@ export interface FailurePage {
   readonly logged?: string[];
   /** What to rule out before blaming the system. */
   readonly advice?: string[];
-  /** Only for a Go server whose failure needs stalls. */
+  /** Only for a failure that needs stalls of goroutines or threads. */
   readonly stallSites?: string;
 }
 
@@ -80,7 +81,8 @@ export async function reproReport(
   const data = await read(folder, repro.failure.signature);
   const signatures = data.results.failures?.map(({ signature }) => signature).join('; ');
   const canStall = (repro.spec.sim?.goroutines?.stalls ?? 0) > 0;
-  const sites = canStall ? await stallSitesIn(logsInFolder(folder).values()) : [];
+  const logs = logsInFolder(canStall ? folder : undefined);
+  const sites = await (stallsItself(repro.spec) ? stallsIn(logs) : stallSitesIn(logs.values()));
   const stalls = sites.length > 0 && { [stallsLabel]: sites.join('; ') };
   const more = {
     ...data.test.more,

@@ -4,7 +4,7 @@
  */
 
 import type { NodeLog } from '#checkers/checker';
-import { stallMarker, threadStallMarker } from '#checkers/log-pattern';
+import { stallMarker, threadStallMarker, timedStall } from '#checkers/log-pattern';
 import { type Frame, programFrames } from '../../../sim/runtime/go/traces.ts';
 
 const sitesShown = 3;
@@ -19,6 +19,22 @@ function framesAfter(marker: string, line: string): Frame[] {
     name,
     place,
   }));
+}
+
+/** The stalls that async nodes have logged, the latest first. */
+export async function stallsIn(logs: ReadonlyMap<string, NodeLog>): Promise<readonly string[]> {
+  const stalls: { readonly line: string; readonly text: string }[] = [];
+  for (const [node, log] of logs) {
+    await log((line) => {
+      const [, site, ms] = timedStall.exec(line) ?? [];
+      if (site !== undefined) stalls.push({ line, text: `${site} on ${node} for ${ms} ms` });
+      return true;
+    });
+  }
+  // Each line begins with its time.
+  const texts = stalls.toSorted((a, b) => (a.line < b.line ? 1 : -1)).map(({ text }) => text);
+  const more = texts.length - sitesShown;
+  return more > 0 ? [...texts.slice(0, sitesShown), `${more} more in the nodes' logs`] : texts;
 }
 
 /** Innermost frames first. Nodes log their sites only if few are left. */

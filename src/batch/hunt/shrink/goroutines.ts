@@ -7,6 +7,7 @@ import {
   type Goroutines,
   lineClasses,
   type StallSites,
+  stallGroups,
 } from '../../../sim/options.ts';
 
 /** A large server passes a few thousand sites, so this range holds about one. */
@@ -71,6 +72,40 @@ export function withOtherSites(given: TestSpec, position: number): TestSpec {
         },
         stalls: Math.max(Math.min(stalls, widened.stalls), (stalls * narrow) / width),
       });
+}
+
+/** The groups that shrinking has kept hold only for one execution. */
+export function withAllStalls<Test extends TestSpec>(test: Test): Test {
+  if (test.sim?.goroutines?.groups === undefined) return test;
+  const { groups: _, ...goroutines } = test.sim.goroutines;
+  return { ...test, sim: { ...test.sim, goroutines } };
+}
+
+/**
+ * Removes the stalls of an async node that its failure does not need, by bisecting their groups.
+ * `fails` runs a candidate; the last one for which it returns true is the result.
+ */
+export async function removeStalls(
+  test: TestSpec,
+  fails: (candidate: TestSpec) => Promise<boolean>,
+): Promise<void> {
+  const without = withLowerRate(test, 'stalls', 0);
+  if (without === undefined || (await fails(without))) return;
+  let kept = test.sim?.goroutines?.groups ?? [...Array(stallGroups).keys()];
+  const removes = async (part: readonly number[]): Promise<boolean> => {
+    const groups = kept.filter((group) => !part.includes(group));
+    const isNeedless = await fails(withGoroutines(test, { groups }));
+    if (isNeedless) kept = groups;
+    return isNeedless;
+  };
+  // Breadth first, so that most stalls are gone if the time runs out.
+  const needed = [kept];
+  for (const part of needed) {
+    if (part.length <= 1) continue;
+    const [low, high] = [part.slice(0, part.length / 2), part.slice(part.length / 2)];
+    if (await removes(low)) needed.push(high);
+    else needed.push(low, ...((await removes(high)) ? [] : [high]));
+  }
 }
 
 /** Undefined for a test without yields or stalls to lower. */

@@ -10,6 +10,7 @@
 import { Interrupted } from '#packages/core/errors';
 import { symptomsIn } from '../../../run/analyze/verdict.ts';
 import type { Outcome } from '../../../run/outcome.ts';
+import { stallsItself } from '../../../run/spec/sim-options.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { budgetClock } from '../../budget-clock.ts';
 import { showing } from '../known/match.ts';
@@ -24,6 +25,7 @@ import {
 import type { Rate } from '../repro/reproduction-rate.ts';
 import type { Run } from '../runner.ts';
 import { amplifications } from './amplify.ts';
+import { removeStalls } from './goroutines.ts';
 import { guesses } from './guesses.ts';
 import { race } from './race.ts';
 import {
@@ -87,6 +89,9 @@ const runsPerRecord = 3;
 /** Bisecting the sites of stalls takes many runs, so each uses only this much patience. */
 const stalledShare = 1 / 3;
 
+/** Enough to isolate four stalls of an async node. */
+const runsToRemoveStalls = 40;
+
 const isSmaller = (test: TestSpec, than: TestSpec): boolean =>
   !than.operations || sizeOf(test as ScriptedTest) < sizeOf(than as ScriptedTest);
 
@@ -114,6 +119,7 @@ class FailureShrinker<O extends Outcome> {
   #candidateRate: Rate = notRepeated;
   #runs = 0;
   #patience: number;
+  #isRemovingStalls = false;
   /** The durations of the latest run and of the smallest failing one. */
   #lastMs = 0;
   #smallestMs = 0;
@@ -139,6 +145,7 @@ class FailureShrinker<O extends Outcome> {
   async repro(): Promise<Repro> {
     const start = await this.#firstScript();
     if (start !== undefined) await this.#shrink(start);
+    if (stallsItself(this.#smallest.spec)) await this.#removeStalls();
     const { spec } = this.#smallest;
     const recorded = await this.#candidates.record?.(spec, this.#smallest.outcome.traceHash);
     const outcome = recorded && (showing(this.#signature, recorded) ?? recorded);
@@ -209,6 +216,12 @@ class FailureShrinker<O extends Outcome> {
       ({ test } = await shrinkWithHints(test, options));
       if (this.#candidates.isReadable?.(test) === true) return;
     }
+  }
+
+  /** Runs last, because any other change to the test would move its stalls. */
+  async #removeStalls(): Promise<void> {
+    [this.#patience, this.#isRemovingStalls] = [Infinity, true];
+    await removeStalls(this.#smallest.spec, (candidate) => this.#fails(candidate));
   }
 
   async #fails(spec: TestSpec, upcoming?: readonly TestSpec[]): Promise<boolean> {
@@ -290,7 +303,12 @@ class FailureShrinker<O extends Outcome> {
    */
   #isSearchOver(): boolean {
     const { record, runsPerCandidate } = this.#candidates;
-    const finalMs = this.#smallestMs * (1 + (record ? runsPerRecord : runsPerCandidate));
+    const { spec } = this.#smallest;
+    const willRemoveStalls =
+      !this.#isRemovingStalls && stallsItself(spec) && spec.sim?.goroutines?.stalls;
+    const finalRuns =
+      (record ? runsPerRecord : runsPerCandidate) + (willRemoveStalls ? runsToRemoveStalls : 0);
+    const finalMs = this.#smallestMs * (1 + finalRuns);
     const neededMs = record || this.#isReliable === true ? finalMs : Infinity;
     return this.#patience <= 0 || this.#leftMs() <= Math.min(neededMs, this.#limits.budgetMs / 2);
   }

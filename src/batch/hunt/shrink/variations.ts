@@ -9,7 +9,7 @@ import { fraction, independentStream, type Random, shuffle } from '#packages/cor
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { algorithmOf } from '../../../systems/index.ts';
 import { type Amplified, type Calibration, withParts } from '../repro/calibration.ts';
-import { withOtherSites } from './goroutines.ts';
+import { withAllStalls, withOtherSites } from './goroutines.ts';
 
 /** A repeated test lasts at most this long, unless one round takes longer. */
 export const repeatedMaxMs = 12_000;
@@ -124,7 +124,7 @@ export function variationOf(varied: Varied, number: number): TestSpec {
   if (keepsSeed(varied, number)) return reshaped(varied.spec, number, random);
   const larger = largerTest(varied, number);
   // An edit changes the start too, so a rate must not depend on one.
-  const { startSeed: _, ...unshared } = larger ?? varied.spec;
+  const { startSeed: _, ...unshared } = withAllStalls(larger ?? varied.spec);
   const reseeded = { ...unshared, seed: random.below(2 ** 31) };
   const moved = withOtherSites(reseeded, fraction(random));
   if (larger) {

@@ -77,6 +77,8 @@ export class VirtualProcess {
   settlesPromises = true;
   /** Whether a busy loop is its own bug. A server's may wait for time to pass. */
   failsInBusyLoop = false;
+  /** Whether its glue applies the option `goroutines`, which the runtime then must not. */
+  stallsItself = false;
   /** Called when the process exits, not when it is killed. */
   onExit: (exit: Exit) => void = () => undefined;
   onOutput: (stream: 'stdout' | 'stderr', text: string) => void;

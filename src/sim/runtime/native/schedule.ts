@@ -53,7 +53,7 @@ export class ThreadSchedule {
     this.#turnNs = turnNs;
     const process = this.#process;
     const { goroutines = defaultGoroutines } = process.simulation.environment;
-    const options = process.isAuxiliary ? defaultGoroutines : goroutines;
+    const options = process.isAuxiliary || process.stallsItself ? defaultGoroutines : goroutines;
     const { yields, stallMs, sites = allSites } = options;
     const nowNs = process.nowNs();
     const canStall = nowNs >= this.#stallsFromNs && nowNs < process.simulation.stallsUntilNs;

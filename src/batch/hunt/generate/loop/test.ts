@@ -23,6 +23,7 @@ import type { Theme } from './draft.ts';
 import { loopFaults } from './faults.ts';
 import type { LoopFocus } from './foci.ts';
 import { drawNetwork, drawPace } from './pace.ts';
+import { drawStalls } from './stalls.ts';
 
 /** With repetitions as weights. Most membership changes fail unless a leader lasts. */
 const themes: Readonly<Record<'elections' | 'operations', readonly Theme[]>> = {
@@ -138,6 +139,7 @@ export function loopTest(
     t,
     hasClockFaults,
   });
+  const goroutines = loop.canStall && drawStalls(independentStream(seed, 'goroutines'), stepMs);
   const draft = buildTest(subject, seed, {
     name: `hunt-${subject.system}`,
     world: 'sim',
@@ -155,6 +157,7 @@ export function loopTest(
     sim: {
       stepLoop: {},
       stepMs,
+      ...(goroutines && { goroutines }),
       network: drawNetwork(random, stepMs, theme, kinds.includes('partition') && !loop.needsFifo),
       disk: { fsyncMs: { min: 0, mean: stepMs * pick(random, fsyncTimes) } },
       clients: { retryPauseMs: Math.min(60_000, timeouts.retry * t) },

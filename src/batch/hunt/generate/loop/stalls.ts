@@ -1,0 +1,35 @@
+/** Delays inside a node, for a glue that can preempt its goroutines. */
+
+import { pick, type Random } from '#packages/core/random/random';
+import type { Goroutines } from '../../../../sim/options.ts';
+
+interface Profile {
+  /** The probability at a rare site. The glue lowers it for frequent ones. */
+  readonly stalls: number;
+  /** The mean length of a stall, in steps. */
+  readonly steps: number;
+  /** The sites form this many ranges, of which one stalls. */
+  readonly parts: number;
+  /** By default, any. */
+  readonly part?: number;
+}
+
+const profiles: readonly Profile[] = [
+  // Reorders the work of a few steps.
+  { stalls: 0.15, steps: 3, parts: 1 },
+  // These two outlast an election.
+  { stalls: 0.05, steps: 20, parts: 1 },
+  { stalls: 0.5, steps: 12, parts: 8 },
+  // A slow state machine, whose site has the hash 0.
+  { stalls: 0.6, steps: 6, parts: 4096, part: 0 },
+];
+
+const yields = 0.2;
+
+/** Undefined for half of the tests, because stalls leave fewer commits. */
+export function drawStalls(random: Random, stepMs: number): Goroutines | undefined {
+  if (random.below(2) === 0) return undefined;
+  const { stalls, steps, parts, part = random.below(parts) } = pick(random, profiles);
+  const stallMs = { min: 0, mean: Math.min(60_000, steps * stepMs) };
+  return { yields, stalls, stallMs, sites: { from: part / parts, to: (part + 1) / parts } };
+}
