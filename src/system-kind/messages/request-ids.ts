@@ -5,7 +5,7 @@ import type { Matcher } from './matcher.ts';
 import type { SentMessage } from './message.ts';
 import { scalarText, stepsOf, valueAt } from './values.ts';
 
-/** Those of Maelstrom, and of the labrpc wrapper. */
+/** The default ID fields: those of Maelstrom, and of the labrpc wrapper. */
 const usualFields = [
   { request: 'msg_id', response: 'in_reply_to' },
   { request: 'call', response: 're' },
@@ -22,7 +22,7 @@ function firstIn(fields: unknown, paths: readonly (readonly string[])[]): string
 export class RequestIds {
   readonly #inRequests: readonly string[][];
   readonly #inResponses: readonly string[][];
-  /** If both use one field, only its type tells that a message is a response. */
+  /** The types of responses, if requests and responses have their ID in the same field. */
   readonly #responses: readonly Matcher[] | undefined;
 
   constructor(matchers: readonly Matcher[]) {
@@ -39,12 +39,14 @@ export class RequestIds {
     return this.#isResponse(message) ? undefined : firstIn(message.fields, this.#inRequests);
   }
 
+  /** The ID of the request that the message responds to, if it names one. */
   respondsTo(message: SentMessage): string | undefined {
     return this.#isResponse(message) === false
       ? undefined
       : firstIn(message.fields, this.#inResponses);
   }
 
+  /** Whether the message has a response's type. Undefined if the ID fields tell that instead. */
   #isResponse({ label, fields }: SentMessage): boolean | undefined {
     return this.#responses?.some((one) => one.mapped.mapping.type === label && one.hasTags(fields));
   }

@@ -19,12 +19,17 @@ import { prepareSystemFile } from '../../../run/spec/system-files.ts';
 import { pathInTest } from '../../../run/spec/user-module.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { algorithmOf, systems } from '../../../systems/index.ts';
-import { ambiguousFiles, isResultsFolder, repositoryOf } from './project-files.ts';
+import {
+  ambiguousFiles,
+  isResultsFolder,
+  type ProjectPaths,
+  repositoryOf,
+} from './project-files.ts';
 import { type Repro, readRepro } from './repro.ts';
 
 /** What a replay may change in a stored test. */
 export interface Overrides {
-  /** The caller applies it. */
+  /** Only validated against the other overrides. The caller changes the world. */
   readonly world?: TestSpec['world'];
   readonly nodeCpu?: NonNullable<TestSpec['nodeCpu']>;
   readonly diskProfile?: NonNullable<TestSpec['diskProfile']>;
@@ -42,6 +47,7 @@ export interface Overrides {
 export const testedFile = ({ system, systemFile, systemOptions }: TestSpec): string | undefined =>
   system === 'maelstrom' ? String(systemOptions['bin']) : systemFile;
 
+/** Loads and builds `adapter`, or else the recorded one, and returns the test of its system. */
 async function withAdapter(spec: TestSpec, source: string, adapter?: string): Promise<TestSpec> {
   if (spec.systemFile === undefined) {
     if (adapter === undefined) return spec;
@@ -63,7 +69,10 @@ async function withAdapter(spec: TestSpec, source: string, adapter?: string): Pr
   );
 }
 
-/** Registers the test's custom parts. Throws BadInput that names `source`. */
+/**
+ * Loads the test's adapter, workload and faults, and returns it with the overrides and with
+ * defaults for newer options. Throws BadInput that names `source`.
+ */
 export async function loadStoredTest(
   stored: TestSpec,
   source: string,
@@ -96,51 +105,78 @@ export async function loadStoredTest(
   };
 }
 
+/** A repro that has been moved from its hunt's results into a repository. */
+interface CommittedRepro {
+  readonly path: string;
+  readonly folder: string;
+  /** The root of the repository. */
+  readonly root: string;
+  readonly spec: TestSpec;
+  readonly projectPaths: ProjectPaths;
+}
+
+/** Returns where the repro is committed, or undefined if it follows the working directory. */
+function asCommitted({ spec, projectPaths }: Repro, path: string): CommittedRepro | undefined {
+  const folder = realpathSync(dirname(path));
+  // Repros of earlier releases have no `projectPaths`.
+  if (projectPaths === undefined || isResultsFolder(folder)) return undefined;
+  const root = repositoryOf(folder);
+  return root === undefined ? undefined : { path, folder, root, spec, projectPaths };
+}
+
+/** The flag that replaces the file under test. */
+const flagOf = ({ systemFile }: TestSpec): string =>
+  systemFile === undefined ? '--bin' : '--adapter';
+
 /**
- * A repro must not pass with the files of another clone or project. `isReplaced`: the user has
- * named the file to test.
+ * Throws BadInput if another file with a recorded file's name is nearer to the repro, as in a copy
+ * of a project. `isReplaced`: the user has named the file to test, so that one is not in doubt.
  */
-function refuseOtherProject(
-  { spec, projectPaths }: Repro,
-  path: string,
+function refuseAmbiguousFiles(
+  { path, folder, root, spec, projectPaths }: CommittedRepro,
   isReplaced: boolean,
 ): void {
-  const [file, folder] = [testedFile(spec), realpathSync(dirname(path))];
-  // Repros of earlier releases have always followed the working directory.
-  if (projectPaths === undefined || isResultsFolder(folder)) return;
-  const [own, other] = [repositoryOf(folder), file && repositoryOf(file)];
-  const flag = spec.systemFile === undefined ? '--bin' : '--adapter';
-  const isTested = (recorded: string): boolean =>
-    resolve(own ?? '', recorded) === resolve(file ?? '');
-  const mistaken =
-    own &&
-    !isResultsFolder(folder) &&
-    ambiguousFiles(own, folder, projectPaths).find((one) => !isReplaced || !isTested(one.recorded));
-  if (mistaken) {
-    const option = isTested(mistaken.recorded) ? `, or name the file to test with ${flag}` : '';
+  for (const { recorded, nearer } of ambiguousFiles(root, folder, projectPaths)) {
+    const isTested = resolve(root, recorded) === resolve(testedFile(spec) ?? '');
+    if (isTested && isReplaced) continue;
+    const option = isTested ? `, or name the file to test with ${flagOf(spec)}` : '';
     throw new BadInput(
-      `${path} was recorded with ${mistaken.recorded}, but is nearer to ${mistaken.nearer}.\n` +
+      `${path} was recorded with ${recorded}, but is nearer to ${nearer}.\n` +
         `next: move the repro into its project${option}`,
     );
   }
-  if (isReplaced || !own || !file || !other || !existsSync(file)) return;
-  if (!relative(own, other).startsWith('..')) return;
+}
+
+/** Throws BadInput if the file under test is in a repository outside that of the repro. */
+function refuseOtherRepository({ path, root, spec }: CommittedRepro): void {
+  const file = testedFile(spec);
+  if (!file || !existsSync(file)) return;
+  const rootOfFile = repositoryOf(file);
+  if (rootOfFile === undefined || !relative(root, rootOfFile).startsWith('..')) return;
   throw new BadInput(
-    `${path} is in ${own}, but would test ${resolve(file)} of another repository.\n` +
-      `next: build or restore that file in this repository, or name one with ${flag}`,
+    `${path} is in ${root}, but would test ${resolve(file)} of another repository.\n` +
+      `next: build or restore that file in this repository, or name one with ${flagOf(spec)}`,
   );
 }
 
-/** Throws BadInput for a repro that cannot be run. */
+/**
+ * Reads a repro and loads its test. Throws BadInput if it cannot be run, or if it might test the
+ * files of another clone or project, with which it must not pass.
+ */
 export async function loadRepro(path: string, overrides: Overrides): Promise<Repro> {
   const repro = readRepro(path);
-  refuseOtherProject(repro, path, (overrides.adapter ?? overrides.bin) !== undefined);
+  const committed = asCommitted(repro, path);
+  if (committed !== undefined) {
+    const isReplaced = (overrides.adapter ?? overrides.bin) !== undefined;
+    refuseAmbiguousFiles(committed, isReplaced);
+    if (!isReplaced) refuseOtherRepository(committed);
+  }
   return { ...repro, spec: await loadStoredTest(repro.spec, path, overrides) };
 }
 
 /**
- * A stored test keeps its options, because a new default may only hide its bug. But that default
- * may also be the fix, so the difference is named.
+ * Names the stored options that differ from the adapter's current defaults, or returns ''. A replay
+ * keeps them, because a new default may only hide the bug, but that default may also be the fix.
  */
 function optionsNote({ system, systemFile, systemOptions }: TestSpec): string {
   if (systemFile === undefined) return '';
@@ -154,12 +190,16 @@ function optionsNote({ system, systemFile, systemOptions }: TestSpec): string {
   return ` with ${used.join(', ')}; for its current defaults, use ${flag}`;
 }
 
+/** Returns the line that names the file under test, or undefined for a shipped system. */
 export function testedLine(spec: TestSpec): string | undefined {
   const file = testedFile(spec);
   return file && `Testing ${shortPath(resolve(file))}${optionsNote(spec)}`;
 }
 
-/** An absolute path in an adapter leads to the same build from every clone. */
+/**
+ * Returns a warning if the nodes used a file in another clone of the adapter's repository, as
+ * happens when an adapter has an absolute path.
+ */
 export function otherCloneWarning(
   { systemFile }: TestSpec,
   host: Repro['host'],
