@@ -145,16 +145,25 @@ function* passedIn(folder: string): Generator<PassedAssertion> {
 const isEarlier = (a: PassedAssertion, b: PassedAssertion | undefined): boolean =>
   b === undefined || (a.atMs ?? Infinity) < (b.atMs ?? Infinity);
 
+/** Ends the assertion's quoted message in an explanation. Stored results have it only there. */
+const afterMessage = '" was ';
+
+/** Returns the message of the assertion that an anomaly of this checker reports. */
+export function assertionMessageOf({ explanation }: Anomaly): string | undefined {
+  const end = explanation.indexOf(afterMessage, 1);
+  return end < 0 ? undefined : explanation.slice(1, end);
+}
+
 function anomalyOf({ assertion, node, atMs }: PassedAssertion): Anomaly {
   const { message, location, details, assert_type: type } = assertion;
   const when = atMs === undefined ? '' : ` at ${(atMs / 1000).toFixed(1)} s`;
   const place =
     location?.file === undefined ? '' : `, in ${location.file}:${location.begin_line ?? '?'}`;
   const more = details === undefined || details === null ? '' : `: ${JSON.stringify(details)}`;
-  const what = type === 'always' ? 'was not true' : 'was reached, and must never be';
+  const what = type === 'always' ? 'not true' : 'reached, and must never be';
   return {
     name: 'assertion',
-    explanation: `"${message}" ${what} on ${node}${when}${place}${more}`,
+    explanation: `"${message}${afterMessage}${what} on ${node}${when}${place}${more}`,
     operations: [],
     ...(atMs === undefined ? {} : { atMs }),
   };

@@ -1,4 +1,4 @@
-/** Lines that the harness adds to a node's log, and that the log check reads. */
+/** Texts that the harness adds to a node's log or to the record of its exit, and reads back. */
 
 import { stripVTControlCharacters } from 'node:util';
 import { fatalKindOf, mayBeDeliberate } from './fatal-lines.ts';
@@ -21,3 +21,9 @@ export const contractViolationMark = 'stopped by Dissent:';
 
 /** Begins that message if the node has exceeded a limit of its glue. */
 export const unsupportedUseMark = `${contractViolationMark} unsupported:`;
+
+/** Begin the history's record of a real node's exit. The signal or the exit code follows. */
+export const exitMarks = { signal: 'it ended by ', code: 'it ended with ' } as const;
+
+/** Follows the last words of a simulated program, and precedes its exit code. */
+export const exitCodeMark = ' (exit code';

@@ -8,6 +8,7 @@ import { remarksIn } from '#packages/core/history/long';
 import type { History, Operation } from '#packages/core/history/operation';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import { plain, shorten } from '../kit/text.ts';
+import { finalCheckMark } from '../state/outages.ts';
 import type { RunEvent } from './types.ts';
 
 const textMax = 600;
@@ -31,7 +32,7 @@ function eventsOf({ type, f, time, node, error, value }: Operation): RunEvent[] 
     return [{ timeMs, node: plain(node ?? ''), kind: 'process', text, isNotable: true }];
   }
   if (f === 'outage') {
-    const text = plain(`${String(value)} by a final check`);
+    const text = plain(`${String(value)} ${finalCheckMark}`);
     return [{ timeMs, node: plain(node ?? ''), kind: 'process', text, isNotable: true }];
   }
   if (f === 'phase')

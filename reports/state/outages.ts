@@ -12,12 +12,15 @@ export interface Outage {
   readonly isOfCheck?: true;
 }
 
-/** Any other step of a final check ends its outage. */
+/** Ends the text of an event that a final check caused. */
+export const finalCheckMark = 'by a final check';
+
+/** By the text of a stored event. Any other step of a final check ends its outage. */
 const states = [
   [/^(killed|lost power|exited|stopped|was given up)/, 'down'],
   [/^paused/, 'paused'],
   [/^isolated/, 'isolated'],
-  [/^(started|restarted|resumed)|by a final check$/, 'up'],
+  [/^(started|restarted|resumed)/, 'up'],
 ] as const;
 
 /** `events` are in order of time. */
@@ -30,7 +33,7 @@ export function outagesIn(events: readonly RunEvent[]): Outage[] {
     if (last) last.toMs = timeMs;
     open.delete(node);
     if (state === 'up') return;
-    const isOfCheck = text.endsWith('by a final check');
+    const isOfCheck = text.endsWith(finalCheckMark);
     const outage = { node, state, fromMs: timeMs, toMs: Infinity, ...(isOfCheck && { isOfCheck }) };
     outages.push(outage);
     open.set(node, outage);
@@ -39,6 +42,7 @@ export function outagesIn(events: readonly RunEvent[]): Outage[] {
     if (event.kind !== 'process') continue;
     const state = states.find(([words]) => words.test(event.text))?.[1];
     if (state !== undefined) change(event, state);
+    else if (event.text.endsWith(finalCheckMark)) change(event, 'up');
   }
   // The restart of a real process that stopped by itself is not recorded, but its responses are.
   for (const outage of outages.filter(({ state }) => state === 'down')) {

@@ -13,6 +13,7 @@ import { duration, listed, plain, plural, seconds, shorten } from '../kit/text.t
 import { shapeOf } from '../run/event-window.ts';
 import type { EvidenceStep, Harm } from '../run/results.ts';
 import type { EvidenceOperation, RunEvent, RunEvents } from '../run/types.ts';
+import { finalCheckMark } from '../state/outages.ts';
 import { faultsBefore, type RunContext, restartBefore } from './circumstances.ts';
 import { leadUpSteps, type Outlier } from './lead-up.ts';
 import { logText } from './log-text.ts';
@@ -263,7 +264,7 @@ function diskText(event: RunEvent, events: readonly RunEvent[]): string {
 }
 
 const isPlannedOutage = ({ kind, text, isNotable }: RunEvent): boolean =>
-  kind === 'process' && isNotable === true && text.endsWith('by a final check');
+  kind === 'process' && isNotable === true && text.endsWith(finalCheckMark);
 
 function eventSteps(
   events: readonly RunEvent[],

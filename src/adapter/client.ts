@@ -10,7 +10,7 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Connection, Outcome } from '#packages/core/client/connection';
+import { type Connection, clientTimeout, type Outcome } from '#packages/core/client/connection';
 import { retryPauseMs } from '#packages/core/client/retries';
 import { redact } from '#packages/core/credentials';
 import { abortTag } from '#packages/core/history/refusal';
@@ -254,7 +254,7 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     if (this.#closing.signal.aborted) return { kind: 'unknown', error: closedError };
     if (error instanceof UnexplainedResponse)
       this.#dialler.onUnexplained(messageOf(error), error instanceof SuspectResponse);
-    if (error instanceof TimedOut) return { kind: 'unknown', error: 'no response in time' };
+    if (error instanceof TimedOut) return { kind: 'unknown', error: clientTimeout };
     if (isAdapterBug(error)) return this.#adapterBug(call.f, error);
     return { kind: 'unknown', error: messageOf(error) };
   }
@@ -275,7 +275,7 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     } catch (error) {
       // Close the client if it connects after the timeout.
       dialled.then(close).catch(() => undefined);
-      throw error instanceof TimedOut ? new Error('no response in time') : error;
+      throw error instanceof TimedOut ? new Error(clientTimeout) : error;
     }
   }
 

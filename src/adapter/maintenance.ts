@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Maintenance } from '#nemesis/world/world';
+import { timeoutTag } from '#packages/core/client/connection';
 import { messageOf } from './mistakes.ts';
 import type { At, System } from './system.ts';
 
@@ -21,7 +22,7 @@ export function maintenanceOf(
       const signal = AbortSignal.any([ended.signal, ...(stop ? [stop] : [])]);
       // An operation on a paused node never returns, and need not heed the signal.
       const timeout = delay(timeoutMs, undefined, { signal }).then(() => {
-        throw new Error(`no response within ${timeoutMs} ms`);
+        throw new Error(`${timeoutTag} within ${timeoutMs} ms`);
       });
       const perform = async () => maintenance[operation]?.(at(node), signal, leader);
       try {

@@ -14,6 +14,7 @@ import {
   type Said,
   Unavailable,
 } from '#nemesis/world/world';
+import { timeoutTag } from '#packages/core/client/connection';
 import { isMajority } from '#packages/core/quorum';
 import type { ClusterAccess } from '../cluster/real-world.ts';
 import type { Joins } from './joins.ts';
@@ -446,7 +447,7 @@ class UserOperator implements Operator {
     let why: string | undefined;
     // The last attempt has only the time that is left, and its timeout would hide the reason.
     const timeout = () =>
-      deadline().then(() => Promise.reject(new Error(why ?? `no response in ${patienceMs} ms`)));
+      deadline().then(() => Promise.reject(new Error(why ?? `${timeoutTag} in ${patienceMs} ms`)));
     let isAccepted = false;
     for (;;) {
       try {

@@ -1,5 +1,7 @@
 /** Coalesces the status requests of many callers, so that they do not flood a recovering server. */
 
+import { timeoutTag } from '#packages/core/client/connection';
+
 const firstBackoffMs = 25;
 /** A request that takes longer no longer holds back the next one. */
 const abandonAfterMs = 5_000;
@@ -25,7 +27,7 @@ export class Poll<T> {
   async within(timeoutMs: number): Promise<T> {
     const { promise: timeout, reject } = Promise.withResolvers<never>();
     const timer = setTimeout(
-      () => reject(new PollTimeout(`no response in ${timeoutMs} ms`)),
+      () => reject(new PollTimeout(`${timeoutTag} in ${timeoutMs} ms`)),
       timeoutMs,
     );
     try {

@@ -16,6 +16,7 @@ import { type FixedAddress, hostNamesOf } from '#packages/core/fixed-addresses';
 import type { Roles } from '#packages/core/roles';
 import type { ClockKind } from '../cluster/clock-support.ts';
 import type { Doubts } from '../cluster/doubts.ts';
+import { missingFileMark } from '../cluster/hosts/missing.ts';
 import { limits } from '../cluster/limits.ts';
 import type { LogSources } from '../cluster/log-capture.ts';
 import type { NodeCommand } from '../cluster/machine.ts';
@@ -464,7 +465,7 @@ class Nodes implements UserProgram, OperatorHooks {
     });
     const missing = (await Promise.all(found)).flat();
     if (missing.length === 0) return;
-    const files = missing.some((one) => one.includes('no such file'))
+    const files = missing.some((one) => one.includes(missingFileMark))
       ? '\nnext: name them in `files`, and they are copied there'
       : '';
     throw withCode(

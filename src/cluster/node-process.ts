@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ExitLines } from '#checkers/logs/excuses';
 import { describeShutdown, isCrash } from '#nemesis/world/shutdown';
+import { exitMarks } from '#packages/core/log-marks';
 import { crashExcerpt } from './last-words.ts';
 import { limits } from './limits.ts';
 import type { ExitStatus, Machine, NodeCommand, OnNodeReady, RunningProcess } from './machine.ts';
@@ -44,8 +45,8 @@ export const earlyExitText = (exit: NodeExit, logFile: string): string =>
 
 /** The exit status and log tail, for the history. */
 export function exitLines({ code, signal, lastLines }: NodeExit): readonly string[] {
-  const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
-  return [`it ended ${how}`, ...lastLines];
+  const status = signal === null ? `${exitMarks.code}exit code ${code}` : exitMarks.signal + signal;
+  return [status, ...lastLines];
 }
 
 export const exitText = (exit: NodeExit): string => exitLines(exit).join('; ');

@@ -5,6 +5,12 @@ import type { Command, Query } from '../kv/command.ts';
 /** A key-value command: the default request type. */
 export type Call = Command | Query;
 
+/** Begins the error of a request to an adapter that Dissent has timed out. Histories store it. */
+export const timeoutTag = 'no response';
+
+/** The whole error of a client's request that has timed out. */
+export const clientTimeout = `${timeoutTag} in time`;
+
 export type Outcome = (
   | { readonly kind: 'ok'; readonly result: unknown }
   /** Definitely did not take effect. */

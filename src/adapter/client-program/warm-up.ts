@@ -4,8 +4,9 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Outcome } from '#packages/core/client/connection';
+import { clientTimeout, type Outcome } from '#packages/core/client/connection';
 import type { Invocation } from '#packages/core/history/operation';
+import { abortTag } from '#packages/core/history/refusal';
 import { isNumeric } from '#packages/core/large-integers';
 import { shown } from '#packages/core/shape';
 import { accessesOf } from '#workloads/accesses';
@@ -18,10 +19,10 @@ const patienceMs = 10_000;
 const retryMs = 200;
 
 function adviceFor(outcome: Exclude<Outcome, { kind: 'ok' }>): string {
-  if (outcome.error.startsWith('aborted')) {
+  if (outcome.error.startsWith(abortTag)) {
     return 'if only the leader serves requests, add "retry":true to that outcome';
   }
-  return outcome.error === 'no response in time'
+  return outcome.error === clientTimeout
     ? 'end each outcome with a newline, and flush stdout'
     : 'run the program by hand, and type that operation';
 }

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
 import { contractViolationMark, unsupportedUseMark } from '#packages/core/log-marks';
 import type { NodeConfig } from '../../builtin/node/config.ts';
+import { fatalMarks } from '../../builtin/node/error-message.ts';
 import { RunningNode } from '../../builtin/node/node.ts';
 import type { RaftLibrary } from '../../system-kind/messages/raftpb.ts';
 import { ContractError } from './contract-error.ts';
@@ -107,7 +108,7 @@ await new RunningNode({
   log,
   onFatal({ message }) {
     // A panic is in the log already.
-    if (message.startsWith('invariant: ')) process.exit(2);
+    if (message.startsWith(fatalMarks.invariant)) process.exit(2);
     exit(message);
   },
 }).start();

@@ -1,6 +1,7 @@
 /** The runs of one repro, and what they show together: alone or in a suite, in either world. */
 
 import { BadInput, exitCodes, messageOf, Undecided } from '#packages/core/errors';
+import { exitCodeMark } from '#packages/core/log-marks';
 import { plural } from '#reports/kit/text';
 import type { ReplayedRepro } from '#reports/replay/types';
 import { whyUnchecked } from '../../run/analyze/claims.ts';
@@ -72,12 +73,15 @@ export function realRun({ spec, failure }: Repro, outcome: RealOutcome): ReplayR
   };
 }
 
+const stackFrame = / at \S+ \(/;
+
 /**
- * A simulation names a crash by its message and place. A real run quotes the node's log, which
- * contains the message.
+ * Whether a real run shows the crash of a simulated repro. A simulation names a crash by its
+ * message and place. A real run quotes the node's log, which contains the message.
  */
 function quotesCrash(verdict: Verdict, simulated: Repro['failure']): boolean {
-  const [message = ''] = simulated.name.split(/ at \S+ \(| \(exit code/);
+  const [withoutPlace = ''] = simulated.name.split(stackFrame);
+  const [message = ''] = withoutPlace.split(exitCodeMark);
   if (simulated.by !== 'crash' || message === '') return false;
   return symptomsIn(verdict).some(
     ({ by, explanation }) => by === 'crash' && withoutNumbers(explanation).includes(message),

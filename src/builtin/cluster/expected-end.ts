@@ -1,6 +1,7 @@
 /** Recognizes exits of a built-in node that an injected fault caused, which are not failures. */
 
 import type { ExpectedExit } from '../../cluster/node-process.ts';
+import { fatalMarks, injectedMark } from '../node/error-message.ts';
 
 /** The exit code of a built-in node after it logs a FATAL line. */
 const fatalCode = 70;
@@ -17,6 +18,9 @@ export function classifyExit(
 ): ExpectedExit | undefined {
   const line = lines.findLast((text) => text.startsWith('FATAL '));
   if (code !== fatalCode || line === undefined) return undefined;
-  if (/^FATAL disk: .*\(injected\)$/.test(line)) return { kind: 'stopped', line };
-  return isDamaged && line.startsWith('FATAL wal corrupt: ') ? { kind: 'lost', line } : undefined;
+  if (line.startsWith(`FATAL ${fatalMarks.disk}`) && line.endsWith(injectedMark))
+    return { kind: 'stopped', line };
+  return isDamaged && line.startsWith(`FATAL ${fatalMarks.corruptWal}`)
+    ? { kind: 'lost', line }
+    : undefined;
 }

@@ -3,6 +3,7 @@
  * delays calls on request. The overhead is two list entries per batch.
  */
 
+import { injectedMark } from './error-message.ts';
 import type { DiskFault, UnsyncedWrite } from './fault-hooks.ts';
 import type { Done } from './wal.ts';
 import type { ByteFile } from './wal-files.ts';
@@ -92,7 +93,7 @@ export class FaultyDisk {
       if (trouble.only === undefined ? !applies(trouble.code) : call === 'write') continue;
       if (trouble.once) this.#fired.add(trouble.id);
       const description = trouble.code === 'EIO' ? 'i/o error' : 'no space left on device';
-      return new InjectedError(`${trouble.code}: ${description}, ${call} (injected)`);
+      return new InjectedError(`${trouble.code}: ${description}, ${call} ${injectedMark}`);
     }
     return undefined;
   }

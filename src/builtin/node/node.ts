@@ -17,7 +17,7 @@ import { SettableClock } from './clock.ts';
 import { trueClock } from './clock-line.ts';
 import type { NodeConfig } from './config.ts';
 import { Driver } from './driver.ts';
-import { errorMessage } from './error-message.ts';
+import { errorMessage, fatalMarks } from './error-message.ts';
 import type { ControlRequest, ControlResponse } from './fault-hooks.ts';
 import { FaultyDisk } from './faulty-disk.ts';
 import { signaturesWith } from './keys.ts';
@@ -83,9 +83,11 @@ function recover(
   } catch (error) {
     if (error instanceof WalCorrupt) {
       const where = `${file} at offset ${error.offset}`;
-      throw new Fatal(`wal corrupt: ${where}: ${error.message}`, { cause: error });
+      throw new Fatal(`${fatalMarks.corruptWal}${where}: ${error.message}`, { cause: error });
     }
-    throw new Fatal(`disk: ${config.dataDir}: ${errorMessage(error)}`, { cause: error });
+    throw new Fatal(`${fatalMarks.disk}${config.dataDir}: ${errorMessage(error)}`, {
+      cause: error,
+    });
   }
 }
 
@@ -138,7 +140,7 @@ export class RunningNode {
     this.#trace = traceFile === undefined ? noTrace : openTrace(traceFile, self, incarnation);
     const handlers: WalHandlers = {
       onDurable: (sequence) => this.#driver.durable(sequence),
-      onFailure: (error) => this.#fatal(`disk: ${wal.path}: ${error.message}`, error),
+      onFailure: (error) => this.#fatal(`${fatalMarks.disk}${wal.path}: ${error.message}`, error),
       onTooLong: () => this.#driver.compact(),
       onNotCompacted: ({ message }) => log(`the log stays as long as it is for now: ${message}`),
     };
@@ -259,7 +261,7 @@ export class RunningNode {
     } catch (error) {
       // A RangeError is a configuration error, whereas invalid records are fatal.
       if (error instanceof RangeError) throw error;
-      throw new Fatal(`invariant: ${errorMessage(error)}`, { cause: error });
+      throw new Fatal(`${fatalMarks.invariant}${errorMessage(error)}`, { cause: error });
     }
     this.#adversary = replica;
     this.#lies = faults?.lies ?? [];
@@ -271,7 +273,7 @@ export class RunningNode {
       trace: (event) => this.#trace.event(event),
       nowMs,
       stepped: () => this.#turn.schedule(),
-      broken: (error) => this.#fatal(`invariant: ${errorMessage(error)}`, error),
+      broken: (error) => this.#fatal(`${fatalMarks.invariant}${errorMessage(error)}`, error),
     });
   }
 

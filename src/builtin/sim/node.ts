@@ -30,7 +30,7 @@ import type { CreateReplica, PeerMessage, Replica, ReplicaSetup } from '../conse
 import { plainSignatures } from '../consensus/signatures.ts';
 import { defaultLogBounds } from '../node/compaction.ts';
 import { Driver } from '../node/driver.ts';
-import { errorMessage } from '../node/error-message.ts';
+import { errorMessage, fatalMarks } from '../node/error-message.ts';
 import {
   batchHeaderBytes,
   makeLogFile,
@@ -443,8 +443,12 @@ export class SimNode implements SimProcess {
       // A log that is unreadable without injected corruption shows a bug in writing or reading it.
       const isDamaged = isCorrupt && this.disk.isDamaged;
       if (isDisk || isCorrupt) {
-        this.#fatal(`disk: ${message}`, isDisk || isDamaged ? 'injected' : 'system', isDamaged);
-      } else this.#fatal(`invariant: ${message}`, 'system');
+        this.#fatal(
+          `${fatalMarks.disk}${message}`,
+          isDisk || isDamaged ? 'injected' : 'system',
+          isDamaged,
+        );
+      } else this.#fatal(`${fatalMarks.invariant}${message}`, 'system');
     }
   }
 
@@ -458,7 +462,7 @@ export class SimNode implements SimProcess {
       limits,
       handlers: {
         onDurable: (sequence) => driver.durable(sequence),
-        onFailure: (error) => this.#fatal(`disk: ${error.message}`, 'injected'),
+        onFailure: (error) => this.#fatal(`${fatalMarks.disk}${error.message}`, 'injected'),
         onTooLong: () => driver.compact(),
         onNotCompacted: () => {},
       },
@@ -541,16 +545,19 @@ export class SimNode implements SimProcess {
       },
       reply: (request, response) => {
         if (this.#parts.onReply(this, request, response)) return;
-        this.#fatal(`invariant: request ${request} was answered before or never made`, 'system');
+        this.#fatal(
+          `${fatalMarks.invariant}request ${request} was answered before or never made`,
+          'system',
+        );
       },
       trace: (event) => this.#trace(event),
       nowMs,
       stepped: () => {
         const problem = audit?.check(replica);
-        if (problem !== undefined) this.#fatal(`invariant: ${problem}`, 'system');
+        if (problem !== undefined) this.#fatal(`${fatalMarks.invariant}${problem}`, 'system');
         this.#stepped();
       },
-      broken: (error) => this.#fatal(`invariant: ${errorMessage(error)}`, 'system'),
+      broken: (error) => this.#fatal(`${fatalMarks.invariant}${errorMessage(error)}`, 'system'),
     });
   }
 

@@ -5,6 +5,9 @@ import { resolve } from 'node:path';
 import { executableIn, isExecutable } from '#packages/core/executable';
 import type { NodeCommand } from '../machine.ts';
 
+/** Precedes the name of a missing file, as opposed to a program. */
+export const missingFileMark = 'no such file: ';
+
 /** One message per missing program or file. */
 export function missingFiles(
   { file, cwd = '.', env }: NodeCommand,
@@ -19,6 +22,6 @@ export function missingFiles(
     ...(program ? [] : [`no such program${where}: ${file}`]),
     ...files
       .filter((one) => one !== file && !existsSync(resolve(cwd, one)))
-      .map((one) => `no such file: ${one}`),
+      .map((one) => missingFileMark + one),
   ];
 }

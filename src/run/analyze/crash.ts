@@ -7,6 +7,7 @@ import { crashIdentity, type FailureIdentity } from '#packages/core/failure-iden
 import { fatalKindOf } from '#packages/core/fatal-lines';
 import { remarksIn } from '#packages/core/history/long';
 import type { Operation } from '#packages/core/history/operation';
+import { exitMarks } from '#packages/core/log-marks';
 import {
   exceptionsIn,
   isStackFrame,
@@ -143,11 +144,12 @@ async function logged(
 /** The record of a real exit quotes the last lines of the log, most of which are incidental. */
 function causeOf(error: string): string {
   const [status = '', ...tail] = error.split('; ');
-  if (!status.startsWith('it ended ')) return error;
+  const mark = Object.values(exitMarks).find((one) => status.startsWith(one));
+  if (mark === undefined) return error;
   const lines = tail.filter((line) => /^\S/.test(line));
   const complaint = lines.findLast((line) => /err|exception|fatal|panic|assert/i.test(line));
-  const line = complaint ?? (status.includes('exit code') ? lines.at(-1) : undefined);
-  const how = status.replace(/^it ended (?:with|by) /, '');
+  const line = complaint ?? (mark === exitMarks.code ? lines.at(-1) : undefined);
+  const how = status.slice(mark.length);
   return line === undefined ? how : `${how}: ${stableText(line)}`;
 }
 

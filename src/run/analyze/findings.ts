@@ -38,6 +38,8 @@ export interface Finding {
     | 'idle';
   readonly valid: Valid;
   readonly reason: string;
+  /** The error of a failed injection, which is also the cause of its fault's missed claim. */
+  readonly cause?: string;
   /** The violated liveness rule. */
   readonly rule?: Stall['rule'];
   /** The interval of the violation, if known. */
@@ -104,7 +106,7 @@ function failedInjections({ history }: FinishedRun, faults: Measured['faults']):
   return faults.flatMap(({ kind, target, outcome }) => {
     if (outcome.kind !== 'failed') return [];
     const reason = `the fault ${kind} on ${target} could not be injected: ${outcome.error}`;
-    return { kind: 'fault-missing', valid: 'unknown', reason };
+    return { kind: 'fault-missing', valid: 'unknown', reason, cause: outcome.error };
   });
 }
 

@@ -11,6 +11,7 @@
  * known failure can require them.
  */
 
+import { assertionMessageOf } from '#checkers/assertions';
 import type { Anomaly, CheckResult } from '#checkers/checker';
 import { formerPanics, isOfDelivery } from '#checkers/invariants/deliveries';
 import { exitCodes } from '#packages/core/errors';
@@ -37,10 +38,10 @@ import {
 } from './verdict.ts';
 
 function identityOf(checker: string, anomaly: Anomaly): FailureIdentity {
-  const { name, signature = name, explanation } = anomaly;
+  const { name, signature = name } = anomaly;
   if (checker === 'invariants') return { ...ruleIdentity('invariant', signature), rule: name };
   if (checker === 'assertions')
-    return ruleIdentity('assertion', asLine(/^"(.*?)" was /s.exec(explanation)?.[1]));
+    return ruleIdentity('assertion', asLine(assertionMessageOf(anomaly)));
   return anomalyIdentity(checker, signature);
 }
 

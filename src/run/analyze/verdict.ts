@@ -214,7 +214,7 @@ function untested({ verdict, claims, checkers, findings: found }: Checked) {
   const gaps = gapsOfRun(claims).filter(({ kind, name, observation: { cause } }) =>
     kind === 'checker'
       ? checkers[name]?.valid === true
-      : found.every(({ reason }) => !reason.endsWith(cause)),
+      : found.every((finding) => finding.cause !== cause),
   );
   return gapTexts(gaps).map((reason) => ({ valid: 'unknown', reason }) as const);
 }

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import type { FaultSpec } from '#nemesis/schedule/schedule';
+import { timeoutTag } from '#packages/core/client/connection';
 import { fieldOf } from '#packages/core/fields';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
@@ -60,8 +61,8 @@ const codeIn = (history: History, index: number): unknown =>
 
 function adviceOn(reason: string, code: unknown, field: string): string {
   if (code === 'members-failed') return 'correct `members`';
-  // An adapter's own client reports its timeout only in words.
-  if (/no response|timed out/.test(reason))
+  // "timed out" is the wording of execa and of most drivers, whose errors have no common type.
+  if (reason.includes(timeoutTag) || reason.includes('timed out'))
     return `\`${field}\` hangs: check its address, and that the server responds to it`;
   if (code === 'no-effect' && field !== 'transfer')
     return `\`${field}\` succeeded without a visible effect: check it, and that \`members\` names the voters n1, n2 and so on`;

@@ -31,6 +31,9 @@ export interface Sighting {
   readonly faults: readonly string[];
 }
 
+/** Begins the name of an event that is a log line. Repros store these names. */
+export const logLineMark = 'the log line ';
+
 /** The endings of names. */
 export const phases: Readonly<Record<'recovery' | 'catchUp', string>> = {
   recovery: ', in recovery',
@@ -143,7 +146,7 @@ export class PointObserver {
       ...this.#calls,
       ...this.#activities,
     ]) {
-      const line = on.log === undefined ? event : `the log line "${event.slice('log '.length)}"`;
+      const line = on.log === undefined ? event : `${logLineMark}"${event.slice('log '.length)}"`;
       const name = on.before ? `the disk call "${on.before}"` : line;
       const own = occurrences.filter(isRunning);
       const { firstMs = Infinity, count = 0 } = all.get(name) ?? {};

@@ -1,6 +1,7 @@
 /** Why a simulated program has exited, in one line. */
 
 import { inspect } from 'node:util';
+import { exitCodeMark } from '#packages/core/log-marks';
 import { exceptionsIn } from '#packages/core/panic';
 import { crashIn } from './go/traces.ts';
 import type { Exit } from './kernel/process.ts';
@@ -29,5 +30,5 @@ export function describeExit({ code, error }: Exit, log: string): string {
   const reason = lines.findLast((line) => /error|panic|fatal/i.test(line)) ?? lines.at(-1);
   const frame = programFrames(reason === undefined ? '' : log.slice(log.lastIndexOf(reason)));
   const words = [reason?.trim().slice(0, 500), ...frame.slice(0, 1)].join(' ');
-  return words === '' ? `exit code ${code}` : `${words} (exit code ${code})`;
+  return words === '' ? `exit code ${code}` : `${words}${exitCodeMark} ${code})`;
 }

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { describeShutdown, isCrash, type ShutdownEnd } from '#nemesis/world/shutdown';
 import type { Unsynced } from '#nemesis/world/world';
-import { whileStopping } from '#packages/core/log-marks';
+import { exitCodeMark, whileStopping } from '#packages/core/log-marks';
 import type { NodeClock } from '../clock.ts';
 import { unit } from '../mix.ts';
 import type { NodeEnd, SimProcess } from '../process.ts';
@@ -337,7 +337,7 @@ export class ProgramNode implements SimProcess {
     const panic = this.#isNative
       ? causeIn(this.log.since(this.#simulation.timeline.nowNs() - panicWithinNs))
       : undefined;
-    return panic && `${panic.slice(0, 500)} (exit code ${code})`;
+    return panic && `${panic.slice(0, 500)}${exitCodeMark} ${code})`;
   }
 
   #note(text: string): void {

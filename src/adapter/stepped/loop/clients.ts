@@ -4,7 +4,12 @@
  * leader's first steps are when most stale reads happen.
  */
 
-import type { Call, Connection, Outcome } from '#packages/core/client/connection';
+import {
+  type Call,
+  type Connection,
+  clientTimeout,
+  type Outcome,
+} from '#packages/core/client/connection';
 import type { SimTimeline } from '../../../sim/timeline.ts';
 import { perform } from '../../kv/requests.ts';
 import { Inapplicable, Mistake, NotServed } from '../../mistakes.ts';
@@ -44,8 +49,6 @@ interface Term {
  */
 const insistentOneIn = 3;
 
-const timedOut = 'no response in time';
-
 export class LoopClients {
   readonly #parts: ClientParts;
   #term: Term = { refusals: new Map(), retries: [] };
@@ -67,7 +70,7 @@ export class LoopClients {
   }
 
   abandonAll(): void {
-    for (const request of this.#pending) request.abandon(timedOut);
+    for (const request of this.#pending) request.abandon(clientTimeout);
   }
 
   connect(home: string): Connection {
@@ -136,7 +139,7 @@ class Request {
 
   start(timeoutMs: number): void {
     const { timeline } = this.#parts;
-    const expire = (): void => this.abandon(timedOut);
+    const expire = (): void => this.abandon(clientTimeout);
     this.#timeout = timeline.at(timeline.nowNs() + timeoutMs * 1e6, expire);
     this.#sendHome();
   }

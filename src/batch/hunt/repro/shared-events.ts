@@ -6,7 +6,7 @@
 import { crc32 } from 'node:zlib';
 import { z } from 'zod';
 import type { SimulatedOutcome } from '../../../run/outcome.ts';
-import type { Occurrences } from '../../../run/triggers/observer.ts';
+import { logLineMark, type Occurrences } from '../../../run/triggers/observer.ts';
 
 export const sharedEventsSchema = z.strictObject({
   /** Each lists events that always occurred together, so that any of them shows the step. */
@@ -28,8 +28,9 @@ export function eventsOf({ occurrences, lineDelays }: Observed): ReadonlyMap<str
 
 const hashOf = (event: string): string => crc32(event).toString(36);
 
-const complaint =
-  /^the log line .*\b(?:warn|wrn|err|fail|fatal|panic|exception|corrupt|invalid|unexpected|retry)/i;
+const isComplaint = (event: string): boolean =>
+  event.startsWith(logLineMark) &&
+  /\b(?:warn|wrn|err|fail|fatal|panic|exception|corrupt|invalid|unexpected|retry)/i.test(event);
 
 /** A step may include a few syncs, and a crash may cut it short. */
 const areTogether = (a: Occurrences, b: Occurrences): boolean =>
@@ -66,7 +67,7 @@ export class EventCollector {
   add(run: Observed, ordinaryMs: number): void {
     for (const [name, { firstMs }] of eventsOf(run)) {
       this.#seen.add(hashOf(name));
-      if (firstMs < ordinaryMs && !complaint.test(name)) this.#ordinary.add(name);
+      if (firstMs < ordinaryMs && !isComplaint(name)) this.#ordinary.add(name);
     }
   }
 

@@ -180,8 +180,9 @@ function refuseUnsupported({ hosts, nodes, fixed = [] }: NetworkRequest): void {
     throw new BadInput(`network namespaces support ${maxNodes} nodes, spares included`);
   }
   const missing = missingPrerequisite();
-  if (missing !== undefined)
-    throw new HarnessFailure(`cannot create network namespaces: ${missing}`);
+  if (missing === undefined) return;
+  const code = process.platform === 'linux' ? 'missing-program' : undefined;
+  throw withCode(code, new HarnessFailure(`cannot create network namespaces: ${missing}`));
 }
 
 export async function namespaceNetwork(
