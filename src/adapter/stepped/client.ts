@@ -9,11 +9,13 @@ import { Mistake } from '../mistakes.ts';
 import { type Address, type At, type Client, refused, type System } from '../system.ts';
 import type { Stepped } from '../yaml/stepped.ts';
 
+/** How clients and status polls reach stepped nodes, in either world. */
 export interface Access {
   readonly open: (address: Address, node: string) => Transport;
   status(at: At): Promise<Status>;
 }
 
+/** The error of a request that a stepped node has refused. */
 export const refusedByNode = 'the node refused the request';
 
 const usualOperations = ['read', 'write'] as const;
@@ -72,6 +74,10 @@ function connector({ open }: Access): (address: Address, at: At) => Connection {
   };
 }
 
+/**
+ * Returns a key-value client with these operations, which sends each as a request on the
+ * connection.
+ */
 export function clientOver(
   { request, close }: Connection,
   operations: readonly string[] = usualOperations,

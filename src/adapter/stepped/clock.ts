@@ -12,6 +12,7 @@ export interface ClockSetup {
   readonly hasTimers: boolean;
 }
 
+/** Returns clocks with a common start and timers or, with `bootClocks`, with neither. */
 export const clockSetupOf = ({ bootClocks }: SimOptions): ClockSetup =>
   bootClocks
     ? { startMs: undefined, hasTimers: false }

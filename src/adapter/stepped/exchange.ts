@@ -38,6 +38,7 @@ export interface ExchangeParts {
   readonly onResponse?: (() => void) | undefined;
 }
 
+/** Sends the nodes' queued inputs to their program in batches, and returns its effects to them. */
 export class Exchange {
   readonly #parts: ExchangeParts;
   /** Replaced at every start, so that effects in flight go to the incarnation that caused them. */

@@ -18,6 +18,7 @@ import { SteppedReplica } from './replica.ts';
 import type { Program } from './system.ts';
 import { UnsupportedUse } from './unsupported.ts';
 
+/** The configuration of the process that runs one stepped node in a real cluster. */
 export interface ServerConfig {
   readonly program: Program;
   /** The library whose protobuf messages the node sends, if any. */

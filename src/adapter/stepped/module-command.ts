@@ -9,6 +9,7 @@ import type { Program } from './system.ts';
  */
 const redirection = ['/bin/sh', '-c', 'exec "$@" 3>&1 1>&2', 'sh'];
 
+/** Returns the command that runs a program. A module runs in a Node process. */
 export const wordsOf = (program: Program): readonly string[] =>
   'module' in program
     ? [

@@ -15,6 +15,7 @@ import { declaredType } from '../../sim/runtime/loader/sources.ts';
 import { transformCached } from '../../sim/runtime/loader/transform-cache.ts';
 import { type TsxProject, tsxProject } from '../../sim/runtime/loader/tsconfig.ts';
 
+/** Returns the TypeScript settings of the module's project, or defaults if they cannot be read. */
 export function projectOf(module: string): TsxProject {
   // The glue is that of the running Dissent, whether or not the project has installed one.
   const provided = new Map(
@@ -105,7 +106,10 @@ function rewriteSources(rewrite: Rewrite): void {
   });
 }
 
-/** `rewrite` gets the JavaScript of each file. The hooks stay for the life of the process. */
+/**
+ * Imports a user's module through hooks that resolve and compile its TypeScript. `rewrite` gets the
+ * JavaScript of each file. The hooks stay for the life of the process.
+ */
 export function importModule(module: string, rewrite?: Rewrite): Promise<unknown> {
   const project = projectOf(module);
   process.setSourceMapsEnabled(true);

@@ -4,6 +4,7 @@ import { mix, unit } from '../../sim/mix.ts';
 import type { Input } from './contract.ts';
 import { ContractError } from './contract-error.ts';
 
+/** A module's step function, which takes a batch of inputs and returns the effects. */
 export type Step = (inputs: readonly Input[]) => unknown;
 /** Called before the module handles the inputs of a node. */
 type OnTurn = (node: string) => void;
@@ -67,7 +68,10 @@ export function stepOf(exports: unknown): Step {
   throw new ContractError('is a module whose default export is no function');
 }
 
-/** It gets JSON like any other program, so that nodes share no objects. Throws ContractError. */
+/**
+ * Wraps a module's step function to take a JSON line of inputs and return one of effects, so that
+ * nodes share no objects. Throws ContractError.
+ */
 export function lineHandlerOf(
   exports: unknown,
   seedsRandom = false,

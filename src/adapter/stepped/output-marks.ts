@@ -2,17 +2,23 @@
 
 const marks = /dissent: output of (\w+|a crashed node|any node)\n/g;
 
+/** Returns the line that attributes the output after it to this node. */
 export const outputMark = (node: string): string => `dissent: output of ${node}\n`;
 
+/** Removes the lines of `outputMark` from a program's output. */
 export const withoutMarks = (text: string): string => text.replace(marks, '');
 
+/** A part of a program's output, and the node that printed it. */
 export interface Printed {
   /** Undefined if no mark names it. */
   readonly node: string | undefined;
   readonly text: string;
 }
 
-/** Omits what the destructors of a crashed node print, because a real crash runs none. */
+/**
+ * Splits a program's output by the node that printed it. Omits what the destructors of a crashed
+ * node print, because a real crash runs none.
+ */
 export function splitAtMarks(output: string): Printed[] {
   const parts = ['any node', ...output.split(marks)];
   const printed: Printed[] = [];

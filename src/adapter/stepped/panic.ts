@@ -27,7 +27,7 @@ const withPaths = (stack: string): string =>
     }
   });
 
-/** Its message and its place. */
+/** Returns a panic's message and its place in the program, in one line. */
 export function summaryOf(panic: string): string {
   const [frame] = outside(() => programFrames(withPaths(panic), isInProgram));
   const [message = ''] = panic.split('\n');

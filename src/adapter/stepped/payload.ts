@@ -11,6 +11,7 @@ const isWrapper = (value: unknown): value is { readonly [textField]: string } =>
 
 const withoutSpaces = (text: string): string => text.replaceAll(' ', '');
 
+/** A message body or a record, which keeps the JSON text that the program wrote. */
 export class Payload {
   readonly text: string;
   /** For rules and reports. Integers beyond 2^53 are strings. */
@@ -29,7 +30,7 @@ export class Payload {
   }
 }
 
-/** Of a payload, or of what JSON has made of one. */
+/** Returns the JSON text of a `Payload`, also of one that has been serialized and parsed since. */
 export function textOf(carried: unknown): string {
   if (carried instanceof Payload) return carried.text;
   return isWrapper(carried) ? carried[textField] : JSON.stringify(carried);

@@ -11,6 +11,7 @@ const separator = /\t{3}(?=\[[{\]])/;
 /** Includes the usual mistakes in a response, so that they are reported without a timeout. */
 const response = /^\s*(?:(?:\[\s*\]|null|None)\s*$|\[\s*\{\s*["']|\{(?=.*"type")(?=.*"node"))/;
 
+/** Removes from stdout what a process prints before its first response. */
 export class Preamble {
   readonly #print: (text: string) => void;
   /** Undefined once the first response has begun. */

@@ -34,6 +34,7 @@ export interface RunningProgram {
   close(isSound: boolean): void;
 }
 
+/** The harness's end of the pipes to a stepped program. */
 export class ProgramEnd {
   readonly exchange: Exchange;
   /** False if it may also get what the processes of other nodes print. */

@@ -7,7 +7,10 @@ import { nodeFolder } from '../sdk/files.ts';
 
 const marker = 'TODO: delete this line once the node runs your algorithm';
 
-/** A starter does not replicate, so it would be blamed for the outage that any fault causes. */
+/**
+ * Returns an error message if the node is still the starter that `init` wrote. That does not
+ * replicate, so it would be blamed for the outage that any fault causes.
+ */
 export function starterProblem(cwd: string, command: string): string | undefined {
   if (!command.includes(nodeFolder)) return undefined;
   for (const path of fs.globSync(`${nodeFolder}/{.,src}/{main,node}.{go,mts,py,rs}`, { cwd })) {

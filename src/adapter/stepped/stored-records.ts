@@ -5,6 +5,6 @@ import { join } from 'node:path';
 import { walFileName } from '../../builtin/node/log-file.ts';
 import { decodeLog } from '../../builtin/node/wal-format.ts';
 
-/** The log exists even if the node has written no record. */
+/** Whether the write-ahead log in a data directory has any record. */
 export const hasRecords = async (dataDir: string): Promise<boolean> =>
   decodeLog(await readFile(join(dataDir, walFileName))).records.length > 0;

@@ -5,6 +5,7 @@ import { ContractError } from './contract-error.ts';
 
 const asServer = 'or test it as a server (docs/guide-connect.md)';
 
+/** For each thing that a stepped node must not do: its description, and the remedy. */
 export const unsupportedUses = {
   socket: [
     'opened its own socket',
@@ -21,12 +22,14 @@ export const unsupportedUses = {
   call: ['made a call that the glue does not support', `avoid that call in tests, ${asServer}`],
 } as const;
 
+/** The glue's report of one of the `unsupportedUses`. */
 export interface UnsupportedEffect {
   readonly node: string;
   readonly what: keyof typeof unsupportedUses;
   readonly text: string;
 }
 
+/** The error for one of the `unsupportedUses`. */
 export class UnsupportedUse extends ContractError {
   constructor({ node, what, text }: UnsupportedEffect) {
     const [use, next] = unsupportedUses[what];

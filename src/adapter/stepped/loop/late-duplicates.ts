@@ -17,6 +17,7 @@ const releases = {
   apply: { write: 1, snapshot: 1 },
 } as const satisfies Record<string, Partial<Record<Consequence, number>>>;
 
+/** A moment at which kept messages are delivered again. */
 export type Occasion = keyof typeof releases;
 
 /** For each consequence. A further message replaces a random one. */

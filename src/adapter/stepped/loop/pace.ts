@@ -21,6 +21,7 @@ const idleStep = 1 / 10;
  */
 const syncStepFactor = 1 / 4;
 
+/** Decides how much virtual time a step of the loop takes. */
 export class Pace {
   /** `starting` lasts until the first election. */
   phase: 'starting' | 'faults' | 'fault-free' = 'starting';

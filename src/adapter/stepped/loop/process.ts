@@ -13,6 +13,7 @@ import { StderrFile } from './stderr-file.ts';
 
 type Child = ChildProcessByStdio<Socket, Socket, null>;
 
+/** Receives the output and the end of an `OrdinaryProcess`. */
 export interface Listener {
   read(stdout: string): void;
   print(stderr: string): void;
@@ -38,6 +39,7 @@ function closeAll(): void {
   for (const one of running) one.close();
 }
 
+/** A stepped program's process outside the simulated runtime. */
 export class OrdinaryProcess {
   /** Undefined between two tests. */
   #listener: Listener | undefined;

@@ -76,7 +76,10 @@ function ordinaryProgram(
   };
 }
 
-/** `name`: of the node that has the process to itself, if any. */
+/**
+ * Starts the program in the context's simulation, or else as an ordinary process, which may be
+ * reused. `name` is the node that has the process to itself, if any.
+ */
 export function startProgram(
   stepped: SteppedSystem,
   context: LoopContext,

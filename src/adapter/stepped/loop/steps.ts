@@ -19,6 +19,7 @@ export interface StepParts {
   readonly traffic: { readonly messages: number };
 }
 
+/** Runs the steps of the loop, each of which exchanges the queued inputs for effects. */
 export class Steps {
   /** A message storm has stopped the loop. */
   hasStorm = false;
