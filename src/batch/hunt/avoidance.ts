@@ -20,6 +20,7 @@ const traitsOf = (
 /** A rarer failure costs fewer tests than avoiding it would. */
 const frequent = { tests: 3, share: 0.1 };
 
+/** Tracks what the tests of each frequent failure have in common. */
 export class Recurrences {
   /** By the seed of a saved failure. */
   readonly #bySeed = new Map<number, { readonly tests: number; readonly traits: string[] }>();
@@ -44,7 +45,10 @@ const unchangedOneIn = 3;
 
 const redrawsMax = 6;
 
-/** The test, or one that fewer of the failures can end. It depends only on its arguments. */
+/**
+ * Returns the planned test, or a replacement that lacks the traits of frequent failures. It depends
+ * only on its arguments.
+ */
 export function avoiding(
   avoided: Avoided,
   planned: TestSpec,

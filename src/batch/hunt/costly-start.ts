@@ -11,8 +11,9 @@ const costly = { steps: 20_000, cpuMs: 1000 };
 const speedRange = 2;
 
 /**
- * Steps are the same on every machine, but a computation takes none. Where its CPU time decides,
- * the user is told how to keep the tests of a seed independent of the machine.
+ * Whether tests should share one start of the cluster: as declared, or by the steps or the CPU time
+ * of a probed start. Where CPU time decides, `onNote` tells how to get the same tests on every
+ * machine.
  */
 export function isStartCostly(
   subject: HuntSubject,

@@ -123,7 +123,10 @@ async function measure(
   return undefined;
 }
 
-/** `like`: an election test of the hunt. */
+/**
+ * Returns the election timeout and its source: declared, measured by calls of `run`, or assumed.
+ * `like` is an election test of the hunt.
+ */
 export async function electionTimeoutFor(
   subject: HuntSubject,
   like: TestSpec,

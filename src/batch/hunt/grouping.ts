@@ -16,12 +16,15 @@ const helperFile =
 export const bugOf = ({ place, signature }: FailureIdentity): string =>
   place !== undefined && !helperFile.test(place) ? `crash at ${place}` : signature;
 
-/** A violated invariant is closer to the cause than whatever follows it. */
+/**
+ * Whether the failure is a violated invariant, which is closer to the cause than what follows it.
+ */
 export const isInvariant = (one?: FailureIdentity): boolean => one?.detector === 'invariant';
 
+/** Whether a checker found the failure. */
 export const isAnomaly = (one?: FailureIdentity): boolean => one?.detector === 'checker';
 
-/** An anomaly or a stall, which says little about its cause. */
+/** Whether the failure is an anomaly or a stall, which says little about its cause. */
 export const isVague = (one: FailureIdentity): boolean => needsFaults(one) && !isInvariant(one);
 
 const isOutage = ({ detector, rule }: FailureIdentity): boolean =>
@@ -76,7 +79,10 @@ const isWrongStep = (one: FailureIdentity): boolean =>
   (isInvariant(one) && invariantsOfOneNode.includes(withoutInvariantId(one.rule))) ||
   protocolRuleOf(one)?.startsWith('acknowledged-') === false;
 
-/** A test may show a violated invariant before the wrong step that explains it. */
+/**
+ * If a test's first failure is an invariant that only shows harm, returns the wrong protocol step
+ * among its other failures, which explains it.
+ */
 export function wrongStepBehind([first, ...others]: readonly FailureIdentity[]):
   | FailureIdentity
   | undefined {
@@ -85,8 +91,9 @@ export function wrongStepBehind([first, ...others]: readonly FailureIdentity[]):
 }
 
 /**
- * Another bug in a test that continued past these protocol rules. A crash, a stall or any violation
- * but a wrong step is more likely their harm, and explains an anomaly too.
+ * Returns the failure that shows another bug in a test that continued past these protocol rules, if
+ * any. A crash, a stall or any violation but a wrong step is more likely their harm, and explains
+ * an anomaly too.
  */
 export function causeBeyond(
   rules: readonly string[],
@@ -104,5 +111,6 @@ const families = [
   ['partition', 'flapping', 'pause', 'slow-link', 'slow-cpu', 'loss', 'reset'],
 ];
 
+/** Replaces each fault kind by the first kind of its family of similar faults. */
 export const familiesOf = (kinds: readonly string[] = []): string[] =>
   kinds.map((kind) => families.find((family) => family.includes(kind))?.[0] ?? kind);

@@ -13,7 +13,8 @@ import type { HuntSubject } from './subject.ts';
 import { factsOf } from './tested.ts';
 
 /**
- * The other errors concern the whole hunt: its input, a program that cannot be tested, or Ctrl-C.
+ * Whether an error ends only its own test. BadInput, Undecided and Interrupted concern the whole
+ * hunt.
  */
 export const isHarnessError = (error: unknown): boolean =>
   ![BadInput, Undecided, Interrupted].some((kind) => error instanceof kind);
@@ -37,6 +38,7 @@ export function unfinished(
 /** This many in a row have a lasting cause, such as a missing program or a full disk. */
 const inARowMax = { atFirst: 3, later: 10 };
 
+/** Tracks and reports the tests of a hunt that the harness could not finish. */
 export class HarnessErrors {
   readonly #onTrouble: ((message: string) => void) | undefined;
   #inARow: string[] = [];

@@ -68,7 +68,10 @@ function inShortSteps(
   };
 }
 
-/** Runs a test of the step loop, and longer ones in its place while it is idle for such a node. */
+/**
+ * Runs a test of the step loop. If it is idle, as most tests of this subject are, runs longer
+ * versions until one is not.
+ */
 export async function runUntilActive(
   subject: HuntSubject,
   spec: TestSpec,

@@ -7,7 +7,10 @@ import type { FinishedRun } from '../../run/analyze/check.ts';
 import { declaredSpace } from './generate/declared.ts';
 import { hasLogged } from './known/match.ts';
 
-/** 1 for each point that some node logged, and 0 for the others. */
+/**
+ * Returns, for each log pattern in the adapter's `hunt.coverage`, 1 if some node logged it and
+ * else 0.
+ */
 export async function logCoverage(run: FinishedRun): Promise<Record<string, number>> {
   const { system, systemOptions } = run.spec;
   const { coverage = {} } = declaredSpace({ system, systemOptions }) ?? {};

@@ -7,7 +7,10 @@ import { quotedError } from '#packages/core/metrics/client-errors';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { OperationCounts } from '../formats/hunt-coverage.ts';
 
-/** Counts one failure after each success of the same node, so that an outage adds next to none. */
+/**
+ * Counts the successes and failures of each operation. Only the first failure after a success at
+ * the same node counts, so that an outage adds next to none.
+ */
 export function operationCounts(spec: TestSpec, history: History): OperationCounts {
   const mayBeRejected = spec.oddValues === true || spec.workloadOptions['valueSize'] !== undefined;
   const byFunction = new Map<string, OperationCounts[string]>();

@@ -13,6 +13,7 @@ import type { HuntSubject } from './subject.ts';
 const offerFor = ({ system, systemOptions, world }: TestSpec) =>
   systems.get(system)?.events?.(systemOptions, world);
 
+/** Whether the test's system reports when a node becomes leader. */
 export const showsElections = (spec: TestSpec): boolean =>
   offerFor(spec)?.names.includes('becomeLeader') === true;
 
@@ -63,11 +64,14 @@ export interface Measurement<O extends Outcome = Outcome> {
   readonly failed: Run<O>[];
 }
 
-/** Not a declared timeout, which may be an option that varies between tests. */
+/** Returns the election timeout only if it was measured. A declared one may vary between tests. */
 export const measuredMs = (timeout: ElectionTimeout): number | undefined =>
   timeout?.source === 'measured' ? timeout.ms : undefined;
 
-/** With `canDefer`, the tests before the first election test do not wait for the measurement. */
+/**
+ * Determines what the hunt can observe of the protocol, and measures an unknown election timeout.
+ * With `canDefer`, the tests before the first election test do not wait for the measurement.
+ */
 export async function planProtocol(
   subject: HuntSubject,
   tests: readonly TestSpec[],

@@ -13,16 +13,18 @@ import { revealed } from '../../run/spec/credentials.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { RealOptions, RealOutcome } from './run-real.ts';
 
+/** The message that asks a child process to run one real test. */
 export interface RealJob {
   readonly spec: TestSpec;
   readonly options: Omit<RealOptions, 'signal' | 'words'>;
 }
 
+/** The child process's response to a `RealJob`. */
 export type RealReply =
   | { readonly outcome: RealOutcome | undefined }
   | { readonly error: SentError; readonly isStartFailure: boolean };
 
-/** Like `runReal`. It settles once the process has exited. */
+/** Calls `runReal` in a child process, and settles once that has exited. */
 export async function runRealInProcess(
   spec: TestSpec,
   { signal, ...options }: Omit<RealOptions, 'words'>,

@@ -143,7 +143,10 @@ function runnerOf(
   );
 }
 
-/** Empty if the run was interrupted, or the harness failed. */
+/**
+ * Runs a test on a real cluster for a measurement, and adds it to `failed` if it `isUnsafe`. The
+ * history is empty if the run was interrupted, or the harness failed.
+ */
 export async function realHistory(
   planned: TestSpec,
   options: Options,
@@ -211,6 +214,7 @@ function pointsOf(subject: HuntSubject, options: Options): ReturnType<typeof cra
   );
 }
 
+/** Returns the world of a hunt that runs each test on a new real cluster. */
 export async function openReal(
   subject: HuntSubject,
   options: Options,

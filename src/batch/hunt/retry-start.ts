@@ -6,8 +6,8 @@ import type { Outcome } from '../../run/outcome.ts';
 import type { RunTest } from './runner.ts';
 
 /**
- * Once a test has run, a cluster that does not start gets a second attempt. Before that, the
- * adapter is the likely cause.
+ * Wraps `run` to retry a failed start. Once a test has run, a cluster that does not start gets a
+ * second attempt. Before that, the adapter is the likely cause.
  */
 export function retryingStart<O extends Outcome>(
   run: RunTest<O>,

@@ -129,7 +129,8 @@ export interface HuntWorld extends FailureKeeper {
 }
 
 /**
- * Throws HarnessFailure if the harness finishes no test. Aborting returns the results so far.
+ * Runs tests in this world until a limit is reached, and saves their failures. Throws
+ * HarnessFailure if the harness finishes no test. Aborting returns the results so far.
  * `preparedSeconds`: the time that opening the world took.
  */
 export async function runHunt(

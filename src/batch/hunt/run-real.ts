@@ -118,7 +118,10 @@ function crashIn({ failure, evidence }: Results): Evidence | undefined {
 export const discard = ({ folder }: RealOutcome): void =>
   rmSync(folder, { recursive: true, force: true });
 
-/** Real runs take seconds, so there is one pass and no other seeds. */
+/**
+ * Returns how the shrinker runs its candidates on real clusters. Real runs take seconds, so there
+ * is one pass and no other seeds.
+ */
 export const realCandidates = (
   run: RunTest<RealOutcome>,
   runsPerCandidate: number,

@@ -57,7 +57,10 @@ export interface SimulatedOptions {
 
 const checkpoints = perCommand(() => ({ areTrusted: true }));
 
-/** For this thread, after a run that two runs from the start have not repeated. */
+/**
+ * Turns off checkpoints in this thread, with a warning. Call it after a run that two runs from the
+ * start have not repeated.
+ */
 export function distrustCheckpoints(seed: number): void {
   checkpoints().areTrusted = false;
   invocation().stderr.write(
@@ -79,8 +82,9 @@ export async function runSimulated(
 }
 
 /**
- * Also leaves a program's run in a folder below `store`, so that its report needs no second run.
- * The report of a built-in algorithm does need one, which continues past a violation.
+ * Simulates and checks a test, and leaves a program's run in a folder below `store`, so that its
+ * report needs no second run. The report of a built-in algorithm does need one, which continues
+ * past a violation.
  */
 export async function runForReport(
   spec: TestSpec,
@@ -166,7 +170,10 @@ async function outcomeOf(
   };
 }
 
-/** A rare path that cannot be simulated must not end a night's hunt. */
+/**
+ * Turns Undecided into an empty, inconclusive outcome, and rethrows any other error. A rare path
+ * that cannot be simulated must not end a night's hunt.
+ */
 export function inconclusive(error: unknown): SimulatedOutcome {
   if (!(error instanceof Undecided)) throw error;
   const reason = error.message.replace(/\n\s*/g, '; ');

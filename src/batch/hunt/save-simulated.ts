@@ -142,6 +142,7 @@ class SimulatedFailure implements FailureSource {
   }
 }
 
+/** Reruns a failed test without its faults, and resolves with whether it has the same failure. */
 export async function failsWithoutFaults(
   attempt: Attempt<SimulatedOutcome>,
   signature: string,
@@ -152,7 +153,10 @@ export async function failsWithoutFaults(
   return (await new SimulatedFailure(attempt, workers, options).runWithoutFaults()) !== undefined;
 }
 
-/** The failure is verified in a fresh simulation process, unless every run `startsAnew`. */
+/**
+ * Saves the repro of a failed simulated test in `limits.out`. The failure is verified in a fresh
+ * simulation process, unless every run `startsAnew`.
+ */
 export function saveSimulated(
   attempt: Attempt<SimulatedOutcome>,
   request: SaveRequest,

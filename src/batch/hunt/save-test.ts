@@ -32,7 +32,10 @@ async function variantsOf(spec: TestSpec): Promise<TestSpec[]> {
 const signatureOf = (attempt: Attempt | undefined): string | undefined =>
   attempt && newSymptoms(attempt.verdict)[0]?.signature;
 
-/** Resolves with undefined if the test shows no failure, or only known ones. */
+/**
+ * Simulates one test, and saves its failure as a hunt would. Resolves with undefined if the test
+ * shows no failure, or only known ones.
+ */
 export async function saveFailedTest(
   spec: TestSpec,
   options: Pick<HuntLimits, 'out' | 'shrinkBudgetMs' | 'signal' | 'onFailure'>,

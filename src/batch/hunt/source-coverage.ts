@@ -9,6 +9,7 @@ import type { HuntSubject } from './subject.ts';
 
 export const lcovFile = 'lcov.info';
 
+/** Throws BadInput about `--coverage` unless the subject is a native executable. */
 export function requireNative(subject: HuntSubject): void {
   if (subject.isNative) return;
   throw new BadInput(
@@ -19,13 +20,16 @@ export function requireNative(subject: HuntSubject): void {
   );
 }
 
-/** `source` is that of the first test. */
+/** Throws BadInput if the coverage of the hunt's first test has no source file. */
 export function requireLines(source: SourceCoverage | undefined): void {
   if (source === undefined || source.files.length > 0) return;
   throw new BadInput(`--coverage: ${source.notes.map((note) => plain(note)).join('\n')}`);
 }
 
-/** Every job's result is stored, and most reach nothing new. */
+/**
+ * Returns `now` with only the files whose coverage has changed. Every job's result is stored, and
+ * most reach nothing new.
+ */
 export function changesOf(before: SourceCoverage | undefined, now: SourceCoverage): SourceCoverage {
   const known = new Map(before?.files.map((file) => [file.path, file]));
   return {

@@ -11,7 +11,10 @@ import {
 } from '../formats/hunt-result.ts';
 import { readHead, storedResults } from '../results-file.ts';
 
-/** Throws BadInput if the folder has no results of a hunt. */
+/**
+ * Sums up the results that an interrupted hunt has stored. Throws BadInput if the folder has no
+ * results of a hunt.
+ */
 export async function unfinishedHunt(folder: string): Promise<HuntResult> {
   const identity = huntIdentitySchema.safeParse((await readHead(folder)).asked);
   if (!identity.success) {

@@ -14,6 +14,7 @@ const strategies = {
   real: { builtin: realStrategy, external: realStrategy },
 };
 
+/** Returns the test generator for this world and this kind of system: built-in or external. */
 export const strategyOf = <World extends TestSpec['world']>(
   system: string,
   world: World,

@@ -79,6 +79,9 @@ export interface ProbedSubject extends HuntSubject {
   readonly ownOperations?: readonly string[];
 }
 
+/**
+ * Whether the system accepts string values in this workload. Unless probed, only shipped ones do.
+ */
 export const takesStrings = ({ system, stringWorkloads }: HuntSubject, workload: string): boolean =>
   stringWorkloads?.includes(workload) ?? systems.get(system)?.file === undefined;
 
@@ -112,6 +115,7 @@ export function canHave(name: string, kind: string, options: unknown = {}): bool
   return possible.includes(kind) && !isExcluded(kind, [name]);
 }
 
+/** Returns the system's own defaults for tests, given its options. */
 export function defaultsOf({ system, systemOptions = {} }: HuntSubject) {
   const kind = systems.get(system);
   return kind?.configured?.(systemOptions).defaults ?? kind?.defaults;

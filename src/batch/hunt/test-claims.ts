@@ -53,6 +53,10 @@ function crashedBeforeServing(history: History): (fault: FaultWindow) => boolean
     hit.length > 0 && hit.every((node) => (lastServedNs.get(node) ?? Infinity) < endNs);
 }
 
+/**
+ * Returns the claims that a test adds to its hunt. They lose their evidence if the test was
+ * inconclusive, or if a known failure cut it short.
+ */
 export function claimsOfTest({ spec, outcome }: Run): TestClaims {
   const { verdict, history, claims } = outcome;
   if (verdict.kind === 'idle' || verdict.kind === 'undecided') {

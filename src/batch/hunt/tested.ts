@@ -29,9 +29,10 @@ import { knownVariations, variationsIn } from './situations/option-values.ts';
 import type { HuntSubject } from './subject.ts';
 import { claimsOfTest, type TestClaims } from './test-claims.ts';
 
-/** Values by dimension. */
+/** What the tests of a hunt can have, by dimension: faults, workloads, cluster sizes and so on. */
 export type SearchSpace = Readonly<Record<string, readonly string[]>>;
 
+/** What one test has covered, for the hunt's summary. */
 export interface TestFacts extends Omit<SeedLine, 'seed' | 'verdict' | 'detail'>, TestClaims {
   readonly outcomes?: OperationCounts;
 }
@@ -77,6 +78,7 @@ function possibleSequences(
   return distinct([...sampled, ...members]).sort();
 }
 
+/** Returns what the hunt's tests can have, partly from a sample of generated tests. */
 export function searchSpace(subject: HuntSubject, strategy: Strategy): SearchSpace {
   const tests = upTo(sampledSeeds).map((seed) => strategy.generate(subject, seed));
   const chosen = tests.map((spec) => optionsIn(spec, subject));
@@ -98,6 +100,7 @@ export function searchSpace(subject: HuntSubject, strategy: Strategy): SearchSpa
 const isUnrequested = ({ kind, mayBeChance }: Claim, { nemesis }: HuntSubject): boolean =>
   kind === 'fault' && mayBeChance === true && nemesis === undefined;
 
+/** Summarizes a finished test. Only the faults that took effect count. */
 export function factsOf({ spec, outcome }: Run, subject: HuntSubject): TestFacts {
   const { history, elections, verdict } = outcome;
   const faults = faultWindowsOf(history).filter(hadEffect);

@@ -6,16 +6,24 @@ import { unexplainedIn } from '../../run/analyze/unexplained-response.ts';
 import type { Verdict } from '../../run/analyze/verdict.ts';
 import type { Outcome } from '../../run/outcome.ts';
 
-/** A gap in the adapter's rules may show in every test. */
+/**
+ * The most runs with an unexplained response that a hunt keeps. A gap in the adapter's rules may
+ * show in every test.
+ */
 export const unexplainedKeptMax = 3;
 
-/** A test that also failed has its own repro. */
+/**
+ * Whether a test is inconclusive and has a response that no rule of the adapter explains. A test
+ * that also failed has its own repro.
+ */
 export const isUnexplained = ({ verdict, history }: Outcome): boolean =>
   verdict.kind === 'undecided' && unexplainedIn(history) !== undefined;
 
+/** Returns the command that replays a run folder. */
 export const replayOf = (folder: string): string =>
   `dissent replay ${shellWord(shortPath(folder))}`;
 
+/** Appends the replay command to the reason of an inconclusive verdict. Others stay as they are. */
 export const withReplay = (verdict: Verdict, folder: string): Verdict =>
   verdict.kind === 'undecided'
     ? {

@@ -10,7 +10,10 @@ import type { Run } from './runner.ts';
 /** Without faults, the execution differs. */
 const slackMs = 500;
 
-/** Undefined unless it fails in the same way. `shownMs`: when the failure showed. */
+/**
+ * Reruns a failed test without faults and final checks, until shortly after `shownMs`, when its
+ * failure showed. Resolves with undefined unless it had faults, and now fails in the same way.
+ */
 export async function withoutFaults(
   { spec: failed, failure }: Pick<Repro, 'spec' | 'failure'>,
   shownMs: number,

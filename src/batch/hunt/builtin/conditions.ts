@@ -29,7 +29,10 @@ function drawWindow(random: Random) {
   return { maxBatchEntries, maxInflight: Math.max(drawn, Math.ceil(8 / maxBatchEntries)) };
 }
 
-/** Sizes at which batches split and windows fill up; the algorithm's own safe switches. */
+/**
+ * Draws the system options for the election timeout `t`, in ms: the heartbeat, sizes at which
+ * batches split and windows fill up, and the algorithm's own safe switches.
+ */
 export function drawOptions(
   { system, nemesis }: HuntSubject,
   t: number,
@@ -71,10 +74,10 @@ export function compacts(system: string): boolean {
 }
 
 /**
- * In half of the tests, logs are compacted constantly and a lagging node gets a snapshot in chunks.
- * With membership changes that holds for most tests, because new members lag. Only one chunk is in
- * flight at a time, so on a slow network (`isSlow`) small chunks would make a transfer last as long
- * as a stall.
+ * Draws the options for log compaction and snapshots. In half of the tests, logs are compacted
+ * constantly and a lagging node gets a snapshot in chunks. With membership changes that holds for
+ * most tests, because new members lag. Only one chunk is in flight at a time, so on a slow network
+ * (`isSlow`) small chunks would make a transfer last as long as a stall.
  */
 export const drawLogBounds = (
   random: Random,
@@ -107,7 +110,10 @@ export const drawLogBounds = (
 
 export type Conditions = ReturnType<typeof drawConditions>;
 
-/** Most networks are good, some are slow, some lose, duplicate and reorder messages. */
+/**
+ * Draws the simulator options for the election timeout `t`, in ms. Most networks are good, some are
+ * slow, some lose, duplicate and reorder messages.
+ */
 export function drawConditions(random: Random, t: number) {
   const drawn = weighted(random, [
     [1, 4],

@@ -38,6 +38,7 @@ function withSmallLogs(spec: TestSpec, random: Random): TestSpec {
   return { ...spec, systemOptions: { ...options, ...Object.fromEntries(caps) } };
 }
 
+/** Generates a test with densely packed faults of a few kinds, small logs and a light load. */
 export function drawDenseTest(subject: HuntSubject, seed: number): TestSpec {
   const random = independentStream(seed, 'dense');
   const plain = withSmallLogs(drawUnsizedTest(subject, seed), random);

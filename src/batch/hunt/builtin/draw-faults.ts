@@ -35,7 +35,10 @@ function slowLeader(random: Random, { t }: FaultSpace, at: number, minRate: numb
   ];
 }
 
-/** `given` lacks the clock faults among `kinds` if the test has leases. */
+/**
+ * Draws the duration and the fault schedule of a test. `given` lacks the clock faults among `kinds`
+ * if the test has leases.
+ */
 export function drawFaults(
   { time, systemOptions }: HuntSubject,
   { seed, sim, systemOptions: options }: TestSpec,

@@ -9,7 +9,10 @@ import { streamIn, type TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import { algorithmOf } from '../../../systems/index.ts';
 
-/** Only with small retention limits can a short phase tell growth from retention. */
+/**
+ * Caps the entries and sessions that simulated nodes retain. Only with small retention limits can a
+ * short phase tell growth from retention.
+ */
 export function withSmallRetention(spec: TestSpec): TestSpec {
   const { sim, systemOptions: options, clients } = spec;
   if (sim === undefined) return spec;

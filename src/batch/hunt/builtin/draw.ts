@@ -32,6 +32,7 @@ import { withFinalChecks } from './draw-final-checks.ts';
 import { withSizes } from './draw-sizes.ts';
 
 /**
+ * Whether the hunt draws system options: only if the user has set neither options nor a load.
  * Random options and limits are scaled to the generated load. Under a load that the user sets, they
  * could overload a correct cluster.
  */
@@ -41,6 +42,7 @@ export const hasRandomOptions = (subject: HuntSubject): boolean =>
 /** Regions add this to the election timeout, so that a round trip stays a small part of it. */
 const wideAreaMs = ({ regions }: HuntSubject): number => Math.ceil(8 * longestRttMs(regions));
 
+/** Generates the test of a built-in algorithm for a seed. */
 export function drawBuiltinTest(subject: HuntSubject, seed: number): TestSpec {
   if (hasRandomOptions(subject)) return withFinalChecks(withSizes(drawUnsizedTest(subject, seed)));
   const electionTimeoutMs = 300 + wideAreaMs(subject);
@@ -50,11 +52,16 @@ export function drawBuiltinTest(subject: HuntSubject, seed: number): TestSpec {
   return drawUnsizedTest({ ...subject, systemOptions: subject.systemOptions ?? timing }, seed);
 }
 
+/**
+ * Returns the fault kinds of a hunt without `--nemesis`: the usual ones that the algorithm
+ * supports.
+ */
 export const defaultKinds = ({ system }: HuntSubject): readonly string[] =>
   faultsOf(drawnKinds)
     .filter((fault) => isOffered(fault, systems.get(system)?.offers ?? []))
     .map(({ kind }) => kind);
 
+/** Returns the fault kinds, triggers and time scale from which this test's schedule is drawn. */
 export function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
   const algorithm = algorithmOf(spec.system);
   const events = algorithm && traceKindOf(algorithm) ? eventNames(algorithm) : [];

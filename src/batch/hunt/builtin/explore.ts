@@ -22,6 +22,7 @@ export interface Point {
   readonly failed: number;
 }
 
+/** A rise of the failure rate between two points in time. */
 export interface Jump {
   readonly from: Point;
   readonly to: Point;
@@ -52,13 +53,18 @@ const usualRuns = 100;
 const grid = 8;
 /** How often the steepest interval is then bisected. */
 const halvings = 16;
-/** A smaller rise may be sampling noise. */
+/**
+ * The least rise of the failure rate that counts as a `Jump`. A smaller one may be sampling noise.
+ */
 export const leastJump = 0.15;
 const jumpsMax = 3;
 
 export const failureRate = ({ runs, failed }: Point): number => failed / runs;
 
-/** Only for simulated repros of built-in algorithms. */
+/**
+ * Finds the moments at which a failure became likely, by continuing its run from several points in
+ * time with other random choices. Only for simulated repros of built-in algorithms.
+ */
 export async function explore(repro: Repro, options: ExploreOptions): Promise<Explored> {
   const { spec, failure } = repro;
   const by = checksUpTo(failure.by);

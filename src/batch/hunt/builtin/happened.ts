@@ -10,17 +10,19 @@ import type { SimEvent, Traced } from '../../../builtin/sim/index.ts';
 import type { SimulatedOutcome } from '../../../run/outcome.ts';
 import { algorithmOf } from '../../../systems/index.ts';
 
+/** An event of a run, in words. */
 export interface Happened {
   readonly ms: number;
   readonly words: string;
 }
 
+/** The protocol events (`traced`) and simulator events (`seen`) of a run. */
 export interface Watched {
   readonly traced: readonly Traced[];
   readonly seen: readonly SimEvent[];
 }
 
-/** By time. */
+/** Describes the faults, requests and events of a run, in order of time. */
 export function happenedIn(
   system: string,
   { faults, history }: Pick<SimulatedOutcome, 'faults' | 'history'>,

@@ -12,7 +12,10 @@ import { algorithmOf } from '../../../systems/index.ts';
 import type { Repro } from '../repro/repro.ts';
 import { runSimulated } from '../run-simulated.ts';
 
-/** Rejects with BadInput for a system that is not a built-in algorithm. */
+/**
+ * Simulates a repro, and records it for the playground. Rejects with BadInput for a system that is
+ * not a built-in algorithm.
+ */
 export async function recordRepro({ spec, failure }: Repro): Promise<PlaygroundData> {
   const algorithm = algorithmOf(spec.system);
   if (algorithm === undefined) throw new BadInput(`${spec.system} is not a built-in algorithm`);

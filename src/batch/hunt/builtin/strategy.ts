@@ -17,6 +17,7 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
   return isDense ? drawDenseTest(subject, seed) : drawBuiltinTest(subject, seed);
 }
 
+/** How a simulated hunt generates the tests of a built-in algorithm. */
 export const builtinStrategy: SimulatedStrategy = {
   faultWorld: 'sim',
   defaultKinds,

@@ -28,6 +28,7 @@ export interface CrashPoint {
   routes: readonly Route[];
 }
 
+/** A crash point, and the kind of fault to inject there. */
 export interface Aim {
   readonly point: CrashPoint;
   readonly kind: string;
@@ -60,6 +61,7 @@ function totalsBy(
   return ({ on }: CrashPoint): number => totals.get(keyOf(on)) ?? 0;
 }
 
+/** Whether the point occurs while a node recovers or catches up. */
 export const followsReturn = ({ name }: CrashPoint): boolean =>
   Object.values(phases).some((phase) => name.endsWith(phase));
 
@@ -97,6 +99,7 @@ function costAlong(route: Route): number {
   return cost * (hasFewWrites ? 10 : 1);
 }
 
+/** Returns the route that reaches its point at the least cost. There must be one. */
 export const cheapest = (routes: readonly Route[]): Route =>
   routes.reduce((best, one) => (costAlong(one) < costAlong(best) ? one : best));
 

@@ -22,6 +22,7 @@ import { chooseSequence, fits } from '../generate/sequences.ts';
 import type { FaultSpace } from '../generate/space.ts';
 import { type Aim, followsReturn, type Route } from './catalog.ts';
 
+/** What `deriveTest` makes a test from. */
 export interface Derivation {
   readonly aim: Aim;
   readonly route: Route;
@@ -79,6 +80,7 @@ const prefixOf = ({ spec, ms }: Pick<Route, 'spec' | 'ms'>, t: number): readonly
     .filter(({ at }) => at <= ms)
     .map((entry) => ({ ...entry, for: Math.min(entry.for, Math.ceil(ms + t / 2 - entry.at)) }));
 
+/** Returns a test that repeats the route up to a crash point, and injects the aimed fault there. */
 export function deriveTest(random: Random, derivation: Derivation): TestSpec {
   const { aim, route, space, others, time } = derivation;
   const { t } = space;
@@ -139,6 +141,10 @@ export function deriveChain(random: Random, derivation: Derivation): TestSpec {
   );
 }
 
+/**
+ * Returns the route's test with its faults up to the point, followed by `slots`, and ending at
+ * `endMs`.
+ */
 export function testWith(
   slots: readonly Slot[],
   { route, space }: { readonly route: Pick<Route, 'spec' | 'ms'>; readonly space: FaultSpace },

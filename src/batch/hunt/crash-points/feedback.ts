@@ -3,6 +3,7 @@
 /** How many of the latest results a search does without. Their tests keep the workers busy. */
 const lagAt = (tests: number): number => Math.min(128, 2 + Math.floor(tests / 8));
 
+/** Passes test results to a search in a deterministic order. */
 export class Feedback<Result> {
   readonly #learn: (result: Result) => void;
   /** Oldest first. */

@@ -56,6 +56,7 @@ const followUps: Readonly<Record<Suspicion['kind'], FollowUp>> = {
 const isAllowed = ({ needs }: FollowUp, kinds: readonly string[]): boolean =>
   needs.every((kind) => kinds.includes(kind));
 
+/** Whether these fault kinds allow any follow-up of a suspicious response. */
 export const hasFollowUps = (kinds: readonly string[]): boolean =>
   Object.values(followUps).some((one) => isAllowed(one, kinds));
 

@@ -214,7 +214,8 @@ export const hasCrashPoints = (subject: HuntSubject, kinds: readonly string[]): 
   (kinds.includes('kill') || kinds.includes('power-loss'));
 
 /**
- * Undefined for a hunt without crash points and follow-ups. Throws BadInput for an unusable corpus.
+ * Creates the hunt's search for crash points, with those that the corpus has stored. Undefined for
+ * a hunt without crash points and follow-ups. Throws BadInput for an unusable corpus.
  */
 export function crashPointSearchOf(
   subject: HuntSubject,

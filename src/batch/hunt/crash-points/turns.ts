@@ -7,6 +7,7 @@ import { type SituationName, situations } from '../situations/table.ts';
 const triesMax = 3;
 const postponedMax = 3;
 
+/** Decides which seeds run a derived test instead of their own. */
 export class Turns {
   readonly #length: number;
   readonly #tries = new Map<SituationName, number>();

@@ -105,12 +105,16 @@ function readFile(path: string): readonly KnownFailure[] {
   return entries;
 }
 
-/** `sources`: files, or `published`. Custom faults must be loaded. Throws BadInput. */
+/**
+ * Reads known failures from files, or the shipped ones for the source `published`. Custom faults
+ * must be loaded. Throws BadInput.
+ */
 export const readKnown = (sources: string | readonly string[] = []): readonly KnownFailure[] =>
   [sources].flat().flatMap((one) => (one === 'published' ? publishedFailures : readFile(one)));
 
 /**
- * Those of `sources`, and those that each system's adapter declares, which mute no other system.
+ * Reads the known failures of `sources`, and those that each system's adapter declares, which mute
+ * no other system.
  */
 export const knownFailuresOf = (
   systems: readonly string[],

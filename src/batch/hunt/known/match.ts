@@ -9,6 +9,7 @@ import type { FinishedRun } from '../../../run/analyze/check.ts';
 import { failedWith } from '../../../run/analyze/signature.ts';
 import { type Symptom, symptomsIn, type Verdict } from '../../../run/analyze/verdict.ts';
 
+/** The conditions that can restrict a known failure. */
 export const conditionNames = [
   'system',
   'version',
@@ -20,7 +21,10 @@ export const conditionNames = [
 ] as const;
 export type ConditionName = (typeof conditionNames)[number];
 
-/** Plain data, for workers. In all its patterns, `*` stands for any text. */
+/**
+ * A failure that a hunt mutes. It is plain data, for workers. In its patterns, `*` stands for any
+ * text.
+ */
 export interface KnownFailure {
   /** A file and line, or the name of a published finding. */
   readonly source: string;
@@ -29,7 +33,10 @@ export interface KnownFailure {
   readonly conditions: readonly (readonly [ConditionName, pattern: string])[];
 }
 
-/** Whether the whole text fits. Without a regular expression, which could backtrack for long. */
+/**
+ * Whether the whole text matches a pattern in which `*` stands for any text. It uses no regular
+ * expression, which could backtrack for long.
+ */
 export function fits(pattern: string, text: string): boolean {
   const [first = '', ...parts] = pattern.split('*');
   const last = parts.pop();
@@ -59,6 +66,7 @@ export async function hasLogged(
   return isFound;
 }
 
+/** Matches a condition such as `<= 3.5.1`, and captures the version. */
 export const versionBound = /^<= ?(\d+(?:\.\d+)+)$/;
 
 function fitsVersion(pattern: string, version: string): boolean {
@@ -73,7 +81,10 @@ function fitsVersion(pattern: string, version: string): boolean {
 /** `version`: of the server, if the run has no folder. */
 type Run = FinishedRun & { readonly version?: string | undefined };
 
-/** A test has one system, version, workload and size, so a list of them means any of them. */
+/**
+ * Returns the pattern itself and each of its comma-separated parts. A test has one system, version,
+ * workload and size, so a list of them means any of them.
+ */
 export const alternativesOf = (pattern: string): readonly string[] => [
   pattern,
   ...pattern.split(/ *, */),
@@ -99,7 +110,10 @@ const holds: Record<ConditionName, (run: Run, pattern: string) => boolean | Prom
     ),
 };
 
-/** The other conditions describe the test, and hold for any bug that it shows. */
+/**
+ * Whether a known failure requires a specific log line, disk call or fault. The other conditions
+ * describe the test, and hold for any bug that it shows.
+ */
 export const namesCause = ({ conditions }: KnownFailure): boolean =>
   conditions.some(
     ([name, pattern]) => ['log', 'disk', 'fault'].includes(name) && /[^*\s]/.test(pattern),
@@ -162,7 +176,10 @@ async function marked(
   return { ...symptom, ...(nearMatch && { nearMatch }) };
 }
 
-/** Each failure of the run is matched by itself, and the verdict names the first that is new. */
+/**
+ * Marks each failure of the verdict that is known. The verdict then names the first that is new, if
+ * any.
+ */
 export async function withKnown(
   verdict: Verdict,
   run: Run,
@@ -174,10 +191,14 @@ export async function withKnown(
   return first === undefined ? verdict : { ...verdict, ...failedWith(first, symptoms) };
 }
 
-/** A test must then continue past an anomaly, to show the failures that are new. */
+/**
+ * Whether any known failure is a checker's anomaly. A test must then continue past an anomaly, to
+ * show the failures that are new.
+ */
 export const mutesAnomalies = (known: readonly KnownFailure[]): boolean =>
   known.some(({ signature }) => signature.startsWith('checker'));
 
+/** Returns the failures of a verdict that are not known failures. */
 export const newSymptoms = (verdict: Verdict): readonly Symptom[] =>
   symptomsIn(verdict).filter(({ known }) => known === undefined);
 

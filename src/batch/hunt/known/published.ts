@@ -47,6 +47,7 @@ const undoneSnapshot = 'undone: *.snap.db to member/snap/db';
 const discardedLog = { fault: 'kill', disk: 'discarded: *version-2/log.' };
 const writeError = { fault: 'disk', log: 'Critical write error' };
 
+/** The known failures of the source `published`: the bugs that were found in shipped systems. */
 export const publishedFailures: readonly KnownFailure[] = [
   finding(
     'etcd-compactor-crash',

@@ -23,17 +23,20 @@ const shrunkFields = {
   finalChecks: true,
 } as const;
 
+/** The fields that replace those of a repro's test, so that its variations fail more often. */
 export const amplifiedSchema = specSchema.pick(shrunkFields).extend({
   goroutines: environmentSchema.shape.goroutines,
   rate: specSchema.shape.rate.optional(),
 });
 export type Amplified = z.infer<typeof amplifiedSchema>;
 
+/** Returns the fields of a test that shrinking changes. */
 export const partsOf = (test: TestSpec): Amplified => ({
   ...pickFields(test, Object.keys(shrunkFields) as (keyof typeof shrunkFields)[]),
   ...(test.sim?.goroutines && { goroutines: test.sim.goroutines }),
 });
 
+/** Returns the test with these fields, and with generated instead of scripted operations. */
 export function withParts(
   test: TestSpec,
   { goroutines, rate = test.rate, ...parts }: Amplified,
@@ -47,7 +50,7 @@ export function withParts(
   };
 }
 
-/** A run that ended at its failure did not need the rest of its schedule. */
+/** Returns `partsOf` the original test, cut off shortly after its run ended at `endNs`. */
 export function unshrunkParts(test: TestSpec, endNs: number): Amplified {
   const { operations: _, ...spec } = test;
   const time = Math.min(spec.time, Math.ceil(endNs / 1e9) + 1);
@@ -57,6 +60,7 @@ export function unshrunkParts(test: TestSpec, endNs: number): Amplified {
 /** The most variations that a calibration counts. */
 export const calibrationRunsMax = 1000;
 
+/** How many variations of a repro were run while its bug existed, and how many of them failed. */
 export const calibrationSchema = z
   .strictObject({
     runs: z.int().min(1).max(calibrationRunsMax),
@@ -76,6 +80,7 @@ export const calibrationSchema = z
       !scenarios || isDeepStrictEqual(totalOf(scenarios), { runs, failed }),
     'the scenarios must add up to runs and failed',
   );
+/** How often the variations of a repro failed while its bug existed. */
 export type Calibration = z.infer<typeof calibrationSchema>;
 
 /**
@@ -83,6 +88,7 @@ export type Calibration = z.infer<typeof calibrationSchema>;
  */
 const aim = { miss: 0.01, variations: 6 };
 
+/** The most variations that a replay runs without `--variations`. */
 export const defaultVariations = 200;
 
 /** The passing variations after which a replay ends by default. */
@@ -91,13 +97,16 @@ export const variationsNeeded = (rate: Calibration | undefined): number =>
     ? Infinity
     : Math.max(aim.variations, passesNeeded(conditionalRate(rate), aim.miss));
 
+/**
+ * Returns a text such as `12 of 40 variations failed`, with the preconditions of those that count.
+ */
 export function rateText(calibration: Calibration): string {
   const { runs, failed } = conditionalRate(calibration);
   const needed = preconditionsText(calibration);
   return `${failed} of ${plural(runs, 'variation')} failed${needed && `, counting only those with ${needed}`}`;
 }
 
-/** What this many passing variations prove. */
+/** Describes the chance that this many variations pass although the bug remains. */
 export const strengthText = (rate: Calibration | undefined, passes: number): string =>
   rate === undefined
     ? 'chance of a miss unknown (`dissent shrink` measures it while the bug exists)'

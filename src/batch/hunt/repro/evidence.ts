@@ -9,6 +9,7 @@ import { requestsOf } from '../../../run/rules/probes.ts';
 import { claimsOfTest } from '../test-claims.ts';
 import type { Repro } from './repro.ts';
 
+/** Whether a run of a repro could have shown its failure. */
 export interface ReplayEvidence {
   /** False if it proves nothing by passing, as when no fault took effect. */
   readonly isEvidence: boolean;
@@ -17,8 +18,8 @@ export interface ReplayEvidence {
 }
 
 /**
- * Faults may leave the clients without a write, which only a checker needs. The probe's write then
- * shows that the system is not just inert.
+ * Returns the run's verdict, in which `idle` becomes `passed` if a probe's write was served and the
+ * repro's failure is not a checker's. Only a checker needs the clients' own writes.
  */
 export function verdictFor(
   { failure }: Repro,
@@ -31,6 +32,9 @@ export function verdictFor(
   return isWritable ? { kind: 'passed' } : verdict;
 }
 
+/**
+ * Tells whether any fault of the run took effect, and whether the repro's failure was checked for.
+ */
 export function evidenceOf({ spec, failure }: Repro, outcome: Outcome): ReplayEvidence {
   // A known failure may have cut the run short.
   const { claims } = outcome.verdict.kind === 'failed' ? claimsOfTest({ spec, outcome }) : outcome;
@@ -41,9 +45,13 @@ export function evidenceOf({ spec, failure }: Repro, outcome: Outcome): ReplayEv
   return { isEvidence, gap };
 }
 
+/** Whether the run would have been able to show the repro's failure. */
 export const couldFail = ({ isEvidence, gap }: ReplayEvidence): boolean =>
   isEvidence && gap === undefined;
 
-/** Only these lower the chance of a miss: a known failure may have ended its run early. */
+/**
+ * Whether the run passed although it could have failed. Only such runs lower the chance of a miss:
+ * a known failure may have ended its run early.
+ */
 export const isFullPass = (run: ReplayEvidence & Pick<Outcome, 'verdict'>): boolean =>
   run.verdict.kind === 'passed' && couldFail(run);

@@ -9,6 +9,7 @@ import { basename, dirname, join } from 'node:path';
 import { HarnessFailure, messageOf } from '#packages/core/errors';
 import { type Repro, serializeRepro } from './repro.ts';
 
+/** Where a repro was saved. */
 export interface Kept {
   /** Path of the repro file. */
   readonly path: string;
@@ -60,7 +61,10 @@ function writeNew(folder: string, stem: string, text: string): string {
   }
 }
 
-/** The file is a complete repro at every moment. */
+/**
+ * Replaces a file atomically, so that it is a complete repro at every moment. Throws
+ * HarnessFailure.
+ */
 export function overwrite(path: string, text: string): void {
   const fresh = `${path}.${process.pid}.new`;
   try {

@@ -8,6 +8,7 @@ import { plain, plural } from '#reports/kit/text';
 import type { Rate } from './reproduction-rate.ts';
 import { lineDelay, type SharedEvents } from './shared-events.ts';
 
+/** The scenarios that can be a precondition of a repro's failure. */
 export const scenarios = ['snapshot', 'failover', 'election-timeout'] as const;
 export type Scenario = (typeof scenarios)[number];
 
@@ -26,18 +27,21 @@ type Grouped = Rate & {
   readonly events?: SharedEvents | undefined;
 };
 
+/** Adds up the runs and the failures. */
 export const totalOf = (rates: readonly Rate[]): Rate => ({
   runs: rates.reduce((sum, { runs }) => sum + runs, 0),
   failed: rates.reduce((sum, { failed }) => sum + failed, 0),
 });
 
-/** Those that no failing run has lacked so far. */
+/** Returns the candidates that every failing run so far has reached. */
 export const commonTo = <T extends string>(groups: Groups, candidates: readonly T[]): T[] =>
   candidates.filter((one) =>
     groups.every(({ reached, failed }) => failed === 0 || reached.includes(one)),
   );
 
-/** Forgets what can no longer be a precondition. */
+/**
+ * Adds a run to the groups, and drops the scenarios and events that some failing run has lacked.
+ */
 export function withRun(groups: Groups, reached: string[], hasFailed: boolean): Groups {
   const all = [...groups, { reached, runs: 1, failed: Number(hasFailed) }];
   const pruned = all.map((one) => ({ ...one, reached: commonTo(all, one.reached).sort() }));
@@ -50,6 +54,7 @@ export function withRun(groups: Groups, reached: string[], hasFailed: boolean): 
 /** What fewer failing runs have in common is mostly chance. */
 const failuresMin = 3;
 
+/** Returns the scenarios and events that all failing runs reached; none if too few runs failed. */
 export const preconditionsOf = (calibration: Grouped | undefined): string[] =>
   calibration?.scenarios && calibration.failed >= failuresMin
     ? commonTo(calibration.scenarios, [...scenarios, ...(calibration.events?.steps.flat() ?? [])])
@@ -80,7 +85,10 @@ const texts: Readonly<Record<Scenario, { readonly what: string; readonly restore
 
 const isScenario = (name: string): name is Scenario => Object.hasOwn(texts, name);
 
-/** A failover implies an election timeout. */
+/**
+ * Lists the preconditions in words, or returns ''. It omits an election timeout that a failover
+ * implies.
+ */
 export function preconditionsText(calibration: Grouped): string {
   const needed = preconditionsOf(calibration);
   const isSelective = (one: string): boolean =>
@@ -106,7 +114,10 @@ function adviceFor(name: string): Record<'what' | 'restore' | 'entry', string> {
   };
 }
 
-/** `missing`: for each variation, the preconditions that it lacked. It names the rarest. */
+/**
+ * Names the precondition that the most variations lacked, with a remedy. `missing` has those that
+ * each variation lacked.
+ */
 export function unreachedText(missing: readonly (readonly string[])[]): string {
   const lacking = (one: string): number => missing.filter((all) => all.includes(one)).length;
   const rarest = [...new Set([...scenarios, ...missing.flat()])].reduce((a, b) =>

@@ -13,6 +13,7 @@ import { campaignFile } from '../../file-names.ts';
 /** By a file's path in the test: its path from the root of its repository. */
 export type ProjectPaths = Readonly<Record<string, string>>;
 
+/** Returns the root of the nearest Git, Mercurial or Jujutsu repository that contains the path. */
 export const repositoryOf = (path: string): string | undefined =>
   upFrom(resolve(path)).find((folder) =>
     ['.git', '.hg', '.jj'].some((marker) => existsSync(join(folder, marker))),
@@ -51,7 +52,10 @@ function filesOf(spec: TestSpec): readonly string[] {
   return paths.filter(isFile);
 }
 
-/** Undefined if no file of the test is in a repository. */
+/**
+ * Returns the paths of the test's files within their repositories. Undefined if no file of the test
+ * is in a repository.
+ */
 export function projectPathsOf(spec: TestSpec): ProjectPaths | undefined {
   const paths = filesOf(spec).flatMap((path) => {
     const root = repositoryOf(path);

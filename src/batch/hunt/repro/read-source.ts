@@ -7,7 +7,10 @@ const sourceName =
   /\.([cm]?[jt]sx?|go|py|rs|java|kt|scala|clj[cs]?|[ch](pp|xx)?|cc|cs|fs|rb|exs?|erl|hs|ml|zig|swift|lua)$/;
 const bytesMax = 2_000_000;
 
-/** Undefined for anything but a readable source file. */
+/**
+ * Returns the text of a source file, or undefined if it is of another type, too large or
+ * unreadable.
+ */
 export function readSource(file: string): string | undefined {
   if (!sourceName.test(file)) return undefined;
   try {

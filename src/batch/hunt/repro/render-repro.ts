@@ -15,8 +15,9 @@ export async function withCustomParts(repro: Repro, path: string): Promise<Repro
 }
 
 /**
- * For `dissent report`. Returns undefined for a failure on a real cluster, whose page only its hunt
- * can write.
+ * Writes the page of a simulated repro for `dissent report`, and returns its path. An existing page
+ * is kept if the replay differs. Returns undefined for a real repro, whose page only its hunt can
+ * write.
  */
 export async function renderRepro(path: string): Promise<string | undefined> {
   const repro = readRepro(path);

@@ -24,6 +24,7 @@ import { otherCloneWarning } from './load-repro.ts';
 import type { Repro } from './repro.ts';
 import { missText } from './reproduction-rate.ts';
 
+/** The result of replaying a simulated repro. */
 export type Replayed = {
   /** The trace hash of the stored test in this replay. */
   readonly traceHash: string;
@@ -71,6 +72,7 @@ export async function replayRepro(repro: Repro, options: ReplayOptions = {}): Pr
   return replayAfter(await runStored(repro, options), runs, options);
 }
 
+/** One run of a repro's stored test, as opposed to a variation. */
 export interface StoredRun {
   readonly outcome: Outcome;
   readonly differences: readonly string[] | undefined;
@@ -210,6 +212,7 @@ function describeOutcome(replayed: Replayed, { failure }: Repro): string {
   return `Different outcome: recorded ${recorded}, now nothing fails${also}.`;
 }
 
+/** The result of replaying a repro on real clusters. */
 export interface RealReplayed {
   /** The runs that finished, and how many of them failed in the same way. */
   readonly attempts: number;
@@ -246,7 +249,7 @@ export async function replayReal(
   return runAttempts(ReproRuns.real('', repro as Repro, options.attempts), options);
 }
 
-/** Like `replayReal`, and `runs` can then conclude. */
+/** Runs a repro on real clusters as `replayReal` does, and adds each run to `runs`. */
 export async function runAttempts(
   runs: ReproRuns,
   options: RealReplayOptions,

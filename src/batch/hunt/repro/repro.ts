@@ -105,6 +105,7 @@ export const scripted = ({ spec, outcome }: Run): ScriptedTest => ({
 export const operationsIn = (run: Run): number =>
   (run.spec.operations ?? scripted(run).operations).length;
 
+/** Returns the seed and the size of a failed test before shrinking. */
 export const originOf = (run: Run): Repro['origin'] => ({
   seed: run.spec.seed,
   faults: run.spec.schedule.length,
@@ -165,6 +166,7 @@ export const serializeRepro = (repro: Repro): string =>
 /** The command that replays a repro file. */
 export const replayCommand = (path: string): string => `npx dissent replay ${shellWord(path)}`;
 
+/** Returns the command that shrinks a repro file. */
 export const shrinkLine = (path: string): string => `npx dissent shrink ${shellWord(path)}`;
 
 const replayable =
@@ -209,6 +211,10 @@ export function readSimulatedRepro(path: string): Repro {
   );
 }
 
+/**
+ * Returns the repro's test for a real cluster: without simulator options, and with its release
+ * pinned.
+ */
 export function realTestOf(repro: Pick<Repro, 'spec' | 'build'>): Repro['spec'] {
   const { sim: _, ...spec } = pinnedSpec(repro);
   return { ...spec, world: 'real' };

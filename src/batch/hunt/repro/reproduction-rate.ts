@@ -22,7 +22,10 @@ export function missProbability({ runs, failed }: Rate, passes: number): number 
   return probability;
 }
 
-/** Tolerates the rounding of a product that equals the bound. */
+/**
+ * Whether this many passes bring the probability of a miss down to `miss`. Tolerates the rounding
+ * of a product that equals the bound.
+ */
 export const isProven = (rate: Rate, passes: number, miss = missAccepted): boolean =>
   missProbability(rate, passes) <= miss + 1e-9;
 
@@ -38,17 +41,24 @@ export function passesNeeded(rate: Rate, miss = missAccepted): number {
   return enough;
 }
 
+/** Formats `missProbability` as `about 5 %`, and never as less than 1 %. */
 export const missText = (rate: Rate, passes: number): string =>
   `about ${Math.max(1, Math.round(100 * missProbability(rate, passes)))} %`;
 
-/** A repro that always failed is trusted with however many attempts the user chose. */
+/**
+ * Whether the failure is too rare for this many passes to show a fix. A repro that always failed is
+ * trusted with however many attempts the user chose.
+ */
 export const isTooRare = (rate: Rate | undefined, passes: number): boolean =>
   rate !== undefined && rate.failed < rate.runs && !isProven(rate, passes);
 
 export const tooRareReason =
   'the failure is too rare for these passing runs to show that it is fixed';
 
-/** A simulated repro has no rate on real clusters, and runs once. */
+/**
+ * Returns how many real runs a replay needs to show a fix, up to a limit. A simulated repro has no
+ * rate on real clusters, and runs once.
+ */
 export function defaultAttempts(rate: Rate | undefined): number {
   if (rate === undefined) return 1;
   return isProven(rate, defaultAttemptsMax) ? passesNeeded(rate) : defaultAttemptsMax;

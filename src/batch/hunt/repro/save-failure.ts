@@ -37,6 +37,7 @@ export interface SavedFailure {
   finish(): Promise<HuntFailure>;
 }
 
+/** What `saveFailure` needs from a world to save, verify and shrink one failure. */
 export interface FailureSource {
   /** The failure before shrinking. */
   readonly original: Repro;

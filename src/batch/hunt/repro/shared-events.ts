@@ -8,6 +8,7 @@ import { z } from 'zod';
 import type { SimulatedOutcome } from '../../../run/outcome.ts';
 import { logLineMark, type Occurrences } from '../../../run/triggers/observer.ts';
 
+/** The events that all failing runs of a calibration share, as a repro stores them. */
 export const sharedEventsSchema = z.strictObject({
   /** Each lists events that always occurred together, so that any of them shows the step. */
   steps: z.array(z.array(z.string()).min(1)),
@@ -16,10 +17,12 @@ export const sharedEventsSchema = z.strictObject({
 });
 export type SharedEvents = z.infer<typeof sharedEventsSchema>;
 
+/** The name of the event that stands for all injected delays at source lines. */
 export const lineDelay = 'a delay at a source line';
 
 type Observed = Pick<SimulatedOutcome, 'occurrences' | 'lineDelays'>;
 
+/** Returns the events of a run by name, including `lineDelay` if it had any. */
 export function eventsOf({ occurrences, lineDelays }: Observed): ReadonlyMap<string, Occurrences> {
   const events = new Map(occurrences);
   // Dissent causes them, so they are neither part of another step nor an effect of the bug.
@@ -50,6 +53,7 @@ function split(step: readonly string[], events: ReadonlyMap<string, Occurrences>
   return parts.map(({ names }) => names);
 }
 
+/** Finds the `SharedEvents` of a calibration, one run at a time. */
 export class EventCollector {
   /** Undefined until a run has failed. */
   #steps: string[][] | undefined;

@@ -15,6 +15,10 @@ import type { HuntSubject } from '../subject.ts';
 import { requestsIn } from './requests.ts';
 import { situations } from './table.ts';
 
+/**
+ * Returns a missed, optional claim for each situation that concerns the hunt, with a remedy. It
+ * stands until a test reaches the situation.
+ */
 export function owedClaims(subject: HuntSubject, world: TestSpec['world']): Claim[] {
   const { space, owed, outOfReach } = agendaOf(subject, world);
   if (space === undefined) return [];
@@ -30,7 +34,10 @@ export function owedClaims(subject: HuntSubject, world: TestSpec['world']): Clai
 
 const once = { kind: 'observed', counts: { tests: 1 } } as const;
 
-/** `faults`: those that took effect. */
+/**
+ * Returns an observed claim for each situation that the run reached. `faults` are those that took
+ * effect.
+ */
 export function shownClaims(
   { spec, outcome: { history, electedNs = [], snapshots = [] } }: Run,
   subject: HuntSubject,
@@ -53,7 +60,10 @@ export function shownClaims(
     .map((name) => ({ kind: 'scenario', name, observation: once, tests: 1 }));
 }
 
-/** A run claims every installed snapshot itself. If it records where and when, the sign decides. */
+/**
+ * Whether this is a run's own claim of a snapshot, although it recorded where and when they were
+ * installed. The situation's `Sign` then decides instead.
+ */
 export const isSupersededBySign = (
   { kind, name }: Claim,
   { snapshots = [] }: Run['outcome'],

@@ -9,6 +9,7 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { electionTimeoutOf } from '../generate/space.ts';
 import type { Requests, Write } from './requests.ts';
 
+/** What a run offers for deciding which situations it reached. */
 export interface Evidence extends Requests {
   readonly spec: TestSpec;
   readonly history: History;
@@ -24,7 +25,9 @@ export interface Evidence extends Requests {
   readonly snapshots: ProgramFields['snapshots'];
 }
 
+/** Whether a run reached a situation. */
 export type Sign = (evidence: Evidence) => boolean;
+/** A condition on one fault of a run. */
 export type Matcher = (fault: FaultWindow, evidence: Evidence) => boolean;
 
 const writesDuring = ({ startNs, endNs }: FaultWindow, { writes }: Evidence): Write[] =>
@@ -33,36 +36,44 @@ const writesDuring = ({ startNs, endNs }: FaultWindow, { writes }: Evidence): Wr
 const sharesNode = (a: FaultWindow, b: FaultWindow): boolean =>
   struckBy(a).some((node) => struckBy(b).includes(node));
 
-/** A fault that satisfies all of these. */
+/** Holds if some fault of the run satisfies all of the matchers. */
 export const some =
   (...matchers: readonly Matcher[]): Sign =>
   (evidence) =>
     evidence.faults.some((fault) => matchers.every((holds) => holds(fault, evidence)));
 
+/** Matches a fault of this kind that has these parameters. */
 export const of =
   (kind: string, parameters: Readonly<Record<string, unknown>> = {}): Matcher =>
   (fault) =>
     fault.kind === kind &&
     Object.entries(parameters).every(([name, value]) => fieldOf(fault.parameters, name) === value);
 
+/** Matches a kill or a power loss. */
 export const crash: Matcher = ({ kind }) => kind === 'kill' || kind === 'power-loss';
 
+/** Matches a crash or a partition that struck at least once. */
 export const outage: Matcher = (fault, evidence) =>
   (crash(fault, evidence) || fault.kind === 'partition') && (fault.strikes?.length ?? 0) > 0;
 
-/** A disk fault that no call met has tested nothing. */
+/** Matches a fault whose effect was observed. A disk fault that no call met has tested nothing. */
 export const hitCalls: Matcher = ({ observation }) => observation?.kind === 'observed';
 
-/** In a system that shows no leaders, any node stands for one. */
+/**
+ * Matches a fault that struck the leader. In a system that shows no leaders, any node stands for
+ * one.
+ */
 export const onLeader: Matcher = (fault, { showsLeaders }) =>
   fault.leader === undefined ? !showsLeaders : struckBy(fault).includes(fault.leader);
 
+/** Matches a fault that struck every node. */
 export const onAll: Matcher = (fault, { spec }) => struckBy(fault).length >= spec.nodes;
 
+/** Matches a fault in which a node exited by itself after SIGTERM. */
 export const completedShutdown: Matcher = ({ strikes = [] }) =>
   strikes.some(({ outcome }) => isCompleted(outcome));
 
-/** By at least two election timeouts. */
+/** Matches a clock jump of at least two election timeouts, forward (1) or back (-1). */
 export const jump =
   (sign: 1 | -1): Matcher =>
   ({ kind, parameters }, { spec }) =>
@@ -71,16 +82,19 @@ export const jump =
 
 type Wanted = (op: Operation) => boolean;
 
+/** Matches a fault that began after a wanted write was acknowledged. */
 export const afterWrite =
   (isWanted: Wanted = () => true): Matcher =>
   ({ startNs }, { writes }) =>
     writes.some(({ op, endNs }) => endNs < startNs && isWanted(op));
 
+/** Matches a fault during which clients wrote more than this many bytes. */
 export const duringBytes =
   (least: number): Matcher =>
   (fault, evidence) =>
     writesDuring(fault, evidence).reduce((sum, { bytes }) => sum + bytes, 0) > least;
 
+/** Matches a fault that overlaps in time with one that satisfies all of the matchers. */
 export const overlapping =
   (...matchers: readonly Matcher[]): Matcher =>
   (fault, evidence) =>
@@ -96,7 +110,10 @@ export const restarted =
     some(crash, (later) => later.startNs > fault.startNs && sharesNode(fault, later))(evidence) ===
     isExpected;
 
-/** A later crash of all nodes, with no write since this one, satisfies `second`. */
+/**
+ * Matches a fault if a later crash of all nodes, with no write since this fault, satisfies
+ * `second`.
+ */
 export const againWithoutWrites =
   (second: Matcher): Matcher =>
   (fault, evidence) =>
@@ -108,11 +125,14 @@ export const againWithoutWrites =
       second,
     )(evidence);
 
+/** Matches a power loss with torn writes that found unsynced bytes. */
 export const toreWrite: Matcher = (fault, evidence) =>
   of('power-loss', { unsynced: 'torn' })(fault, evidence) &&
   Number(fieldOf(fieldOf(fault.observation, 'counts'), 'bytes at risk')) > 0;
 
-/** A later crash of all nodes, with a write since this one, satisfies `second`. */
+/**
+ * Matches a fault if a later crash of all nodes, with a write since this fault, satisfies `second`.
+ */
 export const againAfterWrites =
   (second: Matcher): Matcher =>
   (fault, evidence) =>

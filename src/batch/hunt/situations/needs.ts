@@ -9,6 +9,7 @@ import { evenSize } from '../generate/build.ts';
 import { isSingleDecree, workloadChoices } from '../generate/workload.ts';
 import { type ProbedSubject, takesStrings } from '../subject.ts';
 
+/** The facts about a hunt that decide which situations it can reach. */
 export interface Setting {
   readonly subject: ProbedSubject;
   readonly world: TestSpec['world'];
@@ -18,9 +19,13 @@ export interface Setting {
   readonly sizes: readonly number[];
 }
 
-/** A string says how to meet it. False: the situation does not concern this hunt. */
+/**
+ * A prerequisite of a situation. It returns true if the hunt meets it, a string that says how to
+ * meet it, or false if the situation does not concern this hunt.
+ */
 export type Need = (setting: Setting) => boolean | string;
 
+/** Examples of the YAML that declares each operation in an adapter, for remedies. */
 export const linesToAdd = {
   membership: [
     'members: { GET: /members }',
@@ -31,42 +36,56 @@ export const linesToAdd = {
   snapshot: ['maintenance: { snapshot: { POST: /snapshot } }'],
 };
 
+/** Returns the remedy that asks the user to add these lines. */
 export const adding = (lines: readonly string[]): string =>
   `add ${lines.map((line) => `\`${line}\``).join(', ')}`;
 
-/** Any of them. */
+/** Needs a hunt that may inject any of these fault kinds. */
 export const fault =
   (...wanted: readonly string[]): Need =>
   ({ kinds }) =>
     wanted.some((kind) => kinds.includes(kind));
 
+/** Needs kills or power losses. */
 export const crash = fault('kill', 'power-loss');
+/** Needs a system with swarm tests. */
 export const swarm: Need = ({ space }) => space !== undefined;
+/** Needs a simulated hunt. */
 export const simulation: Need = ({ world }) => world === 'sim';
+/** Needs tests with at least three nodes. */
 export const replicas: Need = ({ sizes }) => Math.max(...sizes) > 2;
+/** Needs partitions and at least three nodes. */
 export const isolation: Need = (setting) => replicas(setting) && fault('partition')(setting);
 
-/** Users cannot edit a shipped adapter. */
+/** Whether the adapter is the user's, so that a remedy may ask to edit it. */
 export const ownAdapter = ({ subject: { system } }: Setting): boolean =>
   adapterOf(system) !== undefined && systems.get(system)?.file !== undefined;
 
+/** Needs nodes that do their own I/O. */
 export const ownIo: Need = ({ subject }) => hasOwnIo(subject.system);
 
-/** A value that is decided once cannot be overwritten, so no read of it is stale. */
+/**
+ * Needs a system that is not single-decree. A value that is decided once cannot be overwritten, so
+ * no read of it is stale.
+ */
 export const overwrites: Need = ({ subject }) => !isSingleDecree(subject);
 
+/** Needs tests with an even number of nodes. */
 export const evenCluster: Need = (setting) =>
   evenSize(setting.subject) !== undefined ||
   (ownAdapter(setting) &&
     setting.subject.nodes === undefined &&
     'add 4 to `hunt.nodes`, if the system supports it');
 
+/** Needs a hunt that may run this workload. */
 export const workload =
   (name: string): Need =>
   ({ subject }) =>
     (subject.workload ?? name) === name && workloadChoices(subject).includes(name);
 
-/** In this workload, or in any. */
+/**
+ * Needs an adapter that takes strings of more than `bytes`, in the workload `name` or else in any.
+ */
 export const strings =
   (bytes: number, name?: string): Need =>
   ({ subject }) =>
@@ -77,9 +96,13 @@ export const strings =
       .flat()
       .some((one) => takesStrings(subject, one));
 
+/** Needs a request rate that the user has not fixed. */
 export const freeRate: Need = ({ subject }) => (subject.rate ?? subject.closedLoop) === undefined;
 
-/** An emulated operation never reaches the server's own code for it. */
+/**
+ * Needs a client that implements this operation itself. An emulated operation never reaches the
+ * server's own code for it.
+ */
 export const operation =
   (name: string): Need =>
   ({ subject: { system, ownOperations, workload } }) =>
@@ -96,13 +119,18 @@ function shows({ subject: { system, systemOptions = {} }, world }: Setting, even
   return options !== undefined && kind?.events?.(options, world)?.names.includes(event) === true;
 }
 
+/** Needs several nodes that report when they become leader. */
 export const leader: Need = (setting) =>
   Math.max(...setting.sizes) > 1 && shows(setting, 'becomeLeader');
 
+/** Needs nodes that report when they install a snapshot. */
 export const snapshotEvent: Need = (setting) =>
   shows(setting, eventKinds.snapshot.ev) ||
   (ownAdapter(setting) && `add \`snapshot: '${eventKinds.snapshot.example}'\` to \`events\``);
 
+/**
+ * Needs this fault kind. The remedy is to select it, or to declare its operations in the adapter.
+ */
 export const declared =
   (kind: 'membership' | 'transfer'): Need =>
   (setting) => {

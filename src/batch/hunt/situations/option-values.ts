@@ -8,7 +8,10 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { declaredSpace, freeLimits } from '../generate/declared.ts';
 import type { HuntSubject } from '../subject.ts';
 
-/** Empty for a system without swarm tests. */
+/**
+ * Returns what the hunt varies, as `option=value` and `damage to FILES`. Empty for a system without
+ * swarm tests.
+ */
 export function knownVariations(subject: HuntSubject): readonly string[] {
   const space = declaredSpace(subject);
   if (space === undefined) return [];
@@ -23,6 +26,7 @@ export function knownVariations(subject: HuntSubject): readonly string[] {
   ];
 }
 
+/** Returns the `knownVariations` that this test has. */
 export function variationsIn(spec: TestSpec, subject: HuntSubject): readonly string[] {
   const options = spec.systemOptions as Options;
   const present = new Set([

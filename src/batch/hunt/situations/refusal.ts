@@ -15,7 +15,10 @@ import { factsOf } from '../tested.ts';
 const hasGuessedSize = ({ focus }: TestSpec, subject: HuntSubject): boolean =>
   focus === 'even-cluster' && (subject.nodes ?? declaredSpace(subject)?.nodes) === undefined;
 
-/** The result of such a test if its cluster could not be started; otherwise undefined. */
+/**
+ * Returns an idle, excused result for a test whose cluster did not start, if the hunt only guessed
+ * that its size is supported; otherwise undefined.
+ */
 export function refusalOf(
   seed: number,
   spec: TestSpec,
@@ -31,7 +34,10 @@ export function refusalOf(
   return { seed, verdict, virtualSeconds: 0, coverage: {}, facts };
 }
 
-/** The same for a test whose only failure is that nodes exited before any election or response. */
+/**
+ * Returns `refusalOf` a test whose only failure is that nodes exited before any election or
+ * response; otherwise undefined.
+ */
 export function refusalIn(
   seed: number,
   spec: TestSpec,

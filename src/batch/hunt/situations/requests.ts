@@ -69,6 +69,10 @@ function writeOf(completed: Completed, previous: Write | undefined, bytes: numbe
   };
 }
 
+/**
+ * Returns the acknowledged writes of a history, and its reads with the writes that they had to
+ * show.
+ */
 export function requestsIn(spec: TestSpec, history: History): Requests {
   const isPadded = 'valueSize' in spec.workloadOptions && shippedWorkloads.has(spec.workload);
   const padding = isPadded ? workloadOf({ spec }) : undefined;

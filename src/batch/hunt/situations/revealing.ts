@@ -24,7 +24,9 @@ function readsAfter(fault: FaultWindow, { reads }: Evidence): Read[] {
   );
 }
 
-/** A node of the fault later served a read that had to return a write from before it. */
+/**
+ * Matches a fault one of whose nodes later served a read that had to return a write from before it.
+ */
 export const earlierWrite =
   (isWanted: Wanted = () => true): Matcher =>
   (fault, evidence) =>
@@ -33,7 +35,10 @@ export const earlierWrite =
       return write.endNs < fault.startNs && isWanted(write, fault);
     });
 
-/** A node of the fault later served a read that had to return a write which it had missed. */
+/**
+ * Matches a fault one of whose nodes later served a read that had to return a write which it had
+ * missed.
+ */
 export const missedWrite =
   (isWanted: Wanted): Matcher =>
   (fault, evidence) =>
@@ -42,11 +47,14 @@ export const missedWrite =
         latest.op.time >= fault.startNs && latest.endNs <= fault.endNs && isWanted(latest, fault),
     );
 
-/** A write that began after the fault was acknowledged and read back. */
+/** Matches a fault after whose start a write began that was acknowledged and read back. */
 export const laterWrite: Matcher = ({ startNs }, { reads }) =>
   reads.some(({ isOk, latest }) => isOk && latest.op.time >= startNs);
 
-/** A node of the fault got a request after it, which shows whether it is stuck. */
+/**
+ * Matches a fault one of whose nodes got a request after it, which shows whether that node is
+ * stuck.
+ */
 export const laterRequest: Matcher = (fault, { history }) => {
   const nodes = struckBy(fault);
   return history.some(
@@ -54,6 +62,7 @@ export const laterRequest: Matcher = (fault, { history }) => {
   );
 };
 
+/** Matches a fault after whose end a lock was acquired. */
 export const laterAcquire: Matcher = ({ endNs }, { writes }) =>
   writes.some(({ op }) => op.f === 'acquire' && op.time >= endNs);
 
@@ -80,7 +89,10 @@ const crashedNs = (node: string, startNs: number, evidence: Evidence): number =>
     .filter((one) => crash(one, evidence) && one.endNs >= startNs && struckBy(one).includes(node))
     .reduce((first, one) => Math.min(first, one.startNs), Infinity);
 
-/** The fault isolated a leader, which then got a read that it could only have served stale. */
+/**
+ * Matches a fault that isolated a leader, which then got a read that it could only have served
+ * stale.
+ */
 export const staleRead =
   (isWanted: (read: Read) => boolean = () => true): Matcher =>
   (fault, evidence) => {
@@ -104,14 +116,19 @@ const isolatedWith =
 const canIsolate = ({ kinds, spec }: Evidence): boolean =>
   kinds.includes('partition') && spec.nodes > 2;
 
-/** After a clock was set back. Where no leader can be isolated, only timestamps can go wrong. */
+/**
+ * Matches a clock fault whose leader was also isolated, and got a read that it could only have
+ * served stale. Where no leader can be isolated, only timestamps can go wrong, so `laterWrite`
+ * suffices.
+ */
 export const expiredLease: Matcher = (fault, evidence) =>
   canIsolate(evidence)
     ? some(isolatedWith(fault), staleRead())(evidence)
     : laterWrite(fault, evidence);
 
 /**
- * A paused leader had such a read when it resumed, if possible before it heard of its successor.
+ * Matches the pause of a leader that had a read of a newer write when it resumed, if possible
+ * before it heard of its successor.
  */
 export const readAtResumption: Matcher = (fault, evidence) => {
   const isAtResumption = ({ op, endNs }: Read): boolean =>
@@ -121,7 +138,10 @@ export const readAtResumption: Matcher = (fault, evidence) => {
   return some(isolatedWith(fault), outlastsPause, staleRead(isAtResumption))(evidence);
 };
 
-/** After a transfer, the old leader got a read of its successor's write within a lease's time. */
+/**
+ * Matches a transfer after which the old leader got a read of its successor's write within a
+ * lease's time.
+ */
 export const readAtFormerLeader: Matcher = (fault, evidence) =>
   readsAtOldLeader({ ...fault, startNs: fault.begunNs ?? fault.startNs }, evidence).some(
     ({ op }) => op.time < fault.startNs + timeoutNs(evidence),

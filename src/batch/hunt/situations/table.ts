@@ -12,6 +12,9 @@ import * as is from './evidence.ts';
 import * as need from './needs.ts';
 import * as shows from './revealing.ts';
 
+/**
+ * A circumstance that a hunt tries to reach: its prerequisites, its tests and how a run shows it.
+ */
 export interface Situation {
   readonly needs?: readonly need.Need[];
   /** It gets tests of its own. */

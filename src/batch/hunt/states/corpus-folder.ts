@@ -23,7 +23,8 @@ import { askedOf } from '../../formats/hunt-result.ts';
 import { fixedPartsOf, type HuntSubject } from '../subject.ts';
 
 /**
- * Every stored test runs once per hunt, so a larger corpus would leave little time for new ones.
+ * The most tests that a corpus keeps. Every stored test runs once per hunt, so a larger corpus
+ * would leave little time for new ones.
  */
 export const corpusTestsMax = 1000;
 
@@ -35,8 +36,8 @@ const hashOf = (value: unknown, length: number): string =>
   hash('sha256', JSON.stringify(value)).slice(0, length);
 
 /**
- * Tests suit only the options that they were drawn for, so each set of options has a folder below
- * `root`. Creates it, or throws BadInput.
+ * Creates and returns the subject's folder below `root`, or throws BadInput. Each set of options
+ * has its own, because tests suit only the options that they were drawn for.
  */
 export function corpusPathOf(root: string, subject: HuntSubject): string {
   const path = join(
