@@ -22,8 +22,8 @@ export interface InMemoryOptions extends SimulateOptions, Pick<CheckOptions, 'al
 }
 
 /**
- * The verdict is that of `runTest`, except that an untested claim is tolerated and a
- * violated invariant ends the run.
+ * Simulates and checks a test without a run folder. The verdict is that of `runTest`, except that
+ * an untested claim is tolerated and a violated invariant ends the run.
  *
  * Rejects with BadInput for a test that cannot be run, and with HarnessFailure if the simulation
  * itself fails.
@@ -89,6 +89,7 @@ export async function runInMemory(
   };
 }
 
+/** Converts a simulated run to the input of `checkRun`. */
 export const finishedRun = (
   given: TestSpec,
   { spec = given, history, probes, logs, logTimesMs, assertions, invariants }: SimulatedRun,

@@ -80,7 +80,10 @@ export async function runTest(given: TestSpec, options: CheckedRunOptions): Prom
   return finishTest(folder, options);
 }
 
-/** The first half of `runTest` in simulation. `isVerified`: as in `simulate`. */
+/**
+ * Simulates a test into a new run folder, which `finishTest` can analyze. `isVerified`: as in
+ * `simulate`.
+ */
 export async function simulateIntoFolder(
   given: TestSpec,
   options: RunOptions,
@@ -100,7 +103,7 @@ function newFolder({ name, schedule }: TestSpec, { store }: RunOptions): string 
   return folder;
 }
 
-/** The second half of `runTest`. */
+/** Analyzes the folder of a test that has just run, and deletes large node data if it passed. */
 export async function finishTest(
   folder: string,
   options: CheckedRunOptions,

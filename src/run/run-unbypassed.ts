@@ -49,7 +49,10 @@ async function whyNotInNamespaces(
   }
 }
 
-/** Like `runTest`. Not for measurements, which must stay on one network. */
+/**
+ * Runs a test like `runTest`, and again in network namespaces if its traffic bypassed the proxies
+ * and no network was requested. Not for measurements, which must stay on one network.
+ */
 export async function runUnbypassed(spec: TestSpec, options: RunOptions): Promise<CheckedFolder> {
   if (options.network !== undefined || spec.world !== 'real') return runTest(spec, options);
   const key = JSON.stringify([spec.systemFile, spec.systemOptions]);

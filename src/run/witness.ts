@@ -11,7 +11,10 @@ const violationsSchema = z
   .array(z.looseObject({ events: z.array(z.looseObject({ timeNs: z.number() })).min(1) }))
   .min(1);
 
-/** Traces use the host's clock, on which `originNs` is time 0 of the history. */
+/**
+ * Returns where in the history the first failed checker's violation shows, if that is known. Traces
+ * use the host's clock, on which `originNs` is time 0 of the history.
+ */
 export function evidenceIn(
   results: Pick<Results, 'checkers'>,
   history: History,

@@ -84,7 +84,10 @@ export async function analyze(
   return { folder, results, verdict: checked.verdict };
 }
 
-/** As `readReport` after `analyze`, in one pass and without writing any file. */
+/**
+ * Checks a run folder and returns the data of its report, without writing any file. `signature`
+ * selects one of several failures.
+ */
 export async function analyzeFailure(folder: string, signature?: string): Promise<ReportData> {
   const recorded = await readRecorded(folder);
   const measured = await measureRun(recorded);

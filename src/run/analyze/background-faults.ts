@@ -21,7 +21,10 @@ function backgroundText({ sim }: TestSpec, events: readonly RunEvent[]): string 
   return `Background faults: of all messages during the workload, ${listed(parts)}.`;
 }
 
-/** The step takes the time of the first one, so that the viewer still zooms in on the failure. */
+/**
+ * Prepends a step that describes the network's background faults, if there were any. The step takes
+ * the time of the first one, so that the viewer still zooms in on the failure.
+ */
 export function withBackgroundFaults(
   steps: EvidenceStep[],
   spec: TestSpec,

@@ -76,8 +76,8 @@ export interface Checked {
 }
 
 /**
- * Never rejects because of the system under test or a checker: a checker that throws is
- * inconclusive.
+ * Applies the checkers and the liveness rules to a run, and returns its verdict and claims. Never
+ * rejects because of the system under test or a checker: a checker that throws is inconclusive.
  */
 export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Promise<Checked> {
   const { by, isBrief = false, timeLimitMs = run.spec.checkTimeoutMs } = options;
@@ -161,4 +161,5 @@ function isSelected({ kind, rule }: Finding, by: readonly FoundBy[] | undefined)
   return detectors.every((detector) => by.includes(detector));
 }
 
+/** Everything that can find a failure. */
 export const detectors: readonly FoundBy[] = ['crash', 'invariant', 'checker', 'liveness'];

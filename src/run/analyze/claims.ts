@@ -41,7 +41,10 @@ function eventClaims({
   return [...claims, { kind: 'scenario', name: 'snapshot', observation, tests: 1 }];
 }
 
-/** A checker of declared invariants has one claim for each of them, instead of its own. */
+/**
+ * Returns the claim that says what a checker has observed. A checker of declared invariants has one
+ * claim for each of them, instead of its own.
+ */
 export function checkerClaims(checker: Checker, result: CheckResult, history: History): Claim[] {
   const { name } = checker;
   if (name === 'invariants' && (result.observations || result['checked'] === 0)) {

@@ -19,7 +19,10 @@ const verdicts = new Map<number | undefined, Valid>([
   [2, 'unknown'],
 ]);
 
-/** A run in memory is written to a temporary run folder for the command. */
+/**
+ * Returns a checker that runs a user's command on the run folder. A run in memory is written to a
+ * temporary run folder for the command.
+ */
 export const commandCheck = (command: string, run: FinishedRun): ShippedChecker => ({
   name: command,
   summary: 'an external checker program',

@@ -34,6 +34,7 @@ import { signed } from './verdict.ts';
 /** The lines after a message that are searched for the program's innermost frame. */
 const traceLines = 40;
 
+/** A crash with its failure signature. */
 export interface SignedCrash {
   readonly crash: Crash;
   readonly signature: string;
@@ -46,6 +47,9 @@ export interface SignedCrash {
   readonly unsupported?: readonly UnsupportedCall[];
 }
 
+/**
+ * Returns the signature and identity of a crash message, without the parts that vary between runs.
+ */
 export const signedCrash = (message: string): Pick<SignedCrash, 'signature' | 'identity'> =>
   signed(crashIdentity(stableText(message)));
 

@@ -19,6 +19,9 @@ import { ruleFindings } from './rule-findings.ts';
 import { servedWhileDownRemark } from './served-while-down.ts';
 import { unexplainedIn } from './unexplained-response.ts';
 
+/**
+ * A reason against a pass that comes from no checker, such as a crash, a stall or a missing fault.
+ */
 export interface Finding {
   readonly kind:
     | 'not-recovered'
@@ -48,8 +51,8 @@ export interface Finding {
 }
 
 /**
- * Unordered, and empty for a run that went as planned. Failed injections and empty cells are found
- * only if `faults` is given.
+ * Returns the reasons against a pass that come from no checker. Unordered, and empty for a run that
+ * went as planned. Failed injections and empty cells are found only if `faults` is given.
  */
 export function findings(
   recorded: FinishedRun,

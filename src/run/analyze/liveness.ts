@@ -105,6 +105,10 @@ const explainedRules: readonly Finding['rule'][] = [
   'traffic-is-bounded',
 ];
 
+/**
+ * Summarizes what clients and nodes did during a stall. Undefined if its interval is unknown, or
+ * its rule has no such evidence.
+ */
 export function livenessEvidence(
   { rule, duringNs }: Finding,
   {

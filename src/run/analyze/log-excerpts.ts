@@ -7,6 +7,7 @@ import type { NodeLog } from '#checkers/checker';
 const contextLines = 1100;
 const lineLengthMax = 1000;
 
+/** Consecutive lines of a node's log. */
 export interface Excerpt {
   readonly lines: string[];
   /** The number of its first line. */

@@ -7,6 +7,9 @@ import { Matcher } from '../../system-kind/messages/matcher.ts';
 /** No type, a number, or a code such as `AE`. */
 const cryptic = /^(?:message|\d+|\w{1,2})$/;
 
+/**
+ * Returns a function that names a message by its label or, if that is cryptic, by its mapped kind.
+ */
 export function mappedNames(mapped: readonly Mapped[]): (message: DecodedMessage) => string {
   const matchers = mapped.map((one) => new Matcher(one));
   return ({ label, fields }) =>

@@ -4,7 +4,9 @@ import type { History } from '#packages/core/history/operation';
 import { nodeCpuIn } from '#packages/core/metrics/node-cpu';
 import type { Finding } from './findings.ts';
 
-/** Like a fault without effect, an allowance that did not hold makes the run inconclusive. */
+/**
+ * Returns an inconclusive finding for each node that used more CPU time than `--node-cpu` allows.
+ */
 export function exceededAllowances(history: History): Finding[] {
   const { cores, nodes = {} } = nodeCpuIn(history) ?? {};
   return Object.entries(nodes)
@@ -20,7 +22,8 @@ export function exceededAllowances(history: History): Finding[] {
 const starvedFraction = 0.25;
 
 /**
- * A correct cluster can stall for lack of CPU time. After the healing it is no longer throttled.
+ * Makes a stall inconclusive if `--node-cpu` stopped a node for long enough to explain it. A
+ * correct cluster can stall for lack of CPU time. After the healing it is no longer throttled.
  */
 export function unlessThrottled(history: History, stalls: readonly Finding[]): readonly Finding[] {
   const throttle = stalls.length === 0 ? undefined : nodeCpuIn(history);

@@ -64,7 +64,10 @@ const removalsIn = ({ folder, circumstances }: Recorded): RunEvent[] =>
     isNotable: true,
   }));
 
-/** Long runs keep the events around the focus. */
+/**
+ * Reads the events of a run folder for the report's timeline. Long runs keep the events around the
+ * focus.
+ */
 export async function readRunEvents(
   recorded: Recorded,
   { faults }: Pick<Results, 'faults'>,

@@ -8,7 +8,10 @@ import type { Rule } from '../rules/rule.ts';
 import { writesAreVisible } from '../rules/service.ts';
 import { afterHeal } from './rule-findings.ts';
 
-/** Omits a rule for which the run read nothing back. */
+/**
+ * Returns checkers for the safety rules on the probes' reads. Omits a rule for which the run read
+ * nothing back.
+ */
 export function readBackCheckers(run: RecordedRun): ShippedChecker[] {
   const evidence = evidenceIn(run);
   const checkerOf = (rule: Rule, summary: string, unit: string, count: number): ShippedChecker => ({

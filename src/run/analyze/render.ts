@@ -30,6 +30,7 @@ import { nodesIn } from '../spec/spares.ts';
 import { type Explained, explainRun } from './evidence.ts';
 import { narrowedTo } from './signature.ts';
 
+/** The paths of a run's reports. */
 export interface ReportFiles {
   readonly report: string;
   readonly junit: string;
@@ -63,6 +64,7 @@ export const readReport = async (folder: string, signature?: string): Promise<Re
 export const renderReports = async (folder: string): Promise<ReportFiles> =>
   writeReports(...(await explainFolder(folder)));
 
+/** Assembles the data from which a run's reports are rendered. */
 export function dataOf(recorded: Recorded, explained: Explained): ReportData {
   const kind = systems.get(explained.results.system);
   const era = kind?.protocol?.era;

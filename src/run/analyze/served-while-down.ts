@@ -99,8 +99,9 @@ export function servedWhileDown(history: History): readonly { node: string; erro
 }
 
 /**
- * Recorded at the end of the run, not derived by the analysis: older histories name a client's home
- * node instead of the one that responded. Built-in nodes are single processes.
+ * Appends a remark to the history for each outage during which its node served. Recorded at the end
+ * of the run, not derived by the analysis: older histories name a client's home node instead of the
+ * one that responded. Built-in nodes are single processes.
  */
 export function recordServedWhileDown({ spec, stage, recorder }: RunningTest): void {
   if (systems.get(spec.system)?.algorithm !== undefined) return;

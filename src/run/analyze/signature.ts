@@ -150,7 +150,10 @@ export interface Watched {
   readonly crashContext?: readonly string[] | undefined;
 }
 
-/** A simulation knows which failure came first, and the others may be its effects. */
+/**
+ * Returns the verdict, reported by the violation or crash that the simulation saw first, since the
+ * other failures may be its effects. A crash counts only with `blamesCrash`.
+ */
 export function withEarliest(
   verdict: Verdict,
   { watched = {}, invariants }: FinishedRun,

@@ -11,13 +11,17 @@ import type { Finding } from './findings.ts';
 
 type Known = Pick<Circumstances, 'silentNodes'> | undefined;
 
-/** Call it at the end of a run. */
+/**
+ * Returns the nodes that had no traffic with any other node, if there are any. Call it at the end
+ * of a run.
+ */
 export async function silentNodesOf(system: RunningSystem): Promise<Known> {
   // If the proxy server is gone, the run has failed already.
   const silentNodes = (await system.silentNodes?.().catch(() => undefined)) ?? [];
   return silentNodes.length === 0 ? {} : { silentNodes };
 }
 
+/** Names the nodes that had no traffic with any other node; undefined if there are none. */
 export const silenceText = ({ silentNodes = [] }: Known = {}): string | undefined =>
   silentNodes.length === 0
     ? undefined
@@ -36,7 +40,7 @@ export function unlessSilent(result: CheckResult, known: Known): CheckResult {
   return { valid: 'unknown', reason: explained(silence, result.reason) };
 }
 
-/** The same for violations of liveness. */
+/** Makes all stalls inconclusive if some node had no traffic with any other. */
 export function stallsUnlessSilent(stalls: readonly Finding[], known: Known): readonly Finding[] {
   const silence = silenceText(known);
   if (silence === undefined) return stalls;

@@ -37,6 +37,7 @@ export function watchLag(nowNs: () => number): () => Measured {
   };
 }
 
+/** Makes a stall inconclusive if the harness itself was stalled for much of it. */
 export const unlessStarved = (
   stalls: readonly Finding[],
   { harnessLag = {} }: Measured = {},

@@ -9,12 +9,16 @@ import type { RunControl } from '../execute/control.ts';
 
 const unexplainedRemark = 'unexplained-response';
 
-/** Returns whether there is a history to record it in. */
+/**
+ * Records a response that no rule of the adapter explains. Returns whether there is a history to
+ * record it in.
+ */
 export function remarkUnexplained(control: RunControl, error: string): boolean {
   if (control.phase !== 'recording') return false;
   control.remark({ f: unexplainedRemark, error });
   return true;
 }
 
+/** Returns the message about the first response that no rule of the adapter explained, if any. */
 export const unexplainedIn = (history: History): string | undefined =>
   remarksIn(history).find(({ f }) => f === unexplainedRemark)?.error;

@@ -13,7 +13,10 @@ const excused = (calls: readonly UnsupportedCall[], symptom: string): Finding =>
   reason: `${describeNeed(calls)}; try --world real. That may explain this: ${symptom}`,
 });
 
-/** Violations of safety stand: no error of a system call justifies a wrong response. */
+/**
+ * Makes crashes and stalls inconclusive if a system call that the simulator lacks explains them.
+ * Violations of safety stand: no error of a system call justifies a wrong response.
+ */
 export async function unlessUnsupported(
   run: FinishedRun,
   checkers: CheckResults,

@@ -142,6 +142,7 @@ function byChecker(name: string, { reason = '', anomalies }: CheckResult): Verdi
   return { kind: 'failed', by: 'crash', name: sameCrash(reason), explanation };
 }
 
+/** Replaces node names by `n`, and other numbers by 0. */
 export const withoutNumbers = (text: string): string =>
   text.replace(/\bn\d+\b/g, 'n').replace(/\d+/g, '0');
 
@@ -274,7 +275,10 @@ export function exitCodeOf({ kind, by = 'checker' }: Ruling): number {
   return kind === 'passed' ? exitCodes.valid : exitCodes.unknown;
 }
 
-/** Most severe first. No problem of the harness or the input hides a failure of a system. */
+/**
+ * The exit codes, most severe first. No problem of the harness or the input hides a failure of a
+ * system.
+ */
 export const exitCodesBySeverity: readonly number[] = [
   exitCodes.violation,
   exitCodes.notRecovered,
@@ -293,7 +297,10 @@ export function worstExitCode(codes: readonly number[]): number {
   return exitCodesBySeverity.find((code) => listed.includes(code)) ?? exitCodes.unknown;
 }
 
-/** Of many tests. Idle ones are skipped, but prove nothing by themselves. */
+/**
+ * Returns the worst exit code of many tests. Idle ones are skipped, but prove nothing by
+ * themselves.
+ */
 export const exitCodeOfMany = (verdicts: readonly Ruling[]): number =>
   worstExitCode(verdicts.filter(({ kind }) => kind !== 'idle').map(exitCodeOf));
 

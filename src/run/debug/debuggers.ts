@@ -10,6 +10,7 @@ import type { ProgramFile } from '../../sim/runtime/native/debug/survey.ts';
 const isInstalled = (name: string): boolean =>
   executableIn(process.env['PATH'] ?? '', name) !== undefined;
 
+/** Throws BadInput unless gdb is on the PATH. */
 export function requireGdb(): void {
   if (isInstalled('gdb')) return;
   throw new BadInput(
@@ -22,15 +23,20 @@ export function requireGdb(): void {
 const gdbFor = ({ language }: ProgramFile): string =>
   language === 'rust' && isInstalled('rust-gdb') ? 'rust-gdb' : 'gdb';
 
+/** Joins the words, quoted for a shell. */
 export const commandLine = (words: readonly string[]): string => words.map(shellWord).join(' ');
 
-/** Libraries are read from this machine, not through the connection. */
+/**
+ * Returns the gdb command that attaches to a replay on this local port. Libraries are read from
+ * this machine, not through the connection.
+ */
 export const attachCommand = (program: ProgramFile, port: number): [string, ...string[]] => [
   gdbFor(program),
   shortPath(program.path),
   ...['set sysroot', `target remote 127.0.0.1:${port}`].flatMap((line) => ['-ex', line]),
 ];
 
+/** Returns the shell command that opens a core file in the debugger for the program's language. */
 export function coreCommand(program: ProgramFile, file: string): string {
   const [path, core] = [shortPath(program.path), shortPath(file)];
   // It must belong to the same JDK.
@@ -51,7 +57,7 @@ const debugBuilds = {
   other: 'with -g and without strip',
 };
 
-/** Undefined if its debugger can show source lines. */
+/** Returns a warning if a compiled program lacks debug information. */
 export function symbolWarning({ path, language, symbols }: ProgramFile): string | undefined {
   if (symbols === 'debug' || language === 'java' || language === 'python') return undefined;
   const problem =
@@ -61,6 +67,7 @@ export function symbolWarning({ path, language, symbols }: ProgramFile): string 
   return `warning: ${shortPath(path)} ${problem}. Build it ${debugBuilds[language]}.`;
 }
 
+/** Returns a warning for Java and Python, whose own frames gdb cannot show. */
 export const interpreterWarning = ({ language }: ProgramFile): string | undefined =>
   language === 'java' || language === 'python'
     ? "warning: gdb shows only the runtime's own frames. Use --dump for those of the program."

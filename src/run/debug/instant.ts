@@ -14,6 +14,7 @@ import { symptomsIn, type Verdict } from '../analyze/verdict.ts';
 import { logsInMemory } from '../folder/node-logs.ts';
 import type { ProgramRun } from '../programs/jobs.ts';
 
+/** A point in a simulated run at which a debugger can stop. */
 export interface Instant {
   /** On the simulation's timeline. */
   readonly timeNs: number;
@@ -23,12 +24,15 @@ export interface Instant {
   readonly event?: string;
 }
 
-/** On the time axis of the report. */
+/** Converts a time of the simulation to ms on the time axis of the report. */
 export const msOf = ({ originNs }: ProgramRun, timeNs: number): number => (timeNs - originNs) / 1e6;
 
 const nsOf = ({ originNs }: ProgramRun, ms: number): number => originNs + Math.round(ms * 1e6);
 
-/** Throws BadInput for a time outside the run. */
+/**
+ * Converts ms on the time axis of the report to an instant. Throws BadInput for a time outside the
+ * run.
+ */
 export function instantAt(run: ProgramRun, ms: number): Instant {
   const timeNs = nsOf(run, ms);
   if (timeNs >= 0 && timeNs <= run.originNs + run.endNs) return { timeNs };
@@ -61,7 +65,10 @@ function atCrash(run: ProgramRun, { node, timeMs }: Crash): Instant | undefined 
   return timeMs === undefined ? undefined : { timeNs: nsOf(run, timeMs), event: `${node} crashes` };
 }
 
-/** Checks a run. Among several failures, it prefers the one with this signature. */
+/**
+ * Checks a run, and returns the instant of its failure. Among several, it prefers the one with this
+ * signature.
+ */
 export async function findFailure(
   run: ProgramRun,
   signature: string | undefined,
@@ -100,7 +107,10 @@ function whyNoGdb(run: ProgramRun, node: string): string {
   return `${node} is not a native program.\nnext: ${next}`;
 }
 
-/** A node that is down stops at its next start, or else at its last moment. Throws BadInput. */
+/**
+ * Returns the process of a node that gdb attaches to, and the instant at which it stops. A node
+ * that is down stops at its next start, or else at its last moment. Throws BadInput.
+ */
 export function gdbTargetOf(
   run: ProgramRun,
   node: string,

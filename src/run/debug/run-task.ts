@@ -65,7 +65,10 @@ function inspectorOf(
   return { observer: survey, results: () => ({ lifetimes: survey.lifetimes }) };
 }
 
-/** The survey saves checkpoints, whose branches continue with the later tasks. */
+/**
+ * Runs a job in a simulation worker, and carries out a debugging task on it. The survey saves
+ * checkpoints, whose branches continue with the later tasks.
+ */
 export async function runDebugTask(
   job: ProgramJob,
   first: DebugTask,

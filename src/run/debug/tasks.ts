@@ -4,6 +4,7 @@ import type { DumpedNode } from '../../sim/runtime/dump.ts';
 import type { GdbTarget } from '../../sim/runtime/native/debug/session.ts';
 import type { Lifetime } from '../../sim/runtime/native/debug/survey.ts';
 
+/** Dumps the nodes' processes into a folder at one instant. */
 export interface DumpTask {
   readonly kind: 'dump';
   readonly folder: string;
@@ -16,12 +17,13 @@ export interface DumpTask {
   readonly endNs: number;
 }
 
+/** What a debugging run does. A survey only records when each process lived. */
 export type DebugTask =
   | { readonly kind: 'survey' }
   | DumpTask
   | ({ readonly kind: 'gdb' } & GdbTarget);
 
-/** The task can begin at any checkpoint before this time. */
+/** Returns the time at which the task first acts. It can begin at any earlier checkpoint. */
 export function latestStartNs(task: DebugTask): number {
   if (task.kind === 'survey') return 0;
   return task.kind === 'dump' ? task.timeNs : (task.rewound?.goal ?? task.start).timeNs;

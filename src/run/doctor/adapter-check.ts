@@ -13,6 +13,7 @@ import type { RunningSystem, Session } from '../../system-kind/system.ts';
 import type { Tolerance } from '../../system-kind/tolerance.ts';
 import { checkNativeClient, nativeWorkloadNamed } from './native-check.ts';
 
+/** One line of the output of `dissent adapter`: a check that passed, failed or remains open. */
 export interface AdapterCheck {
   /** YAML to add to the adapter. */
   readonly proposal?: string;
@@ -303,7 +304,10 @@ interface Declared {
   readonly leaseMs?: number | undefined;
 }
 
-/** Reports each check as it ends. */
+/**
+ * Checks an adapter against its running cluster. Calls `onCheck` as each check ends, and returns
+ * all.
+ */
 export async function checkAdapter(
   system: RunningSystem,
   signal: AbortSignal,

@@ -16,6 +16,7 @@ import type { TestSpec } from '../spec/spec.ts';
 import { routeToLinux } from './linux-route.ts';
 import { selfTestProblems } from './self-test.ts';
 
+/** One line of the output of `dissent doctor`. */
 export interface Diagnosis {
   readonly name: string;
   readonly works: boolean;
@@ -165,7 +166,10 @@ async function diagnoseSimulation(): Promise<readonly Diagnosis[]> {
   ];
 }
 
-/** Tries each mechanism for real, and leaves nothing behind. */
+/**
+ * Finds out which systems, networks, faults and simulators work on this machine. Tries each
+ * mechanism for real, and leaves nothing behind.
+ */
 export async function diagnose(
   kinds: readonly SystemKind[],
 ): Promise<

@@ -48,6 +48,7 @@ function checkOf(declared: Declared, found: PatternMatches | undefined): Adapter
   };
 }
 
+/** Returns one check for each declared log event, which says whether its pattern matched. */
 export const eventChecks = (
   offer: EventOffer | undefined,
   matches: ReadonlyMap<string, PatternMatches> | undefined,
@@ -58,6 +59,7 @@ export const eventChecks = (
         .map((one) => checkOf(one, matches.get(one.event)))
     : [];
 
+/** Returns the check that the declared invariants hold, or none if there are no invariants. */
 export function invariantChecks(result: CheckResult | undefined): AdapterCheck[] {
   const names = (result?.['invariants'] ?? []) as readonly string[];
   if (names.length === 0 && result?.valid !== false) return [];
@@ -67,7 +69,7 @@ export function invariantChecks(result: CheckResult | undefined): AdapterCheck[]
   return [{ name, ...(details && { details, problem }) }];
 }
 
-/** In election timeouts. */
+/** How long a check keeps the leader away so that another is elected, in election timeouts. */
 export const deposeTimeouts = 6;
 const pollMs = 50;
 
@@ -95,7 +97,10 @@ async function provokeEvents(
   await until(isComplete);
 }
 
-/** For a user's system whose nodes write files. */
+/**
+ * Returns a remark if a user's adapter neither declares nor excludes power losses. Call it only if
+ * the nodes write files.
+ */
 export function powerLossChecks({ name: system, file }: SystemKind): AdapterCheck[] {
   const adapter = file === undefined ? undefined : adapterOf(system);
   if (adapter === undefined || adapter.engine !== undefined || adapter.disk === 'none') return [];
@@ -117,7 +122,10 @@ export function powerLossChecks({ name: system, file }: SystemKind): AdapterChec
 const hasFiles = (folder: string): boolean =>
   fs.globSync('nodes/*/data/**', { cwd: folder, withFileTypes: true }).some((one) => one.isFile());
 
-/** Call it after the other checks, whose requests and restart produce the lines. */
+/**
+ * Provokes protocol events in a real cluster, and checks its logs, event patterns and invariants.
+ * Call it after the other checks, whose requests and restart produce the lines.
+ */
 export async function checkRealEvents(
   kind: SystemKind,
   options: unknown,

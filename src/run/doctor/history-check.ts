@@ -18,7 +18,10 @@ export function commonErrors(history: History): readonly string[] {
     .map(([text, { length }]) => `${text} (${plural(length, 'time')})`);
 }
 
-/** Only a remark, because the anomaly may be a bug of the system, which is for a hunt to report. */
+/**
+ * Returns a remark if a checker found an anomaly. It is no failed check, because it may be a bug of
+ * the system, which is for a hunt to report.
+ */
 export function anomalyChecks(verdict: Verdict): readonly AdapterCheck[] {
   if (verdict.kind !== 'failed' || verdict.by !== 'checker') return [];
   const details = [

@@ -5,6 +5,7 @@ const startLima =
   'brew install lima && limactl start --name=dissent template:debian-13 && limactl shell dissent';
 const real = 'use --world real';
 
+/** Returns the advice for a machine that cannot simulate native programs. */
 export function routeToLinux({
   platform,
   arch,

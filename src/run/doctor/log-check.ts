@@ -9,13 +9,15 @@ import type { AdapterCheck } from './adapter-check.ts';
 
 type Logs = ReadonlyMap<string, NodeLog>;
 
-/** A remark, because the node may have handled it. */
+/** Returns a remark on the first exception in the logs, if any. The node may have handled it. */
 export async function exceptionChecks(logs: Logs): Promise<AdapterCheck[]> {
   const name = await firstExceptionIn(logs);
   return name === undefined ? [] : [{ name, isOpen: true }];
 }
 
-/** Only problems: whatever would fail every test, or make it inconclusive. */
+/**
+ * Returns a failed check if the logs would fail every test or make it inconclusive; otherwise none.
+ */
 export async function logChecks(
   logs: Logs,
   logRules: LogRules | undefined,

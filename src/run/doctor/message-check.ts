@@ -39,6 +39,9 @@ const uncheckedLines = (rules: MessageSummary['uncheckedRules'] = {}): string[] 
     ([cause, own]) => `unchecked, since ${cause}: ${own.map(([name]) => name).join(', ')}`,
   );
 
+/**
+ * Returns checks that say how many messages each mapping matched, and which rules stay unchecked.
+ */
 export function mappingChecks(
   offer: EventOffer | undefined,
   invariants: CheckResult | undefined,
@@ -70,7 +73,8 @@ const unprovenLines = (rules: readonly string[], unproven: ReadonlyMap<string, s
     .map((rule) => `mapped, but not shown to catch a violation: ${rule}; ${unproven.get(rule)}`);
 
 /**
- * For a written mapping or a preset. A short run may lack what a proof needs, so it never fails.
+ * Returns checks that say which protocol rules of a written mapping or a preset fire on edited
+ * messages. A short run may lack what a proof needs, so none fails.
  */
 export function proofChecks(
   { rules = {}, uncheckedRules = {} }: MessageSummary,
@@ -129,7 +133,10 @@ function contradictionChecks({ notes }: Proposal): AdapterCheck[] {
   });
 }
 
-/** Never a failure: only a mapping in the adapter affects a verdict. */
+/**
+ * Presents a proposed mapping as checks. None fails: only a mapping in the adapter affects a
+ * verdict.
+ */
 export function proposalChecks(
   proposal: Proposal,
   adoption = 'these lines belong in the adapter; --save-mapping writes them',

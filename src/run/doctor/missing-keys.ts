@@ -68,7 +68,10 @@ async function readUnusedKey(system: Clients, node: string): Promise<unknown> {
     : null;
 }
 
-/** Throws Undecided. */
+/**
+ * Throws Undecided if the history suggests, and a read of an unused key confirms, that the user's
+ * client returns a default value for a missing key.
+ */
 export async function refuseDefaultValues(
   spec: TestSpec,
   history: History,

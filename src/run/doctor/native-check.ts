@@ -21,7 +21,10 @@ const operations = 80;
 /** A busy machine must not make an adapter look wrong. */
 const timeoutMs = 10_000;
 
-/** With its default options; undefined for a custom workload that is not loaded. */
+/**
+ * Returns a workload in the form for native clients, with its default options; undefined for a
+ * custom one that is not loaded.
+ */
 export function nativeWorkloadNamed(
   name: string,
   nodes: readonly string[],
@@ -33,7 +36,9 @@ export function nativeWorkloadNamed(
   return nativeWorkload(kind.create(options, { concurrency: 1, nodes }), options);
 }
 
-/** Returns the first error or anomaly, if any. */
+/**
+ * Tries an adapter's native client with its workload. Returns the first error or anomaly, if any.
+ */
 export async function checkNativeClient(
   workload: NativeWorkload,
   session: Session,

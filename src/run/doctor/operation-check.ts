@@ -95,7 +95,10 @@ function checkOf(
   };
 }
 
-/** Runs a test of its own, below `folder`. */
+/**
+ * Tries each administrative operation of the adapter in a test of its own, below `folder`, and
+ * returns a check for each.
+ */
 export async function checkOperations(
   request: TestRequest & { readonly nodes: number },
   folder: string,

@@ -6,7 +6,10 @@ import { differingEffect } from '../loop/differing-effect.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { AdapterCheck } from './adapter-check.ts';
 
-/** Returns only remarks, because hunts fall back to the simulated runtime. */
+/**
+ * Returns a remark if a stepped program does not run or repeat as an ordinary process. That is no
+ * failed check, because hunts fall back to the simulated runtime.
+ */
 export async function repeatChecks(spec: TestSpec, signal: AbortSignal): Promise<AdapterCheck[]> {
   if (programSimulatorOf(spec.system)?.loop === undefined) return [];
   try {

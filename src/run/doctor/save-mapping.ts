@@ -49,7 +49,10 @@ function edited(text: string, proposal: string): string {
   return withLines(before + after, before.length, both, columnAt(text, root.range[0]) + 2);
 }
 
-/** Undefined if the edit would mean anything else, as it may with anchors. */
+/**
+ * Returns the adapter's YAML with the proposed `events` merged in. Undefined if the edit would mean
+ * anything else, as it may with anchors.
+ */
 export function withProposal(source: string, proposal: string): string | undefined {
   const mark = source.startsWith('\ufeff') ? '\ufeff' : '';
   const text = edited(source.slice(mark.length), proposal);
@@ -62,7 +65,10 @@ export function withProposal(source: string, proposal: string): string | undefin
     : undefined;
 }
 
-/** Returns the line that announces it. Throws BadInput. */
+/**
+ * Writes the mapping that the checks propose into a YAML adapter, and returns the line that
+ * announces it. Throws BadInput.
+ */
 export function saveMapping(file: string | undefined, checks: readonly AdapterCheck[]): string {
   const refusal = (cause: string): BadInput => new BadInput(`No mapping was saved: ${cause}`);
   const proposal = checks.findLast((one) =>

@@ -41,6 +41,7 @@ async function simulate(cases: readonly SelfTestCase[]): Promise<SelfTestRun[]> 
   return JSON.parse(stdout);
 }
 
+/** Simulates the shipped self-test program with two seeds, in a temporary folder below `parent`. */
 export async function runSelfTest(parent = tmpdir()): Promise<SelfTestRuns> {
   const folder = mkdtempSync(join(parent, 'dissent-doctor-'));
   try {
@@ -64,6 +65,7 @@ function valuesOf(run: SelfTestRun | undefined): ReadonlyMap<string | undefined,
   return new Map(lines?.map(([, name, value]) => [name, BigInt(`0x${value}`)]));
 }
 
+/** Returns one sentence for each defect of the native simulator that these runs show. */
 export function problemsIn({ first, replay, otherSeed, date }: SelfTestRuns): string[] {
   const [one, other] = [valuesOf(first), valuesOf(otherSeed)];
   const problems = {
@@ -79,7 +81,9 @@ export function problemsIn({ first, replay, otherSeed, date }: SelfTestRuns): st
   return Object.entries(problems).flatMap(([problem, isFound]) => (isFound ? problem : []));
 }
 
-/** Empty if the simulator works. */
+/**
+ * Runs the native simulator's self-test, and returns its problems. Empty if the simulator works.
+ */
 export const selfTestProblems = (): Promise<string[]> =>
   runSelfTest().then(problemsIn, (error: unknown) => [
     `the self-test did not run: ${messageOf(error).split('\n')[0]}`,

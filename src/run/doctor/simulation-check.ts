@@ -212,8 +212,9 @@ interface SimulationChecks {
 }
 
 /**
- * Rejects with Undecided for a system that cannot be simulated or is not deterministic, and with
- * BadInput for one that does not start.
+ * Runs the checks of `dissent adapter` in short simulated tests. Rejects with Undecided for a
+ * system that cannot be simulated or is not deterministic, and with BadInput for one that does not
+ * start.
  */
 export async function checkSimulation(
   kind: SystemKind,

@@ -6,7 +6,10 @@ import { buildSpec, type TestRequest } from '../spec/build-spec.ts';
 import { isExcluded } from '../spec/possible-faults.ts';
 import type { AdapterCheck } from './adapter-check.ts';
 
-/** Runs a short test below `folder`. */
+/**
+ * Runs a short test below `folder`, with a restart if the adapter allows one. The check passes if
+ * it is valid.
+ */
 export async function checkWorkload(
   request: TestRequest,
   folder: string,

@@ -10,7 +10,8 @@ import { assertionFiles, type Growth } from '#checkers/assertions';
 const everyMs = 100;
 
 /**
- * Passes JSON lines to `append`, which must not throw. Returns the function that stops the polling.
+ * Polls the sizes of the nodes' assertion files, and passes each change as a JSON line to `append`,
+ * which must not throw. Returns the function that stops the polling.
  */
 export function watchAssertions(
   folder: string,

@@ -12,6 +12,7 @@ interface ClientUse {
   used(): Pick<Circumstances, 'client'>;
 }
 
+/** Tracks which kind of client a test uses, and which of its operations are emulated. */
 export function clientUse(session: Session): ClientUse {
   const { client: kind, prefix } = session;
   const emulated: Record<string, string> = {};

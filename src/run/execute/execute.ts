@@ -51,8 +51,8 @@ export interface Executed extends Performed {
 }
 
 /**
- * Rejects with the error that failed the run. Whatever the system under test does is in the
- * history.
+ * Sets up the workload on a running cluster, performs the test and returns its history. Rejects
+ * with the error that failed the run. Whatever the system under test does is in the history.
  */
 export async function execute(
   given: TestSpec,

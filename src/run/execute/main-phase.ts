@@ -16,7 +16,10 @@ import { rolesOf } from '../spec/roles.ts';
 import type { Nemesis } from './nemesis.ts';
 import type { RunningTest } from './running-test.ts';
 
-/** `openLoop` replaces the usual pacing. The stage may end the phase early. */
+/**
+ * Returns the generator of the workload under faults. `openLoop` replaces the usual pacing. The
+ * stage may end the phase early.
+ */
 export function mainPhase(
   run: RunningTest,
   nemesis: Nemesis,

@@ -27,6 +27,7 @@ import { watchService } from './service.ts';
  */
 const electionsWaited = 3;
 
+/** A fault schedule that is being played. */
 export interface Nemesis extends Playing {
   /** Whether the schedule has been played to its end. */
   readonly isOver: () => boolean;
@@ -40,6 +41,7 @@ export interface Nemesis extends Playing {
   readonly targets: () => readonly string[];
 }
 
+/** Starts playing the test's fault schedule, and records each injection and heal in the history. */
 export function startNemesis(run: RunningTest): Nemesis {
   const { recorder, control } = run;
   const ended = new AbortController();

@@ -24,6 +24,7 @@ import { markPhase } from './phase-marks.ts';
 import { runClients } from './run-clients.ts';
 import type { RunningTest } from './running-test.ts';
 
+/** What a test has produced besides its history. */
 export interface Performed {
   /** One per entry of the schedule, and one per retry. */
   readonly faults: readonly FaultRecord[];

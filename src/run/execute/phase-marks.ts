@@ -13,6 +13,7 @@ import type { Recorder } from '../interpreter/recorder.ts';
  */
 export type Phase = 'main' | 'heal' | 'final' | 'sweep' | 'settled' | 'end';
 
+/** Records the start of a phase in the history. */
 export function markPhase(recorder: Recorder, timeNs: number, phase: Phase): void {
   recorder.record({ time: timeNs, type: 'info', process: 'nemesis', f: 'phase', value: phase });
 }

@@ -12,12 +12,13 @@ const overheadMs = 3_600_000;
 /** A long run keeps at least this many of its latest events. */
 const eventsKept = 250_000;
 
+/** Returns the virtual time after which a simulation of this test is given up. */
 export const limitMsOf = ({ time, recoveryTimeoutMs }: TestSpec): number =>
   time * 1000 + 2 * recoveryTimeoutMs + overheadMs;
 
 /**
- * The history starts at 0 when the cluster is up. Every wake-up drains promises, so that no node
- * runs the harness's callbacks.
+ * Returns a view of the timeline whose time 0 is `originNs`, when the cluster is up. Every wake-up
+ * drains promises, so that no node runs the harness's callbacks.
  */
 export function timelineFrom(timeline: SimTimeline, originNs: number): Timeline & Clock {
   return {
@@ -28,6 +29,7 @@ export function timelineFrom(timeline: SimTimeline, originNs: number): Timeline 
   };
 }
 
+/** A bounded buffer of a run's latest events. */
 export class LatestEvents {
   #events: LoggedEvent[] = [];
 

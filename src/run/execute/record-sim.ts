@@ -18,7 +18,7 @@ import { clusterInWords, progressOn, type RunInFolder } from './run-in-folder.ts
 import { simulate } from './simulate.ts';
 import type { SimulatedRun } from './simulated-run.ts';
 
-/** Rejects as `simulate` does. */
+/** Simulates a test, and writes its run folder without analyzing it. Rejects as `simulate` does. */
 export async function recordSimulated(run: RunInFolder, isVerified = true): Promise<SimulatedRun> {
   const { folder, status, core, signal, inspectPort } = run;
   const startedAt = new Date().toISOString();

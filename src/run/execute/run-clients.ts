@@ -12,6 +12,7 @@ import { watchStalls } from '../threads/stall-watch.ts';
 import { connectClient } from './distant-client.ts';
 import type { RunningTest } from './running-test.ts';
 
+/** Runs a generator on the test's client threads until it ends, and records their operations. */
 export function runClients(
   run: RunningTest,
   generator: Generator,

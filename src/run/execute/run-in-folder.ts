@@ -15,9 +15,11 @@ export interface RunInFolder extends RunOptions {
   readonly status: StatusLine;
 }
 
+/** Returns a text such as `3 nodes of raft (seed 1)`. */
 export const clusterInWords = ({ nodes, system, seed }: TestSpec): string =>
   `${plural(nodes, 'node')} of ${system} (seed ${seed})`;
 
+/** Returns a callback that shows a test's progress on its status line. */
 export const progressOn =
   ({ spec, status }: RunInFolder): OnProgress =>
   (progress, active, leader) =>

@@ -11,13 +11,16 @@ import {
   Untestable,
 } from '#packages/core/errors';
 
+/** An error in a form that keeps its class and code between processes. */
 export interface SentError {
   readonly kind: keyof typeof classes;
   readonly message: string;
   readonly code?: ErrorCode;
 }
 
-/** `context` goes before the stack of an unexpected error. */
+/**
+ * Serializes an error for another process. `context` goes before the stack of an unexpected error.
+ */
 export function toSentError(error: unknown, context: string): SentError {
   const code = codeOf(error);
   return { ...classified(error, context), ...(code && { code }) };

@@ -49,6 +49,7 @@ function isInOutage(
 }
 
 /**
+ * Returns an observer that tells whether clients are currently served at their usual rate.
  * `history` grows during the run. `rate` is the offered load in requests per second over all nodes.
  */
 export function watchService(

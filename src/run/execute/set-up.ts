@@ -10,8 +10,8 @@ import type { TestSpec } from '../spec/spec.ts';
 const timeoutMs = 10_000;
 
 /**
- * Every client thread sends all of them, in order. Rejects with BadInput if one fails or times out,
- * and with the signal's reason.
+ * Starts the clients, and sends the workload's `setup` calls in order on every client thread.
+ * Rejects with BadInput if one fails or times out, and with the signal's reason.
  */
 export async function setUp(
   { setup = [] }: Pick<Workload<unknown>, 'setup'>,

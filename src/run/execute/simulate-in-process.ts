@@ -32,6 +32,7 @@ const settleMsMax = 300_000;
 
 const never = new AbortController().signal;
 
+/** Simulates a test of a built-in algorithm in this process, without checking it. */
 export async function simulateInProcess(
   simulator: InProcessSimulator,
   spec: TestSpec,

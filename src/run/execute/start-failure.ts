@@ -5,9 +5,11 @@
 
 const startFailures = new WeakSet<object>();
 
+/** Rethrows the error, marked as a cluster's failure to start. */
 export function failToStart(error: unknown): never {
   if (error instanceof Error) startFailures.add(error);
   throw error;
 }
 
+/** Whether `failToStart` has marked the error. */
 export const isStartFailure = (error: unknown): error is Error => startFailures.has(Object(error));

@@ -17,8 +17,8 @@ export function parseJson(text: string, source: string): unknown {
 }
 
 /**
- * Throws BadInput for a newer format, and for a file that cannot be read or parsed; `advice` ends
- * that message.
+ * Reads a JSON file that Dissent has stored. Throws BadInput for a newer format, and for a file
+ * that cannot be read or parsed; `advice` ends that message.
  */
 export function readDocument(file: string, advice = ''): unknown {
   let value: unknown;

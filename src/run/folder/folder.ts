@@ -152,6 +152,7 @@ const circumstancesSchema = z.strictObject({
    */
   requiresClaims: z.literal(true).optional(),
 });
+/** What `test.json` records about one run besides its test, such as when it started. */
 export type Circumstances = z.infer<typeof circumstancesSchema>;
 
 export interface RecordedTest {

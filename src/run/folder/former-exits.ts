@@ -4,7 +4,10 @@ import { type ExitLines, isFaultExit } from '#checkers/logs/excuses';
 import { remarksIn } from '#packages/core/history/long';
 import type { History } from '#packages/core/history/operation';
 
-/** Changes a history that has just been read. */
+/**
+ * Gives the exits in a history of an earlier release their `logLines`, from their messages, in
+ * place.
+ */
 export function upgradeExits(history: History): void {
   for (const exit of remarksIn(history).filter(isFaultExit)) {
     const [, from, to] = /\(lines (\d+) to (\d+) of its log\)$/.exec(exit.error ?? '') ?? [];

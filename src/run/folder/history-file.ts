@@ -10,6 +10,7 @@ import { HarnessFailure, messageOf } from '#packages/core/errors';
 import type { Operation } from '#packages/core/history/operation';
 import { LineEncoder } from './line-encoder.ts';
 
+/** The buffering limits of a `HistoryFile`. */
 export const limits = {
   /** The longest delay of a line. 100 ms is promised; the rest is for a busy event loop. */
   flushEveryMs: 20,

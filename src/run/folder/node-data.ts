@@ -7,7 +7,7 @@ import fs, { appendFileSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { runFiles } from './run-files.ts';
 
-/** For all nodes together. */
+/** The most data that a run folder keeps, for all nodes together. */
 export const keptDataMaxBytes = 20 * 2 ** 20;
 
 /** Deletes the data directories if they exceed the limit, and notes that in the run's log. */

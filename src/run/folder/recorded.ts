@@ -54,7 +54,10 @@ export interface Recorded extends RecordedTest {
   readonly warnings: readonly string[];
 }
 
-/** Rejects with BadInput when the folder is not a run folder or nothing was recorded in it. */
+/**
+ * Reads the test, history and probes of a run folder. Rejects with BadInput when the folder is not
+ * a run folder or nothing was recorded in it.
+ */
 export async function readRecorded(folder: string): Promise<Recorded> {
   const recorded = readTest(folder);
   const file = join(folder, runFiles.history);
@@ -98,6 +101,10 @@ export const nativeWorkloadOf = (spec: RecordedTest['spec']): NativeWorkload | u
     ? nativeWorkload(created(spec), spec.workloadOptions)
     : undefined;
 
+/**
+ * Creates the test's workload: in its native form if the system has such a client, and with the
+ * padded or odd values that the test asks for.
+ */
 export function workloadOf({ spec }: Pick<RecordedTest, 'spec'>): Workload<unknown> {
   const native = nativeWorkloadOf(spec);
   const workload = native ?? created(spec);
@@ -180,7 +187,10 @@ export async function evidenceOf(recorded: Recorded): Promise<EpisodeEvidence> {
   };
 }
 
-/** The same, with what divides downtime into phases and cost into causes. */
+/**
+ * Returns `evidenceOf` a run, with the milestones that divide downtime into phases, and the traffic
+ * that divides cost into causes.
+ */
 export async function evidenceWithCauses(recorded: Recorded): Promise<EpisodeEvidence> {
   const { folder, circumstances, history, spec } = recorded;
   const losses = quorumLosses(playedFaultsOf(history), (ns) =>

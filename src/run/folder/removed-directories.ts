@@ -63,7 +63,10 @@ export async function watchDirectories(
   };
 }
 
-/** Never rejects, because the verdict does not depend on it. */
+/**
+ * Lists the removed directories in the run folder, if there are any. Never rejects, because the
+ * verdict does not depend on it.
+ */
 export async function writeRemoved(
   folder: string,
   removed: readonly RemovedDirectory[],
@@ -72,6 +75,7 @@ export async function writeRemoved(
   await writeFile(join(folder, runFiles.removed), JSON.stringify(removed)).catch(() => undefined);
 }
 
+/** Reads what `writeRemoved` wrote. Empty if the file is missing or damaged. */
 export function readRemoved(folder: string): readonly RemovedDirectory[] {
   const file = join(folder, runFiles.removed);
   try {

@@ -1,5 +1,6 @@
 /** The names of the files in a run folder. */
 
+/** The names of the files in a run folder. */
 export const runFiles = {
   spec: 'test.json',
   schedule: 'schedule.json',

@@ -10,6 +10,7 @@ import { append } from './write-files.ts';
 
 const parts = z.record(z.string(), z.number());
 
+/** A line of `traffic.jsonl`. */
 export const trafficSchema: z.ZodType<TrafficBin> = z.object({
   timeNs: z.number(),
   messages: parts,
@@ -17,6 +18,7 @@ export const trafficSchema: z.ZodType<TrafficBin> = z.object({
   fsyncs: parts,
 });
 
+/** Appends the tally's bins to `traffic.jsonl` in a run folder. */
 export function writeTraffic(folder: string, tally: TrafficTally): void {
   const lines = tally.bins().map((bin) => `${JSON.stringify(bin)}\n`);
   if (lines.length > 0) append(join(folder, runFiles.traffic), lines.join(''));

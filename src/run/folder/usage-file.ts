@@ -5,6 +5,7 @@ import type { UsageSample } from '#packages/core/metrics/usage';
 
 const counter = z.number().optional();
 
+/** A line of `usage.jsonl`. */
 export const usageSchema: z.ZodType<UsageSample> = z.object({
   timeNs: z.number(),
   nodes: z.record(

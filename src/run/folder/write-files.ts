@@ -33,6 +33,7 @@ export class BufferedFiles {
   }
 }
 
+/** Appends to a file. Throws HarnessFailure. */
 export function append(path: string, text: string | Uint8Array): void {
   try {
     appendFileSync(path, text);

@@ -11,8 +11,8 @@ export const dutyCycle = (bursts: Bursts): number =>
   bursts === undefined ? 1 : bursts.activeMs / (bursts.activeMs + bursts.idleMs);
 
 /**
- * Emits nothing during idle periods. No operation is due before its burst, so idle time is neither
- * latency nor downtime.
+ * Restricts a generator to the active periods of `bursts`, if given. Emits nothing during idle
+ * periods. No operation is due before its burst, so idle time is neither latency nor downtime.
  */
 export function inBursts(bursts: Bursts, inner: Generator): Generator {
   if (bursts === undefined) return inner;

@@ -12,7 +12,10 @@ export interface ProcessClient extends Client {
   close(): void;
 }
 
-/** Each call times out after `opTimeoutMs`. */
+/**
+ * Returns a client that sends the workload's operations on this connection. Each call times out
+ * after `opTimeoutMs`.
+ */
 export function processClient<Request>(
   workload: Pick<Workload<Request>, 'call' | 'completion'>,
   connection: Connection<Request>,

@@ -81,6 +81,7 @@ export interface Progress {
   readonly running: number;
 }
 
+/** Why the interpreter has ended, and its final counts. */
 export interface Interpreted {
   readonly ended: 'exhausted' | 'aborted';
   readonly progress: Progress;

@@ -27,7 +27,7 @@ export function gate(isOpen: () => boolean): Generator {
   return self;
 }
 
-/** Ends as soon as `isOver`. */
+/** Emits the operations of `inner`, but ends as soon as `isOver`. */
 export function unless(isOver: () => boolean, inner: Generator): Generator {
   return {
     next(context) {

@@ -143,8 +143,14 @@ export class Recorder {
   }
 }
 
-/** For simulation, where waiting for a disk would not be deterministic. */
+/**
+ * Returns a recorder without a file, for simulation, where waiting for a disk would not be
+ * deterministic.
+ */
 export const memoryRecorder = (): Recorder => new Recorder();
 
-/** Also records into a new file. Throws HarnessFailure if it exists or cannot be created. */
+/**
+ * Returns a recorder that also writes a new file. Throws HarnessFailure if that exists or cannot be
+ * created.
+ */
 export const fileRecorder = (path: string): Recorder => new Recorder(new HistoryFile(path));

@@ -254,8 +254,9 @@ export function unswept(
 }
 
 /**
- * Does nothing if no node served a client in the final phase: such a run fails or is inconclusive
- * for that reason.
+ * Returns the generator that reads, at each node, the keys that it has not yet served in the final
+ * phase. Does nothing if no node served a client in the final phase: such a run fails or is
+ * inconclusive for that reason.
  */
 export function sweepKeys(plan: SweepPlan, nowNs: number): Generator {
   const { keys, readOn } = coverage(plan);

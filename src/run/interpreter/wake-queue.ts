@@ -8,7 +8,7 @@ interface Entry {
   readonly run: () => void;
 }
 
-/** Ordered by time, and for equal times by insertion. */
+/** The pending wake-ups of a timeline, ordered by time, and for equal times by insertion. */
 export class WakeQueue {
   /** The earliest last. */
   readonly #entries: Entry[] = [];

@@ -6,6 +6,7 @@
 import type { Context, Generator, Selection, Thread } from '#packages/core/generator/generator';
 import { emit, pending } from '#packages/core/generator/source';
 
+/** The client threads that one load step may use. */
 export interface ClientPool extends Selection {
   readonly threads: ReadonlySet<Thread>;
 }
@@ -34,6 +35,7 @@ export function clientPool(size: number, clients: number, servers: number): Clie
   };
 }
 
+/** Returns a context in which only the pool's threads can be free. */
 export function pooledContext(context: Context, pool: ClientPool): Context {
   const usable = context.only(pool);
   return {
@@ -51,6 +53,7 @@ export function pooledContext(context: Context, pool: ClientPool): Context {
   };
 }
 
+/** Runs a generator on the pool's threads only. */
 export const onPool = (pool: ClientPool, inner: Generator): Generator => ({
   next(context) {
     const next = inner.next(pooledContext(context, pool));

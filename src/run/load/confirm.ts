@@ -28,7 +28,9 @@ const overload = 1.3;
 
 const maxSteps = 8;
 
-/** `earlier`: the short open-loop steps. */
+/**
+ * Yields the longer load steps that confirm a capacity. `earlier` are the short open-loop steps.
+ */
 export function* confirm(earlier: readonly LoadStep[], options: ConfirmOptions): Steps {
   const { maxMs, maxClients, maxP99Ms } = options;
   const steps = [...earlier];

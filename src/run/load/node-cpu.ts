@@ -19,7 +19,7 @@ export function throttleObstacle(spec: TestSpec, hosts?: readonly string[]): str
   return hasProc ? undefined : 'this platform has no /proc';
 }
 
-/** Throws BadInput. */
+/** Throws BadInput if the test has a CPU allowance, but its nodes cannot be throttled. */
 export function refuseUnthrottleable(spec: TestSpec, hosts?: readonly string[]): void {
   const obstacle = spec.nodeCpu && spec.nodeCpu !== 'none' && throttleObstacle(spec, hosts);
   if (!obstacle) return;
@@ -29,17 +29,21 @@ export function refuseUnthrottleable(spec: TestSpec, hosts?: readonly string[]):
   );
 }
 
+/** Rounds a CPU allowance to two significant digits, and raises it to the least one allowed. */
 export const roundedAllowance = (cores: number): number =>
   Math.max(leastNodeCpu, Number(cores.toPrecision(2)));
 
 /**
- * An equal share of 90 % of the cores that the harness leaves. It gets one, or half of the only
- * one.
+ * Returns each node's equal share of 90 % of the cores that the harness leaves. The harness gets
+ * one, or half of the only one.
  */
 export const hostShare = (nodes: number, cores = availableParallelism()): number =>
   roundedAllowance((0.9 * Math.max(0.5, cores - 1)) / nodes);
 
-/** Resolves `auto`, so that a replay has the same allowance. A simulated replay has none. */
+/**
+ * Returns the test with `nodeCpu: auto` resolved, so that a replay has the same allowance. A
+ * simulated test gets none. Throws BadInput if the nodes cannot be throttled.
+ */
 export function withAllowance(spec: TestSpec, hosts?: readonly string[]): TestSpec {
   const { nodeCpu, ...unthrottled } = spec;
   if (nodeCpu === 'none' || !worldKindOf(spec).hasHosts) return unthrottled;

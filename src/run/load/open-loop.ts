@@ -45,7 +45,10 @@ function annotator(
   };
 }
 
-/** Undefined for a test without `openLoop`. */
+/**
+ * Paces the workload as the test's `openLoop` says: steadily, or in a search for the capacity.
+ * Undefined for a test without `openLoop`.
+ */
 export function openLoopOf(
   workload: Generator,
   {

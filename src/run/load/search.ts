@@ -62,6 +62,10 @@ const longSteps = {
   throttled: { least: 7, most: 14 },
 } as const;
 
+/**
+ * Yields the load steps of a capacity search. With `endsAtElection`, a step with an election is the
+ * last.
+ */
 export function* searchSteps(options: SearchOptions): Steps {
   const steps = allSteps(options);
   for (let next = steps.next(); !next.done; ) {

@@ -21,6 +21,10 @@ export interface SteadyOptions {
 
 const sampleMs = 50;
 
+/**
+ * Yields a constant load, and samples its backlog until that has cleared after the heal, or the
+ * wait ends.
+ */
 export function* steadySteps(options: SteadyOptions): Steps {
   const { offered, clients, faultMs, waitMs, isHealed, onTrace } = options;
   const samples: BacklogSample[] = [];

@@ -10,6 +10,7 @@ import type { LoadStep } from '#packages/core/metrics/capacity';
 import { quantiles } from '#packages/core/metrics/latency';
 import { meanOf } from '#packages/core/metrics/student';
 
+/** The load and the duration of one load step. */
 export interface StepPlan extends Pick<LoadStep, 'phase' | 'clients' | 'offered'> {
   readonly ms: number;
   /** Stalls extend an open loop up to this length. */
@@ -21,6 +22,7 @@ export interface StepPlan extends Pick<LoadStep, 'phase' | 'clients' | 'offered'
   readonly watch?: (step: Step, nowNs: number) => number | undefined;
 }
 
+/** Yields the plan of each load step, and receives its measurements. */
 export type Steps<Result = void> = Generator<StepPlan, Result, LoadStep>;
 
 interface Request {
@@ -34,7 +36,10 @@ interface Request {
 /** An overloaded step is cut off after this many times its length. */
 const overrun = { short: 1.5, long: 1.1 } as const;
 
-/** In a step of this many times a stall's length, one stall more or less matters little. */
+/**
+ * How many times as long as a stall a load step must be, so that one stall more or less matters
+ * little.
+ */
 export const stallMultiple = 12;
 
 /**
@@ -43,6 +48,7 @@ export const stallMultiple = 12;
  */
 const probeRequests = 8;
 
+/** One load step in progress, with its measurements so far. */
 export class Step {
   readonly plan: StepPlan;
   readonly counts = { responses: 0, errors: 0 };

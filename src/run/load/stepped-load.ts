@@ -23,7 +23,10 @@ export interface SteppedOptions {
 /** A step ends on time even if its workload waits for an event. */
 const pollNs = 100e6;
 
-/** Unlike other generators it has mutable state: each step depends on the measurements so far. */
+/**
+ * A generator that paces a workload in load steps. Unlike other generators it has mutable state:
+ * each step depends on the measurements so far.
+ */
 export class SteppedLoad implements Generator {
   readonly #options: SteppedOptions;
   readonly #pools = new Map<number, ClientPool>();

@@ -88,7 +88,10 @@ async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promi
   return withExcuse(files ? await run(short) : second, fromNs);
 }
 
-/** Returns the first run, unless short steps end its stall. */
+/**
+ * Runs a job. If it has long steps and stalls, repeats it with short ones. Returns the first run,
+ * unless short steps end its stall.
+ */
 export async function runConfirmingStalls(job: ProgramJob, run: RunJob): Promise<ProgramRun> {
   const { sim } = job.spec;
   const hasLongSteps = sim?.stepLoop !== undefined || (sim?.stepMs ?? 0) > shortStepMs;

@@ -22,7 +22,7 @@ function loadCluster({ spec: { system } }: ProgramJob) {
   );
 }
 
-/** In this thread. */
+/** Runs a test of the step loop in this thread, and writes its files if the job asks for them. */
 export async function runLoop(job: ProgramJob, host: LoopHost): Promise<ProgramRun> {
   channel('dissent:simulation').publish(job.spec);
   const test = new LoopTest(job, host, await loadCluster(job));
@@ -31,7 +31,10 @@ export async function runLoop(job: ProgramJob, host: LoopHost): Promise<ProgramR
   return run;
 }
 
-/** In a simulation worker, which has loaded the system. */
+/**
+ * Runs a test of the step loop with its program in the simulated runtime. Call it in a simulation
+ * worker that has loaded the system.
+ */
 export async function runLoopInRuntime(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
   const { spec } = job;
   const create = await loadCluster(job);

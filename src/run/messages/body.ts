@@ -19,10 +19,14 @@ export function splitBody(
   });
 }
 
+/** Concatenates the payloads. */
 export const joined = (parts: readonly Frame[]): Buffer =>
   Buffer.concat(parts.map(({ payload }) => payload));
 
-/** Recognizes gzip, deflate and zstd by their first bytes, and returns anything else as it is. */
+/**
+ * Decompresses gzip, deflate and zstd, which it recognizes by their first bytes. Returns anything
+ * else as it is.
+ */
 export function inflated(bytes: Buffer): Buffer {
   if (bytes[0] !== 0x1f && bytes[0] !== 0x78 && bytes[0] !== 0x28) return bytes;
   const magic = bytes.toString('hex', 0, 4);
@@ -37,14 +41,23 @@ export function inflated(bytes: Buffer): Buffer {
   }
 }
 
-/** Frames stay compressed until they are read, so that only one is inflated at a time. */
+/**
+ * Returns a frame's payload, decompressed if it is an HTTP body. Frames stay compressed until they
+ * are read, so that only one is inflated at a time.
+ */
 export const payloadOf = ({ path, payload }: Frame): Buffer =>
   path === undefined ? payload : inflated(payload);
 
-/** From the value of a header. */
+/**
+ * Returns the first compression that the value of an encoding header names; undefined for
+ * `identity`.
+ */
 export const encodingIn = (header = ''): string | undefined =>
   /^(?!identity)[\w-]{1,20}/.exec(header)?.[0];
 
-/** Without the query, and with `*` for what may be a key or an identifier. */
+/**
+ * Returns a name such as `PUT /kv/*`: without the query, and with `*` for what may be a key or an
+ * ID.
+ */
 export const routeOf = (method: string, path: string): string =>
   `${method} ${path.replace(/^https?:\/\/[^/]*|\?.*/g, '').replace(/[^/]+/g, (part) => (/\d/.test(part) && !/^v\d$/.test(part) ? '*' : part))}`;

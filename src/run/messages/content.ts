@@ -6,14 +6,19 @@ import type { Frame } from './frame.ts';
 import { raftValueIn } from './raftpb-frames.ts';
 import { decodeValue, hasFieldNames } from './values.ts';
 
+/** What an adapter declares for decoding its messages. */
 export interface Schemas extends StreamFormat {
   readonly decodeGrpc?: DecodeGrpc | undefined;
   readonly decodeEnvelope?: DecodeEnvelope | undefined;
 }
 
-/** Without a value if its format is unknown, and with an encoding if it is still compressed. */
+/**
+ * A frame's payload and its decoded value. It has no value if its format is unknown, and an
+ * encoding if it is still compressed.
+ */
 export type Content = Pick<Frame, 'name' | 'value' | 'payload' | 'encoding' | 'problem'>;
 
+/** Decompresses a frame, and decodes it by the adapter's schemas or else by its content. */
 export function contentOf(frame: Frame, isResponse: boolean, schemas: Schemas): Content {
   const { value, isGrpc, path = '', encoding } = frame;
   if (value !== undefined) return { value, payload: frame.payload };

@@ -84,6 +84,7 @@ function* messagesByWrite(
   }
 }
 
+/** Adds to each write in an event log the messages that its captured bytes contain. */
 export async function decodeMessages(
   events: readonly LoggedEvent[],
   { writes, isFull }: Captured,

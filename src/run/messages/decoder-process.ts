@@ -17,8 +17,10 @@ export interface DecoderOutput {
 }
 
 export const defaultLimits: DecoderLimits = { timeoutMs: 20_000, outputBytes: 128 * 2 ** 20 };
+/** How much of a decoder's stderr is kept for an error message. */
 export const stderrCharacters = 400;
 
+/** Sends SIGKILL to the child's process group, or else to the child alone. */
 export function killGroup(child: ChildProcess): void {
   try {
     if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
@@ -27,6 +29,7 @@ export function killGroup(child: ChildProcess): void {
   }
 }
 
+/** Describes a decoder's exit and its stderr in one line. */
 export const exitText = (code: number | null, signal: string | null, stderr: string): string =>
   [`exited with ${signal ?? `code ${code}`}`, stderr.trim().replace(/\s+/g, ' ')]
     .filter(Boolean)
@@ -44,7 +47,10 @@ function outputOf(text: string, expected: number, problem: string | undefined): 
   };
 }
 
-/** Whatever the program does, this resolves within the limits, and its process group is gone. */
+/**
+ * Runs a user's decoder once, with one line for each input. Whatever the program does, this
+ * resolves within the limits, and its process group is gone.
+ */
 export async function runDecoder(
   { words: [program = '', ...args], cwd }: DecoderProgram,
   inputs: readonly string[],

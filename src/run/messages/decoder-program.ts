@@ -15,6 +15,10 @@ const streamOutput = z.array(
 
 export type Direction = Pick<Stream, 'from' | 'to' | 'isResponse'>;
 
+/**
+ * Returns the JSON line that a user's decoder gets for a frame, or without one for the whole
+ * stream.
+ */
 export const inputOf = (
   { from, to, isResponse, bytes }: Direction & Partial<Stream>,
   frame?: Frame,
@@ -58,6 +62,7 @@ function withMessage(frame: Frame, message: unknown): Frame {
   return { ...frame, name: name || frame.name, value: message.slice(name.length).trim() };
 }
 
+/** Returns the frame with the message that a user's decoder has printed for it. */
 export const withLine = (frame: Frame, line: string): Frame =>
   withMessage(frame, line === 'null' ? '' : (parseJson(line) ?? line));
 
@@ -71,7 +76,10 @@ function framesIn(bytes: Buffer, line: string): Frame[] | undefined {
   return end <= bytes.length ? frames : undefined;
 }
 
-/** What the program does not decode stays as it is. */
+/**
+ * Decodes the streams with a user's decoder, and passes its problems to `note`. What the program
+ * does not decode stays as it is.
+ */
 export async function applyDecoder(
   program: DecoderProgram,
   streams: readonly Stream[],

@@ -18,8 +18,10 @@ import { type DecoderLimits, defaultLimits } from './decoder-process.ts';
 
 export type DecoderReply = { readonly line: string } | { readonly problem: string };
 
+/** Sends one line to a user's running decoder, and blocks until it replies. */
 export type DecoderSession = (input: string) => DecoderReply;
 
+/** What the thread that runs a user's decoder starts with. */
 export interface SessionData {
   readonly program: DecoderProgram;
   readonly limits: DecoderLimits;
@@ -81,7 +83,10 @@ function callsThrough([requests, replies]: readonly [number, number]): DecoderSe
   };
 }
 
-/** Call it outside a run. After a problem, every input gets that problem. */
+/**
+ * Starts a user's decoder for synchronous calls. Call it outside a run. After a problem, every
+ * input gets that problem.
+ */
 export function decoderSession(program: DecoderProgram, limits = defaultLimits): DecoderSession {
   let request: DecoderSession;
   try {

@@ -1,5 +1,6 @@
 /** A message as its transport delimits it. */
 
+/** One message of a byte stream, as its transport delimits it. */
 export interface Frame {
   /** The offset in its stream just after it. */
   readonly end: number;
@@ -49,6 +50,7 @@ export interface Splitter {
   readonly doubtfulBytes: number;
 }
 
+/** Returns the frames with the offset at which the last one ends. */
 export const framed = (frames: readonly Frame[]): Framed => ({
   frames,
   end: frames.at(-1)?.end ?? 0,
@@ -62,6 +64,9 @@ export type ReadFrame = (bytes: Buffer, at: number) => Frame | undefined;
 /** Of one stream. A few megabytes of zeros would otherwise be millions of empty messages. */
 const framesMax = 250_000;
 
+/**
+ * Reads consecutive frames from `start`, until one is incomplete or their number reaches a limit.
+ */
 export function readFrames(bytes: Buffer, read: ReadFrame, start = 0): Frame[] {
   const frames: Frame[] = [];
   for (let at = start; at < bytes.length && frames.length < framesMax; ) {

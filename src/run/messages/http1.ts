@@ -59,6 +59,7 @@ function headOf(bytes: Buffer): string {
   return length === -1 ? '' : bytes.toString('latin1', 0, length + ending.length);
 }
 
+/** Whether the bytes begin with an HTTP/1 request line. */
 export const isHttp1 = (requests: Buffer): boolean =>
   requestLine.test(requests.toString('latin1', 0, headBytesMax));
 
@@ -239,6 +240,7 @@ class Http1Splitter implements Splitter {
   }
 }
 
+/** Returns the splitters for the requests and the responses of one HTTP/1 connection. */
 export function http1Splitters(library?: RaftLibrary): Splitter[] {
   const connection: Connection = { library, requests: new Map() };
   return [false, true].map((isResponse) => new Http1Splitter(connection, isResponse));

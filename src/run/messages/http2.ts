@@ -45,7 +45,10 @@ const resetsKept = 256;
 /** A flag for compression, and the length. */
 const grpcPrefixBytes = 5;
 
-/** A server sends its settings even if the client never sends anything. */
+/**
+ * Whether a connection begins with the HTTP/2 preface or, if the client sent nothing, with the
+ * server's settings.
+ */
 export function isHttp2(sent: Buffer, received: Buffer): boolean {
   if (sent.length > 0) return sent.toString('latin1', 0, preface.length) === preface;
   const first = frameAt(received, 0);
@@ -198,7 +201,10 @@ class Http2Splitter implements Splitter {
   }
 }
 
-/** After an upgrade from HTTP/1, stream 1 has the response to the request for `upgradedPath`. */
+/**
+ * Returns the splitters for the requests and the responses of one HTTP/2 connection. After an
+ * upgrade from HTTP/1, stream 1 has the response to the request for `upgradedPath`.
+ */
 export function http2Splitters(upgradedPath?: string): Splitter[] {
   const streams: Streams = new Map();
   if (upgradedPath !== undefined) {

@@ -45,6 +45,9 @@ export function isUnfinishedJson(bytes: Buffer): boolean {
   return start >= 0 && valueEnd(bytes, start) === undefined && !bytes.includes(0, start);
 }
 
+/**
+ * Reads a JSON value as a frame, with the name that may precede it and the newline that may follow.
+ */
 export const jsonAt: ReadFrame = (bytes, at) => {
   const [skipped, name] = lead.exec(bytes.toString('latin1', at, at + leadBytesMax)) ?? [];
   if (skipped === undefined) return undefined;

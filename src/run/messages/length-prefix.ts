@@ -27,7 +27,10 @@ function prefixAt(
   return { size, length };
 }
 
-/** Undefined if the stream ends first. `extraBytes` is added to the length. */
+/**
+ * Reads the length-prefixed frame at an offset. Undefined if the stream ends first. `extraBytes` is
+ * added to the length.
+ */
 export function prefixedAt(
   bytes: Buffer,
   at: number,

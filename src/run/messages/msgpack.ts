@@ -73,7 +73,7 @@ function hashicorpMessage(
   return { name, value, attachedBytes: Math.max(0, size) };
 }
 
-/** A map or an array, with the scalar that may precede it as a tag. */
+/** Reads a MessagePack map or array as a frame, with the scalar that may precede it as a tag. */
 export const msgpackAt: ReadFrame = (bytes, at) => {
   const start = isContainer(bytes[at]) ? at : valueEnd(bytes, at);
   const end = start !== undefined && isContainer(bytes[start]) ? valueEnd(bytes, start) : undefined;

@@ -5,7 +5,10 @@ import { namedMessage } from '#reports/trace/message-text';
 import { unbatched } from '../../system-kind/messages/message.ts';
 import type { Frame } from './frame.ts';
 
-/** `name` is what the transport or a tag calls it. */
+/**
+ * Labels a message by the type in its fields, else by `name`, which the transport or a tag gave it,
+ * else by `fallback`. An RPC method or an HTTP error takes precedence over the fields.
+ */
 export function labelled(
   frame: Frame,
   name: string | undefined,
@@ -18,9 +21,10 @@ export function labelled(
   return named ?? { label: name ?? fallback, fields };
 }
 
+/** Returns the label of a message whose type is unknown. */
 export const unnamed = (isResponse: boolean): string => (isResponse ? 'reply' : 'message');
 
-/** None if the frame has no value, and several if it is a batch. */
+/** Returns the labelled messages of a frame: none without a value, and several for a batch. */
 export const messagesIn = (
   frame: Frame,
   tag: string | undefined,

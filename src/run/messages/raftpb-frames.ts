@@ -11,7 +11,9 @@ import {
 import { type Frame, noBytes, type ReadFrame } from './frame.ts';
 import { prefixedAt } from './length-prefix.ts';
 
-/** A message, a batch or undefined. */
+/**
+ * Decodes a payload in a Raft library's protobuf: to a message, an array of several, or undefined.
+ */
 export function raftValueIn(library: RaftLibrary, payload: Buffer): unknown {
   const messages = raftMessagesIn(library, payload);
   return messages.length > 1 ? messages : messages[0];
@@ -27,7 +29,10 @@ const layouts = [0, 1, 4, 8].flatMap((before) =>
   ),
 );
 
-/** For one stream. Two frames in a row settle the layout, since one may follow a handshake. */
+/**
+ * Returns a reader for one stream of a Raft library's length-prefixed protobuf messages. For one
+ * stream. Two frames in a row settle the layout, since one may follow a handshake.
+ */
 export function raftReader(library: RaftLibrary): ReadFrame {
   let possible = layouts;
   let previous: unknown;
@@ -107,7 +112,10 @@ function appendReader(): ReadFrame {
   };
 }
 
-/** For the bodies of etcd's package rafthttp that are streams. */
+/**
+ * Returns the reader for an HTTP body that is a stream of etcd's package rafthttp; otherwise
+ * undefined.
+ */
 export function rafthttpReader({
   name,
   path = '',

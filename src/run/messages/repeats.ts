@@ -6,7 +6,10 @@ import type { DecodeGrpc } from '../../system-kind/message-format.ts';
 const recentMax = 12;
 const bytesMax = 2 ** 20;
 
-/** A recent message gives the same object again, which must not be changed. */
+/**
+ * Wraps a decoder with a cache. A recent message gives the same object again, which must not be
+ * changed.
+ */
 export function cachingRepeats(decode: DecodeGrpc): DecodeGrpc {
   const recent: { path: string; isResponse: boolean; bytes: Buffer; value: unknown }[] = [];
   return (path, isResponse, bytes) => {

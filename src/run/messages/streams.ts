@@ -25,7 +25,10 @@ export function mayBecomeHttp(sent: Buffer): boolean {
   return preface.slice(0, -1).startsWith(text) || /^[A-Z]{1,7}( ([/h][ -~]*\r?)?)?$/.test(text);
 }
 
-/** For the requests and the responses of a connection that begins with these bytes. */
+/**
+ * Returns the splitters for the requests and the responses of a connection that begins with these
+ * bytes. `isUnframed`: it is not HTTP, and has no declared framing.
+ */
 export function splittersFor(
   sent: Buffer,
   received: Buffer,
@@ -67,6 +70,10 @@ function directionsOf(all: readonly CapturedWrite[], format: StreamFormat): Stre
   });
 }
 
+/**
+ * Joins captured writes into streams: one for each direction of a connection, and one for each
+ * datagram.
+ */
 export const streamsOf = (writes: readonly CapturedWrite[], format: StreamFormat): Stream[] =>
   [...Map.groupBy(writes, (write) => write.connection ?? write).values()].flatMap((own) =>
     directionsOf(own, format),

@@ -124,7 +124,10 @@ export class ValueSplitter implements Splitter {
   }
 }
 
-/** For the requests and the responses of a connection. */
+/**
+ * Returns the splitters for the requests and the responses of a connection without a known
+ * transport.
+ */
 export function valueSplitters({ framing, library }: StreamFormat): Splitter[] {
   const known = (): Known => ({ library, read: framing && declaredReader(framing) });
   const requests = new ValueSplitter(known());

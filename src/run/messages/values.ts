@@ -11,7 +11,7 @@ import { jsonAt } from './json.ts';
 import { prefixedAt } from './length-prefix.ts';
 import { msgpackAt } from './msgpack.ts';
 
-/** Undefined unless the payload is exactly one value. */
+/** Decodes JSON, MessagePack or gob. Undefined unless the payload is exactly one value. */
 export function decodeValue(payload: Buffer, gobIn = gobPayloads()): Decoded | undefined {
   const frame = jsonAt(payload, 0) ?? msgpackAt(payload, 0) ?? taggedJsonAt(payload, 0);
   return frame?.end === payload.length ? { name: frame.name, value: frame.value } : gobIn(payload);
@@ -35,7 +35,10 @@ function prefixed(framing: Framing, extraBytes = 0): ReadFrame {
   };
 }
 
-/** Leaves the payloads to the adapter's schemas, except for gob, whose types are sent only once. */
+/**
+ * Returns a reader for frames with the declared length prefix. Leaves the payloads to the adapter's
+ * schemas, except for gob, whose types are sent only once.
+ */
 export function declaredReader(framing: Framing): ReadFrame {
   const gobIn = gobPayloads();
   return (bytes, at) => {
@@ -74,6 +77,7 @@ const fieldName = /^(?!null$|true$|false$)[a-z_]{3,}$/i;
 const isStruct = (value: unknown): boolean =>
   value?.constructor === Object && Object.keys(value).some((name) => fieldName.test(name));
 
+/** Whether a decoded frame is an RPC or contains a struct, as opposed to bare values. */
 export const hasFieldNames = ({ value, isRpc }: Pick<Frame, 'value' | 'isRpc'>): boolean =>
   isRpc ?? [value].flat().some(isStruct);
 
@@ -104,6 +108,10 @@ interface Detected {
   readonly read?: ReadFrame;
 }
 
+/**
+ * Tries each known format on a stream, also after a handshake. Returns the reader that decodes the
+ * most, and its frames.
+ */
 export function detectValues(bytes: Buffer, mayHaveHandshake = true): Detected {
   let best: Detected = { frames: [] };
   const lineEnd = bytes.subarray(0, handshakeLineMax).indexOf('\n') + 1;

@@ -21,7 +21,8 @@ function cpuDifferences(before: HostInputs['cpu'], now: HostInputs['cpu']): stri
 }
 
 /**
- * One line for each kind of difference. Empty if there is none, or if a run had no native program.
+ * Compares the host's files and CPU that two runs depended on. One line for each kind of
+ * difference. Empty if there is none, or if a run had no native program.
  */
 export function hostDifferences(
   before: HostInputs | undefined,

@@ -40,7 +40,10 @@ function hashOf(path: string): string {
   }
 }
 
-/** Call it after the run. Undefined if no native program ran. */
+/**
+ * Returns the CPU and the hashes of the host's files that a simulation depended on. Call it after
+ * the run. Undefined if no native program ran.
+ */
 export function hostInputsOf({ nativeMachines, hostFiles }: Simulation): HostInputs | undefined {
   if (nativeMachines.size === 0) return undefined;
   const { model, features } = cpu.identity();

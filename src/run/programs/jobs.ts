@@ -11,6 +11,7 @@ import type { ProgramFields, SimulatedRun } from '../execute/simulated-run.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { SlowTest } from './slow-tests.ts';
 
+/** A test for a simulation worker, and what to record of it. */
 export interface ProgramJob {
   /** For a worker that several commands share. */
   readonly command?: { readonly id: number; readonly cwd: string };
@@ -56,10 +57,13 @@ export interface ProgramJob {
 
 export type ProgramRun = SimulatedRun & ProgramFields;
 
+/** A message to a simulation worker about its running job. */
 export type Signal = 'abort' | 'interrupt';
 
+/** A message to a simulation worker. */
 export type Request = { readonly job: ProgramJob } | Signal | 'heap';
 
+/** A message from a simulation worker. */
 export type Response =
   | { readonly kind: 'progress'; readonly progress: Parameters<OnProgress> }
   | { readonly kind: 'slow'; readonly test: SlowTest }
@@ -74,6 +78,7 @@ export type Response =
   /** A source file has changed since this worker loaded it. */
   | { readonly kind: 'stale' };
 
+/** Whether a response is the last one of its job. */
 export const isFinal = ({ kind }: Response): boolean => ['done', 'failed', 'rewind'].includes(kind);
 
 /** Precedes the watchdog's message on the worker's stderr. */

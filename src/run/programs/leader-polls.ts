@@ -29,6 +29,10 @@ function watchSends(
   };
 }
 
+/**
+ * Wraps `watch` so that, while a trigger waits for `becomeLeader`, nodes that write or send are
+ * asked whether they lead.
+ */
 export function withLeaderPolls(
   watch: WatchEvents,
   leads: NonNullable<SimulatedSystem['leads']>,

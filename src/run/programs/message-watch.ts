@@ -19,6 +19,10 @@ async function sessionOf(program: DecoderProgram): Promise<LiveFormat['decoder']
   return getOrCreate(sessions(), JSON.stringify(program), () => decoderSession(program));
 }
 
+/**
+ * Loads the schemas and starts the decoder that a system declares for its messages, once per
+ * simulator.
+ */
 export async function liveFormatOf(simulator: ProgramSimulator): Promise<LiveFormat> {
   if (!formats.has(simulator)) {
     const { framing, library, loadProto, loadEnvelope, decoder } =
@@ -34,7 +38,10 @@ export async function liveFormatOf(simulator: ProgramSimulator): Promise<LiveFor
   return formats.get(simulator) as LiveFormat;
 }
 
-/** Call it outside a run. */
+/**
+ * Loads the decoders, and returns a function that decodes a simulation's messages as they are sent.
+ * Call it outside a run.
+ */
 export async function loadMessageWatch(
   simulator: ProgramSimulator,
 ): Promise<(simulation: Simulation) => SimulatedContext['watchMessages']> {

@@ -51,6 +51,7 @@ import { programEvents } from './triggers.ts';
 import type { UnsupportedCalls } from './unsupported-calls.ts';
 import { WorkBudget } from './work-budget.ts';
 
+/** What a simulation worker provides to the job that it runs. */
 export interface JobHost {
   readonly runSimulation: RunSimulation;
   readonly isAborted: () => boolean;

@@ -13,6 +13,7 @@ import { allNodes } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { ProgramRun } from './jobs.ts';
 
+/** Whether any fault of the schedule erases a node's storage. */
 export const erasesStorage = ({ schedule }: TestSpec): boolean =>
   schedule.some(({ fault }) => storageEffectOf(fault.kind, fault) === 'erases');
 
@@ -37,6 +38,10 @@ export function violationWatch(spec: TestSpec): (event: LogEvent) => boolean {
   };
 }
 
+/**
+ * Checks the invariants on a run's protocol events, and lists its elections, snapshots and source
+ * steps with times since `originNs`.
+ */
 export function eventSummary(
   system: Pick<SimulatedSystem, 'protocolEvents' | 'patternMatches' | 'sourceSteps'>,
   history: History,

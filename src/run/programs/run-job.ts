@@ -158,6 +158,10 @@ const pointsIn = (test: ProgramTest, { faults, history }: Executed) =>
 
 const notExecuted = { history: [], faults: [], probes: [], ended: 'exhausted' } as const;
 
+/**
+ * Runs one job inside a simulation worker. If that fails, the nodes' logs are kept in the job's
+ * folder.
+ */
 export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
   if (job.spec.sim?.stepLoop && !job.isTrial) {
     await loadParts(job.spec, registerSystemFile);

@@ -73,6 +73,7 @@ async function confirmingStalls(
   return confirmStall.runConfirmingStalls(job, run);
 }
 
+/** Simulates a job as `runProgram` does, but in a new process. */
 export const runFresh = (job: ProgramJob, observers: Observers): Promise<ProgramRun> =>
   confirmingStalls(job, (one) => runInNewProcess(one, observers));
 
@@ -106,8 +107,8 @@ async function runInspected(
 }
 
 /**
- * Rejects with Undecided for a program that cannot be simulated, and with BadInput for one that
- * does not start.
+ * Simulates a test of a user's program, without checking it. Rejects with Undecided for a program
+ * that cannot be simulated, and with BadInput for one that does not start.
  */
 export async function runProgram(
   job: ProgramJob,
@@ -194,6 +195,10 @@ function describeDifference(a: ProgramRun, b: ProgramRun): string {
   return `${firstDifference(a, b)}${causes}`;
 }
 
+/**
+ * Returns the error for two simulations of one seed that differ. `evidence` describes the
+ * difference.
+ */
 export function notDeterministic(
   { seed, system }: ProgramJob['spec'],
   evidence: string,

@@ -11,6 +11,7 @@ import { type Observers, SimWorker } from './worker.ts';
 
 const sharing = perCommand((): { worker?: SharedWorker | undefined; id: number } => ({ id: 0 }));
 
+/** Returns the simulation process that commands currently share, if any. */
 export const sharedWorker = (): SharedWorker | undefined => sharing().worker;
 
 export class SharedWorker {

@@ -12,6 +12,7 @@ import type { TestSpec } from '../spec/spec.ts';
 import type { ProgramRun } from './jobs.ts';
 import { runFresh, runProgram, runProgramTwice } from './run-program.ts';
 
+/** Implements `simulate` for a user's program. With `isVerified`, two runs must be identical. */
 export async function simulateProgram(
   spec: TestSpec,
   options: SimulateOptions,
@@ -35,9 +36,9 @@ export async function simulateProgram(
 }
 
 /**
- * Of a hunt's first test. `isFresh`: it runs in a new process, which then ends. Otherwise it saves
- * a shared start for the next tests. It is never a branch, because a worker's first job saves
- * nothing.
+ * Simulates a hunt's first test, and returns its trace hash. `isFresh`: it runs in a new process,
+ * which then ends. Otherwise it saves a shared start for the next tests. It is never a branch,
+ * because a worker's first job saves nothing.
  */
 export async function traceHashOf(
   spec: TestSpec,

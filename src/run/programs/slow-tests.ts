@@ -13,6 +13,7 @@ export interface StartProgress {
   readonly lastLine: string | undefined;
 }
 
+/** The progress of a simulated test that takes long in real time. */
 export interface SlowTest {
   readonly seed: number;
   readonly realMs: number;
@@ -30,7 +31,10 @@ export const slowTestMs = 10_000;
 
 const channelName = 'dissent-slow-tests';
 
-/** A string is advice on the program's build. */
+/**
+ * Sends a slow test's progress to `printSlowTests`, in whichever thread that runs. A string is
+ * advice on the program's build.
+ */
 export function announceSlowTest(test: SlowTest | string): void {
   const channel = new BroadcastChannel(channelName);
   channel.postMessage(test);

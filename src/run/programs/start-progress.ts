@@ -10,6 +10,7 @@ import { writeNodeLogs } from './worker-files.ts';
 
 const lineCharacters = 160;
 
+/** Returns how far a cluster's start has come: the virtual time, and the latest log line. */
 export function startProgress({ timeline, logs }: Simulation): StartProgress {
   const lines = [...logs].flatMap(([node, log]) => {
     const last = log.last();
@@ -23,7 +24,10 @@ export function startProgress({ timeline, logs }: Simulation): StartProgress {
   };
 }
 
-/** For a run that ends without a result. Returns a note that says where they are. */
+/**
+ * Writes the nodes' logs of a run that ends without a result. Returns a note that says where they
+ * are, or undefined if all are empty.
+ */
 export function keepLogs({ logs }: Simulation, folder: string): string | undefined {
   if (logs.values().every((log) => log.text() === '')) return undefined;
   writeNodeLogs(

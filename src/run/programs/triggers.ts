@@ -10,8 +10,8 @@ function matcherOf(on: Trigger): (event: NodeEvent) => boolean {
 }
 
 /**
- * `emit` is called in an event of a node. `inHarness` runs a listener right after that, in an event
- * of the harness.
+ * Connects the events of simulated nodes to the triggers that wait for them. `emit` is called in an
+ * event of a node. `inHarness` runs a listener right after that, in an event of the harness.
  */
 export function programEvents(inHarness: (run: () => void) => void): {
   readonly emit: (event: NodeEvent) => void;

@@ -48,6 +48,7 @@ function writeAssertions(folder: string, assertions: readonly PassedAssertion[])
   }
 }
 
+/** Writes the samples, logs and assertions of a simulation into its run folder. */
 export function writeWorkerFiles(
   folder: string,
   { logs, samples, usage, log, assertions }: Recording,

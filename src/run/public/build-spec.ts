@@ -4,6 +4,7 @@ import * as internal from '../spec/build-spec.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { type OptionNames, warnOfUnknownOptions } from './ignored-options.ts';
 
+/** The options that the public `buildSpec` knows. It warns of any other. */
 export const requestFields: OptionNames<internal.TestRequest> = {
   system: true,
   systemOptions: true,

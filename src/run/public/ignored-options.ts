@@ -5,10 +5,15 @@
 
 import { warnOnce } from '../warn-once.ts';
 
-/** A record, so that the compiler notices a missing name. */
+/**
+ * The names of all options of a type. It is a record, so that the compiler notices a missing name.
+ */
 export type OptionNames<Options> = Readonly<Record<keyof Options, true>>;
 
-/** It does not throw, because programs that pass such an option must keep working. */
+/**
+ * Warns once of each given option that is not `known`. It does not throw, because programs that
+ * pass such an option must keep working.
+ */
 export function warnOfUnknownOptions(
   caller: string,
   given: object,

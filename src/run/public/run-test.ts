@@ -9,6 +9,7 @@ import { type RunOptions, runTest as runIntoFolder } from '../run-test.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { type OptionNames, warnOfUnknownOptions } from './ignored-options.ts';
 
+/** The options that the public `runTest` knows. It warns of any other. */
 export const runOptions: OptionNames<RunOptions> = {
   store: true,
   ports: true,

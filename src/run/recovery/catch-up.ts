@@ -15,6 +15,7 @@ export interface Goal {
   readonly leaders: readonly string[];
 }
 
+/** Polls the nodes for the highest commit index and the leaders, if the system reports commits. */
 export async function currentGoal({ core, evidence }: Recovery): Promise<Goal> {
   const statuses = evidence.traits.declared.reportsCommits ? await core.statuses() : [];
   return {

@@ -16,6 +16,7 @@ const graceTimeouts = 10;
 
 const withoutNumbers = (error = ''): string => error.replace(/\d+/g, '');
 
+/** Ends the final phase early once the check `survivors` has proved a stall. */
 export class CertainStall {
   /** Whether the final phase was cut short. */
   hasEnded = false;

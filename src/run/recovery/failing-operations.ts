@@ -19,10 +19,14 @@ export interface Streak {
   readonly lastAcknowledged: Pair | undefined;
 }
 
+/** Whether an operation succeeded, or failed only its precondition. */
 export const isServed = (completion: Pick<Operation, 'type' | 'error'> | undefined): boolean =>
   completion !== undefined && (completion.type === 'ok' || isRefusal(completion));
 
-/** A write that had nothing to change, such as adding a member to a set, needs no storage. */
+/**
+ * Whether a successful write had nothing to change, as in adding a member to a set again. It needs
+ * no storage.
+ */
 export const isNoOp = ({ type, value }: Pick<Operation, 'type' | 'value'>): boolean =>
   type === 'ok' && value === false;
 
@@ -64,7 +68,10 @@ const fewestFailures = { ofKey: 2, ofFunction: 5 };
 const streaksByFunction = (all: readonly Pair[]): Streak[] =>
   streaksIn(all, () => [undefined]).filter(({ count }) => count >= fewestFailures.ofFunction);
 
-/** The workload's repeatable writes by key or, if it declares none, all operations by function. */
+/**
+ * Returns the streaks of failures: of the workload's repeatable writes by key or, if it declares
+ * none, of all operations by function.
+ */
 export function failingOperations(
   history: History,
   { repeatableWrites }: Pick<Workload, 'repeatableWrites'>,

@@ -55,6 +55,10 @@ const checks: Readonly<Record<FinalCheck, Check>> = {
   reconfiguration: probeReconfiguration,
 };
 
+/**
+ * Runs and records the final checks in turn. Resolves with false as soon as one fails, or the run
+ * is stopped.
+ */
 export async function runFinalChecks(
   recovery: Recovery,
   names = finalChecksOf(recovery.run.spec),

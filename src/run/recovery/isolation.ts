@@ -12,7 +12,10 @@ import { sendOn } from './retry.ts';
 /** The others append about ten entries meanwhile, so either log may end up the longer one. */
 const writes = { min: 2, max: 12 };
 
-/** The result tells whether the partition has taken effect. */
+/**
+ * Cuts `targets` off from the other nodes, and sends an isolated leader writes that it cannot
+ * commit. The result tells whether the partition has taken effect.
+ */
 export async function isolate(
   recovery: Recovery,
   owner: string,

@@ -19,7 +19,10 @@ const confirmations = ({ evidence: { history, probes } }: Recovery): readonly bo
     .map(({ error }) => error === undefined),
 ];
 
-/** An interrupted change may leave a joint configuration, until a later change replaces it. */
+/**
+ * Whether the last membership change is unconfirmed. An interrupted change may leave a joint
+ * configuration, until a later change replaces it.
+ */
 export const hasUnfinishedChange = (recovery: Recovery): boolean =>
   confirmations(recovery).at(-1) === false;
 

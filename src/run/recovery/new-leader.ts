@@ -27,11 +27,13 @@ function waitingLeader(
   return nodes.every(isLevel) ? leader?.node : undefined;
 }
 
+/** Called with the statuses of each poll, and the commit index that is awaited. */
 export type OnStatuses = (statuses: readonly NodeStatus[], goal: number) => Promise<void>;
 
 /**
- * Returns a function for each poll of a wait for `nodes`, which sends such a leader a write. A node
- * that lags behind its leader gets no such help, nor does one of `unelected` that claims to lead.
+ * Returns a function for each poll of a wait for `nodes`. It sends a write to a new leader that
+ * needs one to commit its predecessor's entries. A node that lags behind its leader gets no such
+ * help, nor does one of `unelected` that claims to lead.
  */
 export function promptNewLeader(
   recovery: Recovery,

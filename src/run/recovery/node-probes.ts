@@ -5,13 +5,17 @@ import { recordsOf, type Step } from '../rules/probes.ts';
 import type { Recovery } from './recovery.ts';
 import { type Probe, plainProbe, type Request, retryEach } from './retry.ts';
 
+/** Sleeps for this many election timeouts, or until the run is stopped. */
 export const wait = (
   { core: { clock, signal }, electionTimeoutMs }: Recovery,
   electionTimeouts: number,
 ): Promise<void> =>
   clock.sleepUntil(clock.nowNs() + Math.ceil(electionTimeouts * electionTimeoutMs * 1e6), signal);
 
-/** A write and a read, or those of them that the system and the workload have. */
+/**
+ * Returns the requests that show whether a node serves: a write and a read, as far as the system
+ * and the workload have them.
+ */
 export function serviceRequests({ plan, own }: Recovery): readonly Omit<Request, 'node'>[] {
   const standard = plan.requests.flatMap((call) => {
     const others = own.substitutesFor(call);
@@ -31,7 +35,10 @@ export function serviceRequests({ plan, own }: Recovery): readonly Omit<Request,
   return [...standard, ...repeated];
 }
 
-/** Resolves with whether the clients of these nodes were served. */
+/**
+ * Sends the `serviceRequests` to each node, with retries, and resolves with whether all were
+ * served.
+ */
 export async function probeNodes(
   recovery: Recovery,
   step: Step,

@@ -170,7 +170,10 @@ async function nodesToRead(
   );
 }
 
-/** Resolves with whether to go on. Only `nodes` get requests. */
+/**
+ * Reads the sentinel again and, in a final check, repeats the final reads, to detect lost data.
+ * Resolves with whether to go on. Only `nodes` get requests.
+ */
 export async function probeOldData(
   given: Recovery,
   step: Reads['step'],
@@ -197,7 +200,10 @@ export async function probeOldData(
   return mayBeStale || reads.every(({ outcome }) => outcome !== 'missing');
 }
 
-/** If the faults kept the sentinel from being stored, it can still precede the final checks. */
+/**
+ * Reads the sentinel after the heal. If the faults kept it from being stored, writes it for the
+ * final checks instead. Resolves with whether to go on.
+ */
 export async function probeOldDataAfterHeal(recovery: Recovery): Promise<boolean> {
   const { sentinel, spec } = recovery.run;
   if (sentinel?.isStored) return probeOldData(recovery, 'healed');

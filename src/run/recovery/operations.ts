@@ -113,7 +113,10 @@ async function candidates({ run: { spec, stage }, core }: Recovery): Promise<rea
     : nodes.toSorted((a, b) => Number(a === leader) - Number(b === leader));
 }
 
-/** Every voter leads once. Resolves with whether to go on, or with why there was no transfer. */
+/**
+ * Transfers leadership to each voter in turn, and probes the cluster each time. Resolves with
+ * whether to go on, or with why there was no transfer.
+ */
 export async function probeTransfers(recovery: Recovery): Promise<boolean | Miss> {
   if (operatorFor(recovery, transfer.kind) === undefined) {
     return {

@@ -39,7 +39,10 @@ const faultsOf: Readonly<Record<OutageCheck, readonly OutageFault[]>> = {
   'long-outage': ['kill', 'pause'],
 };
 
-/** Undefined if none is possible. */
+/**
+ * Returns the first fault by which this check can take a node of the system away; undefined if none
+ * is possible.
+ */
 export function outageFaultOf(
   { system, systemOptions }: TestSpec,
   check: OutageCheck,
@@ -186,6 +189,7 @@ function sparingLaggard(recovery: Recovery, order: readonly string[]) {
 }
 
 /**
+ * Runs a final check that takes nodes away, and probes the cluster during and after each outage.
  * `failover`: every node is absent once, the leader first. `pauses`: the leader comes last, so that
  * it depends on each follower, including one to which its replication is stuck. `isolation`: the
  * leader is deposed, and returns with a conflicting log. `long-outage`: random nodes are absent for

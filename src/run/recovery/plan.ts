@@ -11,7 +11,7 @@ import { failedOperationsRecover, followersServe, writesAreVisible } from '../ru
 import { known } from '../spec/known.ts';
 import { isWriteOnce, newDecision, withNewKeys } from './requests/write-once.ts';
 
-/** `steps.ts` has the function of each. */
+/** The name of a step of the final plan. `steps.ts` has the function of each. */
 export type StepName =
   | 'one-write'
   | 'service'
@@ -66,6 +66,7 @@ interface Probes {
   readonly reportsCommits: boolean;
 }
 
+/** What a test reads, probes and expects after its faults have healed. */
 export interface FinalPlan extends Reads, Expectations, Probes {
   /** The probes that follow the final reads, in order. The first that fails ends them. */
   readonly steps: readonly StepName[];
@@ -158,6 +159,7 @@ function stepsOf({ spec, stage }: Test, extent: Extent, probes: Probes): StepNam
   ];
 }
 
+/** Computes the plan of a test's final phase. It has no side effects. */
 export function finalPlanOf(test: Test): FinalPlan {
   const extent = extentOf(test);
   const probes = probesOf(test);

@@ -23,6 +23,10 @@ import { type Probe, type Prober, plainProbe, type Result, retryEach, send } fro
  */
 const progressLimits = { stall: stallTimeouts, again: 10, total: 600, rest: 20 } as const;
 
+/**
+ * Returns the probes' view of the nodes that must make progress: those of `nodes` that are still
+ * members.
+ */
 export const coreOf = (
   { system, clock, sampleEveryMs }: Pick<Stage, 'system' | 'clock' | 'sampleEveryMs'>,
   nodes: readonly string[],
@@ -82,7 +86,10 @@ async function firstAttempts(
   return attempts;
 }
 
-/** Every node must serve every request. An error is not service, but may be temporary. */
+/**
+ * Sends each request of the plan to every node, records the outcomes, and resolves with whether to
+ * go on. An error is not service, but may be temporary.
+ */
 export async function probeService(prober: ProgressProber, isRepeat = false): Promise<boolean> {
   const { clock, signal } = prober.core;
   const fromNs = clock.nowNs();
@@ -177,6 +184,10 @@ export async function settle(
   return { ...left, statuses: last };
 }
 
+/**
+ * Waits until the nodes have one commit index and owe no response, and records their state.
+ * Resolves with whether they got there.
+ */
 export async function probeConvergence(
   prober: ProgressProber,
   onStatuses?: OnStatuses,

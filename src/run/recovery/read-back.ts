@@ -16,6 +16,7 @@ const usualValue = 1;
 const firstValue = 100;
 const excerptLength = 100;
 
+/** Formats a result in one short line. */
 export const excerptOf = (result: unknown): string =>
   inspect(result, { breakLength: Infinity }).slice(0, excerptLength);
 
@@ -65,6 +66,10 @@ async function readBackAt(
   }
 }
 
+/**
+ * Writes values, and records whether each node that acknowledged one can read it back. Always
+ * resolves with true.
+ */
 export async function probeReadBack(recovery: Recovery): Promise<boolean> {
   const { run, evidence, own, core, plan } = recovery;
   const { spec, workload, stage } = run;

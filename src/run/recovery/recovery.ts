@@ -25,6 +25,7 @@ import { WorkloadRequests } from './requests/workload-requests.ts';
 import { stepsOf } from './steps.ts';
 import { probeSurvivors, type Survival } from './survivors.ts';
 
+/** The state that the probes of a healed cluster share. */
 export interface Recovery extends ProgressProber {
   readonly run: RunningTest;
   readonly plan: FinalPlan;

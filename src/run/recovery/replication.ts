@@ -49,7 +49,10 @@ async function promisesIn({ spec, stage }: Recovery['run']): Promise<Map<string,
   return new Map(statuses.map(({ node, term }) => [node, String(term)]));
 }
 
-/** A Paxos acceptor may ignore a leader with a lower ballot, and need not tell it. */
+/**
+ * Whether the node has promised a higher ballot than any one of `others`. A Paxos acceptor may
+ * ignore a leader with a lower ballot, and need not tell it.
+ */
 export async function hasHigherPromise(
   run: Recovery['run'],
   node: string,
@@ -91,7 +94,10 @@ export async function probeIdleReplica(
   return end(active.filter(hasCommitted).length < 2 ? 'single-applier' : undefined);
 }
 
-/** Resolves with whether to go on, or with why it had nothing to check. */
+/**
+ * Writes, and checks by the voters' disk activity that each of them still stores entries. Resolves
+ * with whether to go on, or with why it had nothing to check.
+ */
 export async function probeReplication(recovery: Recovery): Promise<boolean | Miss> {
   const { core, run } = recovery;
   const { voters } = rolesOf(run.spec, run.stage.system.world.nodes);

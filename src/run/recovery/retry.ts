@@ -6,6 +6,7 @@ import { getOrCreate } from '#packages/core/maps';
 import type { Core } from '../../system-kind/stall.ts';
 import type { ProbeRecord, RequestRecord, Step } from '../rules/probes.ts';
 
+/** A request outside the history, and how to tell whether it was served. */
 export interface Probe {
   readonly request: unknown;
   /**
@@ -19,6 +20,7 @@ export interface Probe {
   readonly errorOf: (outcome: Outcome, sentTo: string) => string | undefined;
 }
 
+/** The time limits for a probe and its retries. */
 export interface Patience {
   /** Of the first attempt. It doubles, so that a slow response counts too. */
   readonly opTimeoutMs: number;
@@ -26,6 +28,7 @@ export interface Patience {
   readonly recoveryTimeoutMs: number;
 }
 
+/** Returns a probe that counts as served only if its outcome is `ok`. */
 export const plainProbe = (request: unknown): Probe => ({
   request,
   errorOf: (outcome) => (outcome.kind === 'ok' ? undefined : outcome.error),
@@ -41,6 +44,7 @@ export const directly = (probe: Probe): Probe => ({
       : (outcome.refusal ?? `redirected to ${outcome.node}`),
 });
 
+/** What is needed to send probes and record them. */
 export interface Prober {
   readonly core: Core;
   readonly patience: Patience;
@@ -54,7 +58,7 @@ export const once = (prober: Prober, opTimeoutMs = prober.patience.opTimeoutMs):
   patience: { opTimeoutMs, recoveryTimeoutMs: 0 },
 });
 
-/** The only way to send a probe's request. */
+/** Calls the probe's `onSend`, and sends its request once. No probe may be sent in another way. */
 export function sendOn(
   connection: Connection<unknown>,
   { request, onSend }: Probe,
@@ -94,6 +98,7 @@ const pausesMs = { first: 50, longest: 2000 };
 export const backoffNs = (attempts: number): number =>
   Math.min(2 ** (attempts - 1) * pausesMs.first, pausesMs.longest) * 1e6;
 
+/** How a request ended after all of its retries. */
 export type Result = Pick<RequestRecord, 'outcome' | 'attempts' | 'error'>;
 
 /** Sends the probes in turn until one is served. The error is the last one of the first probe. */
@@ -129,6 +134,7 @@ export async function send(
   }
 }
 
+/** What one node must serve, and how its record names that. */
 export interface Request extends Pick<RequestRecord, 'node' | 'f' | 'key' | 'isRead'> {
   /** Alternatives: one of them must be served. */
   readonly probes: readonly Probe[];

@@ -74,7 +74,10 @@ const asDecisions = (requests: Requests): Requests => ({
   read: lateProposal(sentinelKey),
 });
 
-/** The system may then be a single register that ignores keys. */
+/**
+ * Whether the workload stays on one key for the whole test. The system may then be a single
+ * register that ignores keys.
+ */
 export const usesOneKey = ({ workloadOptions, rate, time }: TestSpec): boolean =>
   workloadOptions['activeKeys'] === 1 && Number(workloadOptions['operationsPerKey']) >= rate * time;
 

@@ -51,7 +51,10 @@ const converge: Step = (recovery) =>
     recovery.plan.promptsNewLeader ? promptNewLeader(recovery, recovery.core.nodes) : undefined,
   );
 
-/** `unread`: the keys on which the final reads gave up. */
+/**
+ * Returns the functions that carry out the steps of the final plan, in order. `unread`: the keys on
+ * which the final reads gave up.
+ */
 export function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): readonly Step[] {
   const { plan, core, stall } = recovery;
   // The check `survivors` has found a stall, which only remains to be recorded.

@@ -32,8 +32,8 @@ const noProbeKey = skipped(
 );
 
 /**
- * These faults may use up the cluster's tolerance beyond their heal. A decommission does not, once
- * every member has confirmed it.
+ * Whether the schedule has membership, damage or disk faults, which may use up the cluster's
+ * tolerance beyond their heal. A decommission does not, once every member has confirmed it.
  */
 export const mayLoseVoters = ({ schedule }: TestSpec): boolean =>
   schedule.some(
@@ -63,7 +63,8 @@ async function chooseAbsent(recovery: Recovery, nemesis: Nemesis) {
 }
 
 /**
- * Heals the faults, unless it is skipped. `early` is a recovery of its own, before the final reads.
+ * Runs the check `survivors`: keeps some nodes down, and probes whether the others serve. Heals the
+ * faults, unless it is skipped. `early` is a recovery of its own, before the final reads.
  */
 export async function probeSurvivors(early: Recovery, nemesis: Nemesis): Promise<Survival> {
   const { run, core, evidence } = early;
@@ -108,7 +109,8 @@ export async function probeSurvivors(early: Recovery, nemesis: Nemesis): Promise
 }
 
 /**
- * Adds the records in the check's turn. Resolves with whether to go on, or with why it did not run.
+ * Records the result of `probeSurvivors` in that check's turn. Resolves with whether to go on, or
+ * with why it did not run.
  */
 export async function recordSurvival(recovery: Recovery): Promise<boolean | Miss> {
   const survival = (await recovery.survival) ?? noProbeKey;

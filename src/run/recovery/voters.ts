@@ -15,7 +15,10 @@ import { hasHigherPromise } from './replication.ts';
 /** In election timeouts. The waits grow from the first to the longest. */
 const waits = { first: 0.05, longest: 2 };
 
-/** Resolves with whether to go on. */
+/**
+ * Waits until each voter has applied the highest index that any has, if the nodes report that.
+ * Resolves with whether to go on.
+ */
 export async function probeVoters(recovery: Recovery): Promise<boolean> {
   const { core, run, patience } = recovery;
   const { system } = run.stage;

@@ -26,7 +26,10 @@ const wasTargetOf = ({ evidence }: Recovery, fault: string, node: string): boole
 const isLiable = (recovery: Recovery, node: string): boolean =>
   recovery.core.nodes.includes(node) && !wasTargetOf(recovery, damage.kind, node);
 
-/** The sweep has retried for the recovery timeout. One patient read tells slow from unreadable. */
+/**
+ * Records the keys on which the sweep gave up, and reads one per node with a long timeout, which
+ * tells slow from unreadable. Resolves with whether to go on.
+ */
 export async function probeUnreadKeys(
   recovery: Recovery,
   unread: readonly UnreadKeys[],
@@ -72,8 +75,9 @@ export async function probeWorkloadWrite(recovery: Recovery): Promise<boolean> {
 }
 
 /**
- * The clients of a node that keeps refusing are served by other nodes, as in a leader-only store.
- * So it is probed directly only with evidence that the system's followers do serve.
+ * Sends a request directly to the nodes that did not serve it themselves, but only with evidence
+ * that the system's followers do serve, unlike in a leader-only store. Resolves with whether to go
+ * on.
  */
 export async function probeRefusingNodes(recovery: Recovery, call: Invocation): Promise<boolean> {
   const { own, core, evidence } = recovery;

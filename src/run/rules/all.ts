@@ -32,6 +32,7 @@ import {
 } from './service.ts';
 import { type Records, Traits } from './traits.ts';
 
+/** All rules of a pass. */
 export const rules: readonly Rule[] = [
   writesAreVisible,
   oldDataSurvives,
@@ -61,15 +62,17 @@ export const rules: readonly Rule[] = [
   finalReadsInTime,
 ];
 
-/** A run of an earlier release has no probes. */
+/** What the rules read of a run. A run of an earlier release has no probes. */
 export type RecordedRun = Omit<Records, 'probes'> & {
   readonly probes?: Records['probes'] | undefined;
 };
 
+/** Returns the input of the rules: a run's records, and the traits of its system. */
 export function evidenceIn({ spec, history, probes = [] }: RecordedRun): Evidence {
   return { spec, history, probes, traits: new Traits({ spec, history, probes }) };
 }
 
+/** Whether the rule's `limit`, if any, includes this test's kind of system and its world. */
 export function appliesTo({ limit }: Rule, { system, world }: TestSpec): boolean {
   const [isBuiltIn, isSimulated] = [algorithmOf(system) !== undefined, world === 'sim'];
   const kinds = {

@@ -59,7 +59,10 @@ function outlastsBackoff(
   );
 }
 
-/** Never longer than the recovery timeout. */
+/**
+ * Returns how long a healthy quorum may stall: a time that scales with the election timeout, and at
+ * most the recovery timeout.
+ */
 export function stallLimitMs(spec: Evidence['spec']): number {
   const timeoutMs = systems.get(spec.system)?.electionTimeoutMs(spec.systemOptions);
   return Math.min(spec.recoveryTimeoutMs, stallMsOf(timeoutMs, 'lenient'));

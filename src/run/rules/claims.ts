@@ -125,6 +125,10 @@ const latencyClaims = (probes: readonly ProbeRecord[]): Claim[] =>
     observation: excused([excuse('long-steps')]),
   }));
 
+/**
+ * Returns the claims that say what the final checks and the other probes have tested. Empty without
+ * probes.
+ */
 export function finalClaims(run: RecordedRun): Claim[] {
   const evidence = evidenceIn(run);
   const { spec, probes } = evidence;

@@ -21,6 +21,10 @@ const hasExternalCause = ({ value, error = '' }: Operation): boolean =>
   exhaustedHost.test(error) ||
   error.includes(contractViolationMark);
 
+/**
+ * Whether a history entry is a node's exit for which neither the host, an outside signal nor the
+ * glue is to blame.
+ */
 export const isCrash = (op: Operation): boolean => op.f === 'node-exit' && !hasExternalCause(op);
 
 /** Exits with an external cause, or after injected corruption. These nodes are not restarted. */

@@ -5,13 +5,16 @@ import { inspections } from './monitored.ts';
 import { type RecordOf, recordsOf, unservedIn } from './probes.ts';
 import { type Evidence, type Rule, type Violation, violationBy } from './rule.ts';
 
+/** The final checks that take nodes away. */
 export const outageChecks = ['failover', 'pauses', 'isolation', 'long-outage'] as const;
 
 const states = { kill: 'down', pause: 'paused', partition: 'isolated' } as const;
 
+/** Returns the end of a sentence, such as ` while only n1 was paused`. */
 export const duringOutage = ({ down, fault }: RecordOf<'outage'>): string =>
   ` while only ${listed(down)} ${down.length === 1 ? 'was' : 'were'} ${states[fault]}`;
 
+/** Returns the end of a sentence, such as ` after the outage of n1 had ended`. */
 export const afterOutage = ({ down }: RecordOf<'outage'>): string =>
   ` after the outage of ${listed(down)} had ended`;
 
@@ -20,6 +23,7 @@ const nameOf = ({ operation, nodes }: RecordOf<'operation'>): string =>
     ? `the leadership transfer to ${nodes.join()}`
     : `the membership change to {${nodes.join(', ')}}`;
 
+/** Returns the end of a sentence that names a transfer or a membership change: ` after ...`. */
 export const afterOperation = (done: RecordOf<'operation'>): string => ` after ${nameOf(done)}`;
 
 /** Probing ends at the first failure, so only the last outage can have one. */
@@ -86,7 +90,10 @@ export const followerCatchesUp: Rule = {
   ],
 };
 
-/** No failure, because the host may be to blame. A crash is a finding of its own. */
+/**
+ * A violation is only inconclusive, because the host may be to blame. A crash is a finding of its
+ * own.
+ */
 export const finalChecksFinish: Rule = {
   name: 'final-checks-finish',
   requires: 'The nodes of a final check can be stopped and started.',

@@ -11,7 +11,7 @@ import { phaseStartNs } from '../execute/phase-marks.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { Evidence, Rule, Violation } from './rule.ts';
 
-/** Undefined unless the test has locks that must expire. */
+/** Returns the lease of the lock workload. Undefined unless the test has locks that must expire. */
 export function leaseMsOf({ system, workload, workloadOptions }: TestSpec): number | undefined {
   const { leaseMs } = workloadOptions;
   const isLeased = workload === 'lock' && algorithmOf(system) === undefined;
@@ -22,7 +22,9 @@ const byLock = (history: History): Pair[][] => [
   ...Map.groupBy(pairs(history), ({ invoke }) => invoke.key).values(),
 ];
 
-/** The grants that another followed, although no client had tried to release them. */
+/**
+ * Counts the grants of a lock that another followed, although no client had tried to release them.
+ */
 export const expiriesIn = (history: History): number =>
   byLock(history).flatMap((all) => {
     const releases = all.filter(({ invoke }) => invoke.f === 'release');

@@ -5,7 +5,10 @@ import type { History } from '#packages/core/history/operation';
 import { plural } from '#reports/kit/text';
 import { phaseStartNs } from '../execute/phase-marks.ts';
 
-/** The final phase does not count, because its requests are repeated until they succeed. */
+/**
+ * Returns an inconclusive result if fewer than `least` operations succeeded. The final phase does
+ * not count, because its requests are repeated until they succeed.
+ */
 export function checkSuccesses(history: History, least: number): CheckResult {
   const finalNs = phaseStartNs(history, 'final') ?? Infinity;
   let count = 0;
@@ -22,6 +25,7 @@ export function checkSuccesses(history: History, least: number): CheckResult {
   return { valid: 'unknown', provesNothing: true, reason };
 }
 
+/** Returns the checker of `--min-successes`, which applies `checkSuccesses`. */
 export const minSuccesses = (least: number): Checker => ({
   name: 'min-successes',
   summary: 'enough operations succeeded',

@@ -17,6 +17,7 @@ export const trafficIsBounded: Rule = {
   },
 };
 
+/** Returns the violations of this rule that inspections of built-in nodes have recorded. */
 export const inspections = ({ probes }: Evidence, name: Stall['rule']): readonly Stall[] =>
   recordsOf(probes, 'inspection').filter(({ rule }) => rule === name);
 
@@ -32,6 +33,7 @@ const inspected = (name: Stall['rule'], requires: string): Rule => ({
   check: (evidence) => inspections(evidence, name),
 });
 
+/** The rules that only an inspection of simulated built-in nodes can check. */
 export const inspectedRules: readonly Rule[] = [
   inspected('state-is-bounded', "A node's state does not grow under a load that adds no data."),
   inspected('old-data-is-released', 'No node keeps an overwritten value in memory.'),

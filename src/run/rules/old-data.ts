@@ -9,7 +9,10 @@ import { afterOperation, afterOutage, duringOutage } from './fault-tolerance.ts'
 import { type ProbeRecord, type RecordOf, recordsOf } from './probes.ts';
 import { programsOnly, type Rule, type Violation } from './rule.ts';
 
-/** It has the form of the workloads' keys, which some clients turn into numbers. */
+/**
+ * The key that is written once, to detect the loss of old data. It has the form of the workloads'
+ * keys, which some clients turn into numbers.
+ */
 export const sentinelKey = 'k9999999';
 export const sentinelValue = 77;
 

@@ -44,6 +44,7 @@ const steps = [
   'new-leader',
 ] as const;
 
+/** A line of `probes.jsonl`. */
 export const probeSchema = z.discriminatedUnion('kind', [
   /** `nodes` must make progress. */
   z.object({ kind: z.literal('start'), nodes, declared: declaredSchema }),
@@ -190,6 +191,7 @@ export const probeSchema = z.discriminatedUnion('kind', [
 export type ProbeRecord = z.infer<typeof probeSchema>;
 export type RecordOf<Kind extends ProbeRecord['kind']> = Extract<ProbeRecord, { kind: Kind }>;
 export type RequestRecord = RecordOf<'request'>;
+/** The part of the final phase in which a probe was sent. */
 export type Step = RequestRecord['step'];
 
 export const recordsOf = <Kind extends ProbeRecord['kind']>(
@@ -200,6 +202,7 @@ export const recordsOf = <Kind extends ProbeRecord['kind']>(
 export const requestsOf = (probes: readonly ProbeRecord[], step: Step): RequestRecord[] =>
   recordsOf(probes, 'request').filter((one) => one.step === step);
 
+/** Returns the requests of this step that failed or got no response. */
 export const unservedIn = (probes: readonly ProbeRecord[], step: Step): RequestRecord[] =>
   requestsOf(probes, step).filter(({ outcome }) => outcome === 'failed' || outcome === 'silent');
 
@@ -211,5 +214,6 @@ export function firstResponders(probes: readonly ProbeRecord[], isRead: boolean)
   );
 }
 
+/** Whether the probes began, but lack their final record. */
 export const areProbesCutShort = (probes: readonly ProbeRecord[]): boolean =>
   probes.length > 0 && probes.at(-1)?.kind !== 'end';

@@ -4,7 +4,9 @@ import { quotedError } from '#packages/core/metrics/client-errors';
 import { type RecordOf, recordsOf } from './probes.ts';
 import type { Rule } from './rule.ts';
 
-/** If no node reports an index, all are behind. */
+/**
+ * Returns the nodes whose index is below the highest. If no node reports an index, all are behind.
+ */
 export function laggingNodes(indices: readonly (readonly [string, number])[]): string[] {
   const highest = Math.max(0, ...indices.map(([, index]) => index));
   return indices.flatMap(([node, index]) => (index < highest ? node : []));
@@ -54,7 +56,7 @@ export const nodesEndAlike: Rule = {
   ],
 };
 
-/** No failure, because a design may have a single learner. */
+/** A violation is only inconclusive, because a design may have a single learner. */
 export const followersApply: Rule = {
   name: 'followers-apply',
   requires: 'Once further writes have followed an entry, more than one stepped node applies it.',
@@ -87,8 +89,8 @@ export const requestsAreAnswered: Rule = {
 };
 
 /**
- * One change may have an earlier cause, such as a delayed message or a removed member that
- * transfers leadership.
+ * The leader changes that an idle cluster may have. One change may have an earlier cause, such as a
+ * delayed message or a removed member that transfers leadership.
  */
 export const leaderChangesMax = 1;
 

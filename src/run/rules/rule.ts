@@ -6,6 +6,7 @@ import type { FinalCheck } from '../../system-kind/tolerance.ts';
 import type { RequestRecord } from './probes.ts';
 import type { Records, Traits } from './traits.ts';
 
+/** The input of a rule. */
 export interface Evidence extends Records {
   readonly traits: Traits;
 }
@@ -31,6 +32,10 @@ type Consequence =
   | { readonly otherwise: 'liveness failure'; readonly name: Stall['rule'] }
   | { readonly otherwise: 'safety violation' | 'inconclusive' | 'idle'; readonly name: string };
 
+/**
+ * A requirement for a pass: its description, its check, and what its violation means for the
+ * verdict.
+ */
 export type Rule = Consequence & {
   /** One sentence of Markdown for the manual. */
   readonly requires: string;
@@ -75,6 +80,7 @@ export const violationBy = (unserved: readonly RequestRecord[], suffix = ''): Vi
         },
       ];
 
+/** The limit of a rule that does not apply to built-in algorithms. */
 export const programsOnly: Limit = {
   to: 'programs',
   reason:

@@ -76,7 +76,7 @@ export const healedClusterServes: Rule = {
   ],
 };
 
-/** No failure, because the node may have a role that serves nothing. */
+/** A violation is only inconclusive, because the node may have a role that serves nothing. */
 export const followersServe: Rule = {
   name: 'followers-serve',
   requires: 'No node keeps refusing a request that two other nodes serve.',
@@ -94,7 +94,7 @@ export const followersServe: Rule = {
 
 const sizeAdvice = '; if the values are too large, declare `maxValueSize` in the adapter';
 
-/** No failure, because the system may be right to reject them. */
+/** A violation is only inconclusive, because the system may be right to reject the writes. */
 export const failedOperationsRecover: Rule = {
   name: 'failed-operations-recover',
   requires:
@@ -109,7 +109,10 @@ export const failedOperationsRecover: Rule = {
     ),
 };
 
-/** One write may have been overwritten by an earlier, indeterminate one. */
+/**
+ * How many writes must stay invisible for a violation. One write may have been overwritten by an
+ * earlier, indeterminate one.
+ */
 export const fewestInvisibleWrites = 3;
 
 export const writesAreVisible: Rule = {

@@ -56,7 +56,10 @@ function allNodesServed(
 /** Only a consensus protocol has these events. */
 const electionEvents = ['candidate', 'vote', 'promise', 'messages.vote', 'messages.promise'];
 
-/** Undefined if it is unknown. */
+/**
+ * Returns which node failures the system tolerates: as declared, or a minority if it is built in or
+ * holds elections. Undefined if it is unknown.
+ */
 export function toleranceOf({
   system,
   systemOptions,
@@ -74,7 +77,10 @@ export function toleranceOf({
 /** One node, another, and the first again. */
 const alternations = 3;
 
-/** Traits are resolved on demand, because most tests of a hunt need none. `probes` may grow. */
+/**
+ * What may be required of a system, as declared or as inferred from one run. Traits are resolved on
+ * demand, because most tests of a hunt need none. `probes` may grow.
+ */
 export class Traits {
   readonly #records: Records;
   readonly #beforeFaults = new Map<boolean, Servers>();

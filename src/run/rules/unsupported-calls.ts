@@ -16,6 +16,7 @@ import {
   unsupportedCodes,
 } from '../../sim/runtime/kernel/unsupported-call.ts';
 
+/** The `f` of the remark on a system call that the simulator lacks. */
 export const unsupportedRemark = 'unsupported-call';
 
 /** A process that repeats a call gets one remark in this time. */
@@ -30,6 +31,7 @@ const valueSchema = z.object({ call: z.string(), code: z.enum(unsupportedCodes) 
 /** Its time is 0 if it failed while the cluster started. */
 type Recorded = UnsupportedCall & Pick<Operation, 'time'>;
 
+/** Returns the system calls that the simulator lacked, from the remarks of a history. */
 export const unsupportedCallsIn = (history: History): Recorded[] =>
   remarksIn(history).flatMap(({ f, node = '', time, value }) => {
     const parsed = f === unsupportedRemark ? valueSchema.safeParse(value).data : undefined;

@@ -34,11 +34,13 @@ export type Serves = (call: Call) => boolean;
 
 type Options = Readonly<Record<string, unknown>>;
 
+/** Returns the system's `serves`. Without one, every call is supported. */
 export const servesOf =
   (system: Pick<RunningSystem, 'serves'>): Serves =>
   (call) =>
     system.serves?.(call) !== false;
 
+/** The options of a cluster that is started only for inspection. */
 export interface Trial {
   readonly systemOptions?: Options | undefined;
   readonly toxiproxy?: string | undefined;
@@ -228,6 +230,10 @@ export interface Supported {
 /** A collection that is stored as one value soon outgrows a smaller `maxValueSize`. */
 const collectionBytes = 4096;
 
+/**
+ * Derives the workloads and operations that a running system supports from its clients and value
+ * types.
+ */
 export function supportedBy(
   { nativeWorkloads = [], workloads: declared, maxValueSize = Infinity }: SystemKind,
   system: Pick<RunningSystem, 'serves' | 'emulation'>,
@@ -248,7 +254,10 @@ export function supportedBy(
   return { workloads, stringWorkloads, ownOperations };
 }
 
-/** Undefined for other systems than a user's adapter, which declare what they support. */
+/**
+ * Starts a cluster to find out what its clients support. Undefined for other systems than a user's
+ * adapter, which declare what they support.
+ */
 export const servedBy = (name: string, trial: Trial): Promise<Supported | undefined> =>
   inspected(name, trial, async (system, kind) => {
     // A cluster that was already running must not be put at risk.

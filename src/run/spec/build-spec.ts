@@ -131,6 +131,7 @@ interface Schema {
   safeParse(value: unknown): { success: true; data: unknown } | { success: false; error: unknown };
 }
 
+/** Parses options with their schema. Throws BadInput that names `what` and each wrong field. */
 export function checkedOptions(
   what: string,
   schema: Schema,
@@ -511,7 +512,7 @@ function refuseTooLate({ schedule, time }: TestSpec): void {
   );
 }
 
-/** With the capabilities that depend on its options. */
+/** Returns the system with the capabilities that these options give it. */
 export const withOptions = (
   kind: SystemKind,
   options: unknown,
@@ -528,14 +529,17 @@ export function isLeaderless({ system, systemOptions, world }: TestSpec): boolea
   return kind !== undefined && withOptions(kind, systemOptions, world).leaderless === true;
 }
 
-/** The same entry for a leaderless system. */
+/**
+ * Adapts an entry to a leaderless system: `leader` and `follower` become `one`, and `followers`
+ * becomes `majority`.
+ */
 export function withoutRoles(given: ScheduleEntry): ScheduleEntry {
   const { target, withLeader: _, ...entry } = given;
   if (target === 'leader' || target === 'follower') return { ...entry, target: 'one' };
   return { ...entry, target: target === 'followers' ? 'majority' : target };
 }
 
-/** n1, n2, ... */
+/** Returns `count` names such as n1 and n2, numbered from `first`. */
 export const nodeNames = (count: number, first = 1): string[] =>
   Array.from({ length: count }, (_, i) => `n${i + first}`);
 

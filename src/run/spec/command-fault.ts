@@ -6,6 +6,7 @@ import { addFault } from '#nemesis/index';
 
 const form = /^([a-z][a-z0-9-]*)=(.+)$/s;
 
+/** Whether a custom fault is given as `name=command`, and not as a file. */
 export const isCommandFault = (text: string): boolean => form.test(text);
 
 const timeoutMs = 30_000;

@@ -25,6 +25,9 @@ export async function loadFaultFiles(paths: readonly string[]): Promise<readonly
   return kinds;
 }
 
-/** As it is written into `test.json`. */
+/**
+ * Returns a custom fault as `test.json` stores it: a command as it is, and a file by its relative
+ * path.
+ */
 export const faultInTest = (given: string): string =>
   isCommandFault(given) ? given : pathInTest(given);

@@ -46,7 +46,9 @@ const wipeProblem: Check = (fault, { sim }, { name, hasOwnIo }) => {
 
 const checks = { connections: connectionsProblem, type: typeProblem, mode: wipeProblem };
 
-/** Throws BadInput. */
+/**
+ * Throws BadInput for a fault in the schedule whose parameters this system or world cannot apply.
+ */
 export function refuseUnusableParameters(spec: TestSpec, system: SystemKind): void {
   for (const [index, { fault }] of spec.schedule.entries()) {
     for (const [field, check] of Object.entries(checks)) {

@@ -46,8 +46,8 @@ export const accepts = (system: SystemKind, { name, needsNativeClient }: AnyWork
   (needsNativeClient !== true || system.nativeWorkloads?.includes(name) === true);
 
 /**
- * What the system declares for these options; undefined if it declares nothing, or the options are
- * invalid.
+ * Returns the consistency models that the system declares for these options; undefined if it
+ * declares none, or the options are invalid.
  */
 export function declaredBy(system: SystemKind, options: unknown): readonly string[] | undefined {
   const parsed = system.options.safeParse(options ?? {});

@@ -6,7 +6,8 @@ import { algorithmOf, systems } from '../../systems/index.ts';
 import type { TestSpec } from './spec.ts';
 
 /**
- * Model 3 differs from model 2 only in the clocks of stepped nodes, so only their tests have it.
+ * Returns the `ioModel` of new tests of this system. Model 3 differs from model 2 only in the
+ * clocks of stepped nodes, so only their tests have it.
  */
 export function currentIoModel(system: string): 2 | 3 {
   const simulator = systems.get(system)?.simulation;

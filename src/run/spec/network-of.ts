@@ -24,6 +24,7 @@ export function networkFor(kind: SystemKind, requested: string | undefined): Net
   );
 }
 
+/** Throws BadInput if any network is requested. Call it only for a simulated test. */
 export function refuseNetworkInSimulation(requested: string | undefined): void {
   if (requested === undefined) return;
   throw new BadInput(`--network ${requested} is for real clusters.\nnext: use --world real`);
@@ -50,8 +51,8 @@ export function withNetwork(given: TestSpec, kind: SystemKind, requested?: strin
 }
 
 /**
- * Systems under comparison share a network: if one of them requires namespaces, all that can use
- * them do.
+ * Returns `namespaces` if one of the systems under comparison requires them and `kind` can use
+ * them, so that they share a network; otherwise undefined.
  */
 export function networkAmong(alike: readonly string[], kind: SystemKind): NetworkKind | undefined {
   const isRequired = alike.some((name) => systems.get(name)?.networks?.[0] === 'namespaces');
@@ -69,13 +70,16 @@ export const mayShapeLinks = ({ schedule, regions }: TestSpec): boolean =>
       (faults.get(kind)?.group === 'links' && kind !== 'loss') || !shippedKinds.includes(kind),
   );
 
-/** A proxy would acknowledge data and keepalive probes on behalf of a node without power. */
+/**
+ * Whether a power loss leaves connections half-open, which needs namespaces without proxies. A
+ * proxy would acknowledge data and keepalive probes on behalf of a node without power.
+ */
 export const leavesHalfOpen = (spec: TestSpec): boolean =>
   spec.halfOpen !== false && spec.network === 'namespaces' && !mayShapeLinks(spec);
 
 /**
- * For a real run. The connections of built-in nodes are not the user's concern, and Maelstrom nodes
- * have none.
+ * Warns once if a real run's power losses will close connections, as a kill does. The connections
+ * of built-in nodes are not the user's concern, and Maelstrom nodes have none.
  */
 export function warnOfMildPowerLoss(spec: TestSpec, kind: SystemKind): void {
   if (leavesHalfOpen(spec) || spec.halfOpen === false || spec.nodes === 1) return;
@@ -103,6 +107,9 @@ export const mayTouchLinks = ({ schedule, regions, finalChecks = [] }: TestSpec)
     return group === 'cuts' || group === 'links' || !shippedKinds.includes(kind);
   });
 
-/** The proxies would limit the throughput that such a run measures. */
+/**
+ * Whether nodes connect directly: in a closed loop or on request, unless the test needs its links.
+ * The proxies would limit the throughput that such a run measures.
+ */
 export const bypassesProxies = (spec: TestSpec): boolean =>
   (spec.bypassProxies ?? spec.closedLoop) === true && !mayTouchLinks(spec);

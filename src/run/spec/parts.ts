@@ -23,8 +23,8 @@ export async function loadParts(
 }
 
 /**
- * For parts that a finished run can do without: their files may be gone, or work on another machine
- * only. Nothing is built.
+ * Registers the parts without building them, and ignores BadInput. A finished run can do without
+ * them, and their files may be gone, or work on another machine only.
  */
 export async function loadPartsIfPresent(files: PartFiles): Promise<void> {
   await loadParts(files, registerSystemFile).catch((error: unknown) => {

@@ -11,8 +11,8 @@ const cyclic = (list: readonly string[], index: number): string =>
   list[index % list.length] as string;
 
 /**
- * Client threads take turns among the servers; those with a region of their own, among the nearest
- * servers.
+ * Returns the server of a client thread. Client threads take turns among the servers; those with a
+ * region of their own, among the nearest servers.
  */
 export function nodeOfClient(
   { regions, firstNode }: Placed,
@@ -40,6 +40,7 @@ export function nodeOfClient(
 export const nodesOfClients = (spec: TestSpec, servers: readonly string[]): readonly string[] =>
   Array.from({ length: spec.clients }, (_, thread) => nodeOfClient(spec, servers, thread));
 
+/** Returns a client thread's region: its turn in `regions.clients`, or else that of its node. */
 export const regionOfClient = (
   regions: Regions,
   { firstNode }: Placed,

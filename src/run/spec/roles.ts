@@ -14,7 +14,10 @@ const latest = new WeakMap<
   { readonly nodes: readonly string[]; readonly roles: Roles }
 >();
 
-/** `nodes` are the current members; by default the initial ones. */
+/**
+ * Returns which nodes vote and which serve clients. `nodes` are the current members; by default the
+ * initial ones.
+ */
 export function rolesOf(spec: TestSpec, nodes: readonly string[] = nodesOf(spec)): Roles {
   const known = latest.get(spec);
   if (known?.nodes === nodes) return known.roles;

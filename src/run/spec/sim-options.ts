@@ -7,6 +7,7 @@ import { programSimulatorOf, systems } from '../../systems/index.ts';
 import { warnOnce } from '../warn-once.ts';
 import type { TestSpec } from './spec.ts';
 
+/** Returns the simulator options that have an effect on the test's system. */
 export function modelledIn(spec: TestSpec): readonly SimOptionName[] {
   const simulator = systems.get(spec.system)?.simulation;
   // A stored test may be read without loading its adapter.
@@ -17,7 +18,10 @@ export function modelledIn(spec: TestSpec): readonly SimOptionName[] {
 export const stallsItself = ({ system }: Pick<TestSpec, 'system'>): boolean =>
   programSimulatorOf(system)?.loop?.canStall === true;
 
-/** `given`: the options as the user wrote them. */
+/**
+ * Warns once of each given simulator option that has no effect on this test. `given`: the options
+ * as the user wrote them.
+ */
 export function warnOfIgnoredOptions(given: unknown, spec: TestSpec): void {
   if (given === undefined || spec.sim === undefined) return;
   for (const { name, needs } of ignoredOptions(Object(given), spec.sim, modelledIn(spec))) {
@@ -27,8 +31,9 @@ export function warnOfIgnoredOptions(given: unknown, spec: TestSpec): void {
 }
 
 /**
- * Groups such as `network` are merged by name. A range within one is replaced as a whole, because a
- * given bound could contradict a generated one.
+ * Overrides generated simulator options with the user's. Groups such as `network` are merged by
+ * name. A range within one is replaced as a whole, because a given bound could contradict a
+ * generated one.
  */
 export function mergedSimOptions(generated: unknown, given: unknown): unknown {
   if (!isRecord(given)) return given;
@@ -49,7 +54,10 @@ export function mergedSimOptions(generated: unknown, given: unknown): unknown {
 /** For commands without `--sim-options`. */
 const variable = 'DISSENT_SIM_WORK_BUDGET';
 
-/** The value becomes part of the test, so that a replay has the same budget. */
+/**
+ * Sets a simulated test's work budget from its environment variable, if given, or throws BadInput.
+ * The value becomes part of the test, so that a replay has the same budget.
+ */
 export function withWorkBudget(spec: TestSpec): TestSpec {
   const text = process.env[variable];
   if (!text || spec.sim === undefined) return spec;

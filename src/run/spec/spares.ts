@@ -14,8 +14,8 @@ import type { TestSpec } from './spec.ts';
 const sparesMax = 10;
 
 /**
- * As many as the schedule can need, up to a limit; undefined for a system that takes no
- * administrative requests.
+ * Returns the names of the nodes that may join: as many as the schedule can need, up to a limit.
+ * Undefined for a system that takes no administrative requests.
  */
 export function spareNames(spec: TestSpec): readonly string[] | undefined {
   const { system, nodes, schedule } = spec;

@@ -25,7 +25,10 @@ export function optionValue(text: string): unknown {
   }
 }
 
-/** Throws BadInput for an option without a value. `buildSpec` validates the options. */
+/**
+ * Parses `name` or `name:option=value,...`. Throws BadInput for an option without a value.
+ * `buildSpec` validates the options.
+ */
 export function subjectOf(text: string): Subject {
   const colon = text.indexOf(':');
   if (colon === -1) return { system: text, systemOptions: {} };
@@ -64,7 +67,7 @@ export function subjectName({ system, systemOptions }: Subject): string {
 /** File systems allow 255 bytes in a name, and a prefix such as `round-12-` needs some. */
 const folderPartMax = 240;
 
-/** As a part of a folder's name. */
+/** Makes a subject's name safe for a folder name. A long one is cut, and ends with a hash. */
 export function folderPart(subject: string): string {
   const part = subject.replace(/[^\w.]+/g, '-');
   return part.length <= folderPartMax
@@ -72,7 +75,10 @@ export function folderPart(subject: string): string {
     : `${part.slice(0, 60)}-${hash('sha256', subject).slice(0, 8)}`;
 }
 
-/** Distinct even for `limit=1` and `limit=-1`, and on a file system that ignores case. */
+/**
+ * Returns a `folderPart` for each subject. They differ even for `limit=1` and `limit=-1`, and on a
+ * file system that ignores case.
+ */
 export function folderParts(subjects: readonly string[]): string[] {
   const taken = new Set<string>();
   return subjects.map((subject, at) => {
@@ -84,8 +90,8 @@ export function folderParts(subjects: readonly string[]): string[] {
 }
 
 /**
- * Its name, numbered if it repeats an earlier one: a system may be compared with itself, to see the
- * noise.
+ * Returns the subject's name, numbered if it repeats an earlier one: a system may be compared with
+ * itself, to see the noise.
  */
 export function labelOf(subject: Subject, earlier: readonly Subject[]): string {
   const name = subjectName(subject);

@@ -20,7 +20,7 @@ import { defaultExport, pathInTest } from './user-module.ts';
 /** Whether this name of a system is a path, such as `./mine.ts`. */
 const isSystemFile = (text: string): boolean => /\.(?:[cm]?[jt]s|ya?ml)$/i.test(text);
 
-/** Returns the name of the file's system, and builds nothing. Throws BadInput. */
+/** Registers the system in a file and returns its name, but builds nothing. Throws BadInput. */
 export async function registerSystemFile(path: string): Promise<string> {
   const file = pathInTest(path);
   if (!/\.ya?ml$/i.test(path))
@@ -31,7 +31,10 @@ export async function registerSystemFile(path: string): Promise<string> {
   return addExported(describedSystem(value, path), file).name;
 }
 
-/** Also runs the adapter's `build`, unless this process has. For anything that starts nodes. */
+/**
+ * Registers the system in a file, runs its `build` once per process, and returns its name. For
+ * anything that starts nodes.
+ */
 export async function prepareSystemFile(path: string): Promise<string> {
   const name = await registerSystemFile(path);
   noteOldGlue(path);

@@ -63,7 +63,10 @@ async function keyValueTypes(system: Session, node: string): Promise<ValueTypes[
   return (await roundTrips(system, node, [73, 51])) ? 'lists' : 'integers';
 }
 
-/** `servers` are the nodes that serve clients. */
+/**
+ * Probes which types of value a running system's clients can store. `servers` are the nodes that
+ * serve clients.
+ */
 export async function valueTypesOf(
   system: Clients,
   servers: readonly string[],

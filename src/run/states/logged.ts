@@ -50,6 +50,10 @@ function observed(event: LogEvent): Observation | undefined {
 /** The messages themselves show these with their commands. */
 const replayed = ['entrySent', 'accepted', 'commit'];
 
+/**
+ * Converts a protocol event to an observation of its node's state. Undefined if it shows none, or
+ * if the messages or the log show that better.
+ */
 export function loggedState(event: LogEvent, hasMessages: boolean): Observation | undefined {
   if (hasMessages && event.message && replayed.includes(event.ev)) return undefined;
   // A message may leave after the node has logged its next role.

@@ -83,7 +83,10 @@ async function readPolledCommits(folder: string, add: Add): Promise<void> {
   });
 }
 
-/** Long runs keep the logs around `focusMs`. */
+/**
+ * Reads how the nodes' protocol states changed, from a run's traces and messages. Long runs keep
+ * the logs around `focusMs`.
+ */
 export async function readStates(recorded: Recorded, focusMs: number): Promise<NodeStates> {
   const { folder, spec, circumstances } = recorded;
   const window = new StateWindow(focusMs);

@@ -9,7 +9,10 @@ import { restartedNodes } from './never-stored.ts';
 
 const hasFiles = async (dataDir: string): Promise<boolean> => (await readdir(dataDir)).length > 0;
 
-/** Looks only after a restart. A directory that is elsewhere or unreadable counts as used. */
+/**
+ * Returns the real nodes that have stored nothing in their data directories. Looks only after a
+ * restart. A directory that is elsewhere or unreadable counts as used.
+ */
 export async function emptyDirectories(
   { hasStored = hasFiles }: SystemKind,
   folder: string,

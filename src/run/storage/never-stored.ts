@@ -27,7 +27,10 @@ export function restartedNodes(history: History, untilNs = Infinity): string[] {
   return [...new Set([...byFaults, ...byChecks])].sort();
 }
 
-/** Returns undefined unless a node restarted before the failure, and stored nothing in the test. */
+/**
+ * Returns the advice for a failure that missing storage may explain. Returns undefined unless a
+ * node restarted before the failure, and stored nothing in the test.
+ */
 export function neverStoredAdvice(
   { spec, history, circumstances: { neverStored = [] } }: Recorded,
   failedAtMs = Infinity,

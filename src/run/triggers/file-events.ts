@@ -50,7 +50,10 @@ function sourceFor({ log, assertion, event }: Trigger): Source {
   };
 }
 
-/** `guard` runs each poll and handles what it throws. */
+/**
+ * Returns a watcher that finds a trigger's events by polling the nodes' files in a run folder.
+ * `guard` runs each poll and handles what it throws.
+ */
 export const fileEvents =
   (folder: string, guard: (poll: () => void) => void): WatchEvents =>
   (on, listener) => {

@@ -20,7 +20,10 @@ export interface LogTemplate {
 const literal = (part: string): string =>
   part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replaceAll('\0', masked);
 
-/** Undefined for the frames of a stack trace, which say nothing that its first line has not. */
+/**
+ * Returns a log line with its variable words masked. Undefined for the frames of a stack trace,
+ * which say nothing that its first line has not.
+ */
 export function templateOf(line: string): LogTemplate | undefined {
   if (/^\s+at /.test(line)) return undefined;
   const start = line.slice(0, 4 * keptCharacters).replaceAll(masked, '\0');

@@ -68,6 +68,7 @@ function whyUnknown({ event }: Trigger, spec: TestSpec): string | undefined {
   return `${spec.system} has no protocol event ${JSON.stringify(event)}; allowed: ${names.join(', ')}`;
 }
 
+/** Whether the test's system and world can report the events of this kind of trigger. */
 export const canObserve = (source: TriggerSource, spec: TestSpec): boolean =>
   whyUnobservable(source, spec, false) === undefined;
 

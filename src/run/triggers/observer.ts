@@ -34,7 +34,7 @@ export interface Sighting {
 /** Begins the name of an event that is a log line. Repros store these names. */
 export const logLineMark = 'the log line ';
 
-/** The endings of names. */
+/** The suffixes of the names of crash points that occur while a node recovers or catches up. */
 export const phases: Readonly<Record<'recovery' | 'catchUp', string>> = {
   recovery: ', in recovery',
   catchUp: ', in catch-up',
@@ -42,7 +42,7 @@ export const phases: Readonly<Record<'recovery' | 'catchUp', string>> = {
 
 type Occurrence = Pick<Sighting, 'node' | 'ms' | 'sinceMs'>;
 
-/** Of one event on all nodes, during the workload. */
+/** When one event first occurred during the workload, and how often, on all nodes together. */
 export interface Occurrences {
   readonly firstMs: number;
   readonly count: number;
@@ -61,8 +61,8 @@ const maxOccurrences = 50_000;
 const settling = 1.5;
 
 /**
- * After such a fault, a correct cluster may not survive a further crash: it has no node to spare,
- * or one that is still joining.
+ * Whether a fault is damage, a disk error or a membership change. After such a fault, a correct
+ * cluster may not survive a further crash: it has no node to spare, or one that is still joining.
  */
 export const isHarmful = ({ fault }: FaultRecord['entry']): boolean =>
   ['damage', 'membership'].includes(fault.kind) ||

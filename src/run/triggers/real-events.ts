@@ -10,6 +10,7 @@ import type { TestSpec } from '../spec/spec.ts';
 import { fileEvents } from './file-events.ts';
 import type { PointObserver } from './observer.ts';
 
+/** Whether any trigger of the schedule waits for a disk call. */
 export const watchesDisks = ({ schedule }: TestSpec): boolean =>
   schedule.flatMap(triggersOf).some(({ disk, before }) => (disk ?? before) !== undefined);
 
@@ -29,7 +30,9 @@ function watchCalls(
   };
 }
 
-/** Feeds the observer until the result is disposed. */
+/**
+ * Passes a real cluster's log lines and disk calls to the observer, until the result is disposed.
+ */
 export function observePoints(
   observer: PointObserver,
   world: World,
@@ -44,7 +47,10 @@ export function observePoints(
   return watches;
 }
 
-/** `nodes` include those that may join later. */
+/**
+ * Returns a watcher for the triggers of a real cluster, on its logs, traces and disk calls. `nodes`
+ * include those that may join later.
+ */
 export function realEvents(
   world: World,
   nodes: readonly string[],

@@ -10,6 +10,7 @@ import { pushTo } from '#packages/core/maps';
 import { isReadOnly } from '#packages/core/metrics/read-only';
 import { partitionPoint } from '#packages/core/search';
 
+/** A response that is wrong in some designs, and that a hunt follows up with a fault. */
 export interface Suspicion {
   readonly kind: 'unsynced-write' | 'local-read';
   /** The node that responded. */

@@ -10,6 +10,7 @@ import type { LivenessEvidence } from '#reports/run/results';
 import type { Control, Stage } from '../../../system-kind/stage.ts';
 import type { LinkTraffic } from '../../../system-kind/system.ts';
 
+/** The `f` of the remark that records the traffic on each link. */
 export const trafficRemark = 'link-traffic';
 
 export interface TrafficMeter {
@@ -18,7 +19,10 @@ export interface TrafficMeter {
   record(): Promise<void>;
 }
 
-/** `all` includes the nodes that may join or have left. */
+/**
+ * Returns a meter that records the traffic between the nodes as a remark in the history. `all`
+ * includes the nodes that may join or have left.
+ */
 export function trafficMeter(
   { system }: Stage,
   control: Control,
@@ -54,5 +58,6 @@ const trafficSchema = z.object({
   links: z.array(z.object({ from: z.string(), to: z.string(), sent: z.number() })),
 });
 
+/** Returns the traffic that `trafficMeter` has recorded in a history, if any. */
 export const trafficIn = (history: History): LivenessEvidence['traffic'] =>
   trafficSchema.safeParse(remarksIn(history).find(({ f }) => f === trafficRemark)?.value).data;

@@ -20,12 +20,16 @@ export interface Sampler {
   stop(): Promise<void>;
 }
 
+/** What the sampler needs of a system. */
 export interface Sampled {
   statuses(): Promise<readonly NodeStatus[]>;
   readonly world: Pick<World, 'leaders'>;
 }
 
-/** Passes each sample to `append` as JSON lines, one per node. `append` must not throw. */
+/**
+ * Starts polling the nodes' statuses. Passes each sample to `append` as JSON lines, one per node.
+ * `append` must not throw.
+ */
 export function startSampler(
   system: Sampled,
   clock: Clock,

@@ -5,7 +5,10 @@ import type { TestSpec } from '../../spec/spec.ts';
 import type { RunningTest } from '../running-test.ts';
 import type { UsageSampler } from './usage-sampler.ts';
 
-/** Only the first call of `begin` and of `end` has an effect. */
+/**
+ * Switches the nodes' CPU allowance on and off. Only the first call of `begin` and of `end` has an
+ * effect.
+ */
 export interface Throttling {
   readonly begin: () => void;
   /** The allowance, once it has begun. */
@@ -17,7 +20,10 @@ export interface Throttling {
 const warmUpMs = ({ time, schedule }: TestSpec): number =>
   schedule.reduce((ms, { at }) => Math.min(ms, at), Math.min(1000, (time * 1000) / 4));
 
-/** Undefined without an allowance. An open loop has a warm-up of its own, and calls `begin`. */
+/**
+ * Throttles the nodes' CPU time after the warm-up, and records their use at the end. Undefined
+ * without an allowance. An open loop has a warm-up of its own, and calls `begin`.
+ */
 export function throttlingOf(
   { spec, control, stage: { throttle, timeline } }: RunningTest,
   usage: UsageSampler | undefined,

@@ -16,7 +16,10 @@ export interface UsageSampler {
   flushed(): Promise<void>;
 }
 
-/** Passes each sample to `append` as a JSON line, starting at once. */
+/**
+ * Samples the resource usage of the nodes and the harness. Passes each sample to `append` as a JSON
+ * line, starting at once.
+ */
 export function startUsageSampler(
   { system, clock, harnessUsage }: Stage,
   append: (line: string) => void,

@@ -31,6 +31,7 @@ function tagSizeAt(bytes: Buffer, at: number): number {
   return isTag && length < 0x80 ? 1 + length : 0;
 }
 
+/** Whether a gob stream begins at this offset, possibly after a tag. */
 export function startsGob(bytes: Buffer, at = 0): boolean {
   const start = at + tagSizeAt(bytes, at);
   return opening.test(bytes.toString('hex', start, start + 140));
@@ -92,7 +93,10 @@ function readerOf(decoder: GobDecoder, hasTags: boolean): ReadFrame {
   };
 }
 
-/** For the messages of one stream, in order. */
+/**
+ * Returns a reader for the gob messages of one stream. Call it in their order, since it keeps their
+ * types.
+ */
 export function gobReader(): ReadFrame {
   let read: ReadFrame | undefined;
   return (bytes, at) => {
@@ -103,7 +107,10 @@ export function gobReader(): ReadFrame {
   };
 }
 
-/** For payloads that may share an encoder. Several values in one payload give a list. */
+/**
+ * Returns a decoder for gob payloads that may share an encoder. Several values in one payload give
+ * a list.
+ */
 export function gobPayloads(): (payload: Buffer) => Decoded | undefined {
   let decoder: GobDecoder | undefined;
   return (payload) => {

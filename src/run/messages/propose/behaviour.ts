@@ -19,7 +19,10 @@ export function respondsTo(responses: MessageType, requests: MessageType): boole
   );
 }
 
-/** `granted` are responses of which most must be consent. Only one boolean may say so. */
+/**
+ * Returns the condition that a Boolean field is true, if exactly one outside `taken` is true in
+ * most of `granted`: the responses that the protocol expects to succeed.
+ */
 export function usualFlagIn(
   { fields }: MessageType,
   granted: readonly Sample[],

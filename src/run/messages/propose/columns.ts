@@ -11,6 +11,7 @@ import {
   valueIn,
 } from './samples.ts';
 
+/** The sender or the receiver of a message. */
 export type End = 'from' | 'to';
 
 const checksums = new WeakMap<object, string>();
@@ -32,6 +33,7 @@ export const textAt = (
     ? textOf(valueIn(fields, paths))
     : paths.map((path) => textOf(valueIn(fields, path))).join();
 
+/** Returns the distinct values of these fields, as `textAt` gives them. */
 export const valuesAt = (
   samples: readonly Sample[],
   paths: string | readonly string[],
@@ -43,7 +45,10 @@ const spreadMax = 200;
 export const spreadOf = <T>(items: readonly T[]): T[] =>
   items.filter((_, i) => i % Math.ceil(items.length / spreadMax) === 0);
 
-/** NaN if there are no items, so that every comparison fails. */
+/**
+ * Returns the fraction of the items that satisfy `holds`. NaN if there are no items, so that every
+ * comparison fails.
+ */
 export const fractionOf = <T>(items: readonly T[], holds: (item: T) => boolean): number =>
   items.filter(holds).length / items.length;
 
@@ -65,6 +70,7 @@ export const isFixedBy = (end: End, samples: readonly Sample[], path: string): b
     (one) => textAt(one, path),
   );
 
+/** Whether a field has several values between the same sender and receiver. */
 export const variesOnLinks = (samples: readonly Sample[], path: string): boolean =>
   !determines(
     samples,
@@ -83,6 +89,7 @@ export const hasOneSenderPerValue = (samples: readonly Sample[], path: string): 
 /** Whether a path ends at a position in a tuple. */
 export const isPositional = (path: string): boolean => /(^|\.)\d+$/.test(path);
 
+/** Whether a value is neither null nor a Boolean. */
 export const isData = (value: unknown): boolean => value !== null && !isBoolean(value);
 
 /** Returns the items with the highest score, if that is positive. */

@@ -58,6 +58,7 @@ function introducesCommands(
   return undefined;
 }
 
+/** Returns the unmapped message types that seem to forward clients' requests. */
 export function forwardedTypes(
   types: readonly MessageType[],
   mapped: readonly Mapped[],

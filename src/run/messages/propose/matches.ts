@@ -10,6 +10,7 @@ import {
 import { Matcher } from '../../../system-kind/messages/matcher.ts';
 import type { Sample } from './samples.ts';
 
+/** A message that a mapping matches, and the fields that the mapping reads from it. */
 export interface Matched {
   readonly sample: Sample;
   readonly content: Content;
@@ -25,7 +26,10 @@ export interface Contradiction {
 /** Records why a field that seems to exist is not proposed, or how the run contradicts it. */
 export type NoteField = (field: string, cause: string, contradiction?: Contradiction) => void;
 
-/** A mapping without a type matches the responses to `requests`. */
+/**
+ * Returns the samples that a mapping matches. A mapping without a type matches the responses to
+ * `requests`.
+ */
 export function matchesOf(
   kind: MessageKey,
   mapping: MessageMapping,

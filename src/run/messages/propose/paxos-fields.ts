@@ -17,8 +17,10 @@ import {
   type Sample,
 } from './samples.ts';
 
+/** The field of a ballot, or the fields of its parts. */
 export type Paths = MessageMapping['ballot'];
 
+/** Patterns for the usual `normalized` names of each Paxos field, the most likely first. */
 export const names = {
   ballot: [
     /^(ballot|bal|b)(number|num|no|id)?$/,

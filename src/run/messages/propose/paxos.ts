@@ -255,6 +255,7 @@ function phaseMappings(
   };
 }
 
+/** Guesses which message types and fields are those of Paxos. Empty unless it finds both phases. */
 export function paxosMappings(all: readonly MessageType[], note: NoteField): MessageMappings {
   const granting = all.filter(({ name }) => !refusalWord.test(name));
   const named = phasesIn(granting, ballotFieldOf) ?? phasesIn(granting, () => true);

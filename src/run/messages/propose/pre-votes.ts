@@ -14,6 +14,7 @@ import {
 
 type When = MessageMapping['when'];
 
+/** Matches the `normalized` name of a type or a flag that marks a pre-vote. */
 export const preVoteName = /pre(vote|elect)|^(is)?pre$|dryrun/;
 
 /**

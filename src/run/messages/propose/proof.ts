@@ -179,7 +179,10 @@ function excusesUnder(
   return hasFired ? undefined : (reader.summary([]).rules?.[rule]?.excuses ?? []).map(excuseText);
 }
 
-/** By rule that the mapping has the fields for: why no edit made it fire. */
+/**
+ * Edits the recorded messages to violate each rule that the mapping has the fields for. Returns the
+ * rules that no edit made fire, each with the reason.
+ */
 export function unprovenRules(
   mapped: readonly Mapped[],
   messages: readonly Recorded[],

@@ -27,11 +27,13 @@ import { inferredPairing } from './request-ids.ts';
 import { type MessageType, type Sample, sampleOf, samplesOf, typesOf } from './samples.ts';
 import type { PaxosMappings } from './single-decree.ts';
 
+/** Why a field is not proposed, or how the run contradicts it. */
 export interface FieldNote {
   readonly cause: string;
   readonly contradiction: Contradiction | undefined;
 }
 
+/** A guessed message mapping, and what it shows on the traffic that it was guessed from. */
 export interface Proposal {
   /** Valid, or else empty. */
   readonly mappings: MessageMappings;
@@ -137,6 +139,7 @@ function pairedGuess(types: readonly MessageType[], samples: readonly Sample[]):
   return paths.some((path) => `${pairing.request}.`.startsWith(`${path}.`)) ? undefined : guess;
 }
 
+/** Guesses a Raft or Paxos mapping from captured traffic, and tries it on that traffic. */
 export function proposalFor(writes: readonly Write[], format: LiveFormat): Proposal {
   const recording = recordingOf(writes, format);
   const samples = samplesIn(recording);

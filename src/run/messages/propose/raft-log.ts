@@ -23,6 +23,7 @@ import {
   valueIn,
 } from './samples.ts';
 
+/** Matches the `normalized` names that implementations give to Raft's `prevLogIndex`. */
 export const prevIndexName =
   /^(leaders?)?(prev|previous|prior|preceding|pre|prefix|after|base)(log)?(entry)?(id|identifier)?(index|idx|ind|i|len|length|pos|position)$|^pli$/;
 
@@ -41,13 +42,18 @@ const names = {
   entryTerm: [/^(log|entry)?(term|epoch)(id|number|num|no)?$/],
 };
 
+/** Returns the integer in a field, or `absent` if it has none. */
 export const numberIn = (fields: Fields, path: string | undefined, absent = 0): number =>
   integerOf(valueIn(fields, path)) ?? absent;
 
+/** Appends `+ 1` or `- 1` to a mapping's path, by the sign of `offset`, unless that is 0. */
 export const shifted = (path: string, offset: number): string =>
   offset === 0 ? path : `${path} ${offset < 0 ? '-' : '+'} 1`;
 
-/** In a log that starts at 0, an omitted index may stand for -1. */
+/**
+ * With `isMinusOne`, gives an optional path the default -1. In a log that starts at 0, an omitted
+ * index may stand for -1.
+ */
 export const withAbsence = (path: string, isMinusOne: boolean): string =>
   isMinusOne ? path.replace(/\?$/, ' ?? -1') : path;
 
@@ -278,6 +284,10 @@ function precedesEntries(
   return isMapped;
 }
 
+/**
+ * Guesses the fields of an append that describe its entries and their position. Empty if it has no
+ * entries.
+ */
 export function logIn(type: MessageType, term: string, note: NoteField): MessageMapping {
   const { fields, samples } = type;
   const entries = listIn(fields, term);

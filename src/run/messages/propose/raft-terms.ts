@@ -21,6 +21,7 @@ const termNames = [
 /** Under an abbreviated name, a larger number is probably a time. */
 const termMax = 10_000;
 
+/** Guesses the field with the sender's term; for openraft, also that with the leader's ID. */
 export function termIn({ fields, selector, layout }: MessageType): MessageMapping['term'] {
   if (layout) return layout.term;
   const isOwn = (value: unknown, path: string): boolean =>

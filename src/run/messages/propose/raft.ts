@@ -229,6 +229,7 @@ function withPositions(
   };
 }
 
+/** Guesses which message types and fields are those of Raft. */
 export function raftMappings(all: readonly MessageType[], note: NoteField): MessageMappings {
   const types = all.map(withEtcdName).filter(({ name }) => !preVoteName.test(name));
   const requests = types.filter((one) => termIn(one) !== undefined && !isResponse(one));

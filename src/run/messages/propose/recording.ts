@@ -7,6 +7,7 @@ import { LiveDecoder, type LiveFormat } from '../live.ts';
 
 export type Write = Pick<CapturedWrite, 'from' | 'to' | 'bytes'> & Partial<CapturedWrite>;
 
+/** A decoded message of a `Recording`, and whether it arrived. */
 export interface Recorded extends Receipt {
   /** Its `request` is also one of these. */
   readonly message: SentMessage;
@@ -22,6 +23,7 @@ export interface Recording {
 
 const writesMax = 30_000;
 
+/** Decodes the first captured writes into messages that can be replayed. */
 export function recordingOf(writes: readonly Write[], format: LiveFormat): Recording {
   const messages: Recorded[] = [];
   const decoder = new LiveDecoder(format, (message) => {
@@ -46,7 +48,10 @@ export function recordingOf(writes: readonly Write[], format: LiveFormat): Recor
   return { messages, undecoded: decoder.undecoded() };
 }
 
-/** `edited` may change a message's type and fields, lose it, or omit it. */
+/**
+ * Feeds recorded messages to a reader. `edited` may change a message's type and fields, lose it, or
+ * omit it.
+ */
 export function replay(
   messages: Iterable<Recorded>,
   reader: MessageReader,

@@ -13,6 +13,7 @@ import {
   samplesOf,
 } from './samples.ts';
 
+/** The fields that hold the ID in a request and in its response. */
 export type Pairing = NonNullable<TrafficSettings['pairing']>;
 
 /** The fraction of IDs that must be unique and paired. Retransmissions and restarts repeat some. */

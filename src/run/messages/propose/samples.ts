@@ -6,8 +6,10 @@ import type { MessageMapping, Selector } from '../../../system-kind/messages/map
 import type { Receipt, SentMessage } from '../../../system-kind/messages/message.ts';
 import { fieldsIn, mayBeTuple, scalarText } from '../../../system-kind/messages/values.ts';
 
+/** The values in a message, by their dotted paths. */
 export type Fields = ReadonlyMap<string, unknown>;
 
+/** One observed message, from which mappings are guessed. */
 export interface Sample extends Receipt {
   readonly message: SentMessage;
   readonly fields: Fields;
@@ -18,6 +20,7 @@ export interface Sample extends Receipt {
   readonly needsType?: boolean;
 }
 
+/** The observed messages of one type. */
 export interface MessageType {
   /** Its label and its tag, as `normalized` gives them. */
   readonly name: string;
@@ -35,15 +38,22 @@ export const sampleOf = (message: SentMessage, order: number): Sample => ({
   arrive: () => undefined,
 });
 
+/** Converts a name to lower case, and keeps only its letters and digits. */
 export const normalized = (name: string): string => name.toLowerCase().replace(/[^a-z\d]/g, '');
+/** Removes the last name from a dotted path. */
 export const parentOf = (path: string): string => path.replace(/\.?[^.]*$/, '');
 export const isScalar = (value: unknown): boolean => scalarText(value) !== undefined;
+/** Whether a value is a decimal number, or the text of one. */
 export const isNumeric = (value: unknown): boolean =>
   /^-?\d+(\.\d+)?$/.test(scalarText(value) ?? '');
+/** Whether a value is an object with fields, and not the encoding of a scalar. */
 export const isStructure = (value: unknown): boolean => isRecord(value) && !isScalar(value);
 export const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
 
-/** An ambiguous guess is not proposed. */
+/**
+ * Returns the only item, or undefined if there are none or several: an ambiguous guess is not
+ * proposed.
+ */
 export const sole = <T>(items: readonly T[]): T | undefined =>
   items.length === 1 ? items[0] : undefined;
 
@@ -102,7 +112,7 @@ const fitsIn = (all: readonly Fields[], path: string, fits: Fits): boolean =>
 export const pathsIn = (all: readonly Fields[], fits: Fits): string[] =>
   ownPathsIn(all).filter((path) => fitsIn(all, path, fits));
 
-/** With `?` if some messages omit it. */
+/** Returns the path, followed by `?` if some messages omit that field. */
 export const marked = (all: readonly Fields[], path: string | undefined): string | undefined =>
   path && (all.every((one) => (one.get(path) ?? undefined) !== undefined) ? path : `${path}?`);
 
@@ -137,12 +147,15 @@ export function fieldNamed(
   return undefined;
 }
 
+/** Returns the value of a field, whose path may end in `?`. */
 export const valueIn = (fields: Fields, path = ''): unknown =>
   fields.get(path.endsWith('?') ? path.slice(0, -1) : path);
 
+/** Returns the fields of each of the first eight entries in the list at this path. */
 export const entriesIn = (fields: Fields, path: string | undefined): Fields[] =>
   [valueIn(fields, path) ?? []].flat().slice(0, 8).map(fieldsIn);
 
+/** Whether a value is a non-empty array. */
 export const isList = (value: unknown): boolean => Array.isArray(value) && value.length > 0;
 
 const protocolWord =
@@ -186,6 +199,7 @@ const typeOf = (
   fields: samples.map(({ fields }) => fields),
 });
 
+/** Groups the samples into types, by their label and the field that tags them, if any. */
 export function typesOf(samples: readonly Sample[]): MessageType[] {
   const groups = Map.groupBy(samples, (one) => `${one.message.label} ${conditionOf(one)?.join()}`);
   return [...groups.values()].map((own) => {
@@ -201,14 +215,18 @@ export function typesOf(samples: readonly Sample[]): MessageType[] {
   });
 }
 
-/** In the order of sending. */
+/** Returns the samples of all these types, in the order of sending. */
 export const samplesOf = (types: readonly MessageType[]): Sample[] =>
   types.flatMap(({ samples }) => samples).sort((a, b) => a.order - b.order);
 
+/** Matches the `normalized` name of a type of response. */
 export const responseWord =
   /repl(y|ied)|resp|res$|result|answer|(?<![bprt])ack|(accept|beat)ack|ok$/;
 const refusalFlag = /reject|nack|refus|denied|deny|fail|error|preempt/;
-/** Of a type. A flag for a conflict would miss the refusals that have another cause. */
+/**
+ * Matches the name of a type of refusal. Unlike for flags, "conflict" counts: such a flag would
+ * miss the refusals that have another cause.
+ */
 export const refusalWord = new RegExp(`${refusalFlag.source}|conflict|mismatch`);
 
 /** What the transport pairs with these requests, as the types that the responses have. */
@@ -256,6 +274,7 @@ export function consentIn({ fields }: MessageType): MessageMapping['when'] {
   return refusal === undefined ? undefined : { [refusal]: false };
 }
 
+/** Returns the mapping that selects this type, restricted by further conditions. */
 export function selected({ selector }: MessageType, more: MessageMapping['when']): MessageMapping {
   return more === undefined ? selector : { ...selector, when: { ...selector.when, ...more } };
 }
@@ -263,6 +282,7 @@ export function selected({ selector }: MessageType, more: MessageMapping['when']
 const groupField =
   /^(raft|paxos)?(group|shard|region|partition|range|tablet)(id|name|idx|index|no)?$|^gid$/;
 
+/** Returns the field that is named like the ID of a consensus group, if any. */
 export const groupIn = ({ fields }: MessageType): string | undefined =>
   fieldNamed(fields, [groupField], isScalar);
 

@@ -53,7 +53,10 @@ const without = (spec: TestSpec, fields: readonly (keyof TestSpec)[]) => ({
   ...Object.fromEntries(fields.map((name) => [name, undefined])),
 });
 
-/** With `startSeed`, the options that a hunt varies take effect only once the cluster serves. */
+/**
+ * Returns the simulator options under which a cluster starts. With `startSeed`, the options that a
+ * hunt varies take effect only once the cluster serves.
+ */
 export function startOptionsOf({ startSeed, sim = defaultSimOptions }: TestSpec): SimOptions {
   if (startSeed === undefined) return sim;
   const { clientRestartMs: _, continuesPast: __, goroutines, network, disk, ...rest } = sim;
@@ -66,9 +69,11 @@ export function startOptionsOf({ startSeed, sim = defaultSimOptions }: TestSpec)
   };
 }
 
+/** Whether a job needs the nodes' events: for features, crash points or triggers. */
 export const watchesNodes = ({ findsFeatures, findsPoints, spec }: ProgramJob): boolean =>
   findsFeatures || findsPoints || spec.schedule.flatMap(triggersOf).length > 0;
 
+/** Whether a job needs the nodes' disk calls: for crash points, or for a trigger before a call. */
 export const watchesDisks = ({ findsPoints, spec }: ProgramJob): boolean =>
   findsPoints || spec.schedule.flatMap(triggersOf).some(({ before }) => before);
 

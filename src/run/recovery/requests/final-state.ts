@@ -8,6 +8,7 @@ import { type Pair, pairs } from '#packages/core/history/pairs';
 import { isReadOnly } from '#packages/core/metrics/read-only';
 import { lateProposal } from '#workloads/consensus';
 
+/** A read of the final phase, its result, and the results that a repetition may have. */
 export interface FinalRead {
   readonly op: Invocation;
   readonly value: unknown;
@@ -90,8 +91,9 @@ function agreedReads(all: readonly Pair[], finalFrom: number): readonly Pair[] {
 }
 
 /**
- * An indeterminate write may still take effect, and with `mayBeStale` so may any other.
- * `laterWrites` are those outside the history, and may grow.
+ * Returns the final reads on which the nodes agreed, so that probes can repeat them. An
+ * indeterminate write may still take effect, and with `mayBeStale` so may any other. `laterWrites`
+ * are those outside the history, and may grow.
  */
 export function finalReadsIn(
   history: History,

@@ -8,6 +8,9 @@ import { consensus, decisionMarker } from '#workloads/consensus';
 import type { Session } from '../../../system-kind/system.ts';
 import type { TestSpec } from '../../spec/spec.ts';
 
+/**
+ * Whether a key may accept only one write: in the consensus workload, on a system that allows that.
+ */
 export const isWriteOnce = (
   { workload }: Pick<TestSpec, 'workload'>,
   { mayBeWriteOnce }: Pick<Session, 'mayBeWriteOnce'>,
@@ -20,7 +23,8 @@ export const newDecision: Invocation = { f: 'decide' };
 const firstValue = 100_000;
 
 /**
- * Wraps the connections of a test's probes. They all need the same wrapper, or keys would recur.
+ * Wraps the connections of a test's probes, so that each `newDecision` gets an unused key. They all
+ * need the same wrapper, or keys would recur.
  */
 export function withNewKeys(system: Pick<Session, 'connect'>): Session['connect'] {
   let value = firstValue;
