@@ -16,6 +16,14 @@ export interface Moment {
 /** The time of a crash comes from the node's log, which rounds it down. */
 const logResolutionMs = 1;
 
+/** The effect behind each event of the state machine. One step may have both kinds. */
+const effectsByEvent = new Map([
+  ['apply', ['apply']],
+  ['entryRejected', ['apply']],
+  ['snapshotInstalled', ['snapshot']],
+  ['snapshotRejected', ['snapshot']],
+]);
+
 /** In the order of time. The last one is the violation, and its node is blamed. */
 export function momentsOf({
   anomalies,
@@ -31,10 +39,10 @@ export function momentsOf({
         effects: ['panic'],
       },
     ];
-  const cited = (anomalies[0]?.events ?? []).map(({ node, timeNs, message }: LogEvent) => ({
+  const cited = (anomalies[0]?.events ?? []).map(({ node, timeNs, ev, message }: LogEvent) => ({
     node,
     timeMs: timeNs / 1e6,
-    effects: message ? ['send'] : ['role', 'apply', 'snapshot'],
+    effects: message ? ['send'] : (effectsByEvent.get(ev) ?? ['role', 'apply', 'snapshot']),
     to: message?.to,
   }));
   if (cited.length > 0) return cited.toSorted((a, b) => a.timeMs - b.timeMs);

@@ -3,7 +3,7 @@
 import { shorten } from '../kit/text.ts';
 import { type CitedStep, citedStep, type Moment, proximityTo } from './blame.ts';
 import { type FieldChange, fieldChanges } from './changes.ts';
-import { placeKey, stackText } from './places.ts';
+import { type FileNames, fileNames, placeKey, stackText } from './places.ts';
 import type { SourceLine, SourceStep } from './types.ts';
 
 const changesShown = 2;
@@ -30,20 +30,21 @@ const isEmpty = (value: string): boolean => /^(""|''|null|nil|None|undefined)$/.
 const isRegression = ({ from, to }: FieldChange): boolean =>
   Number(to) < Number(from) || isEmpty(to);
 
-const kindOf = (change: FieldChange): string =>
+const kindOf = (change: FieldChange, names: FileNames): string =>
   [
     change.field.replace(/\[.*?\]/g, '[]'),
     change.step.isStart,
     isRegression(change),
-    stackText(change.stack),
+    stackText(change.stack, names),
   ].join();
 
 type Proximity = (step: SourceStep) => number;
 
-function changeLine({ step, field, from, to, stack }: FieldChange): SourceLine {
+function changeLine({ step, field, from, to, stack }: FieldChange, names: FileNames): SourceLine {
   const { node, timeMs, isStart } = step;
   const change = `${node}: ${shorten(field, 60)} ${shorten(from, 30)} → ${shorten(to, 30)}`;
-  const place = stack.length === 0 ? '' : `${isStart ? '; it was set' : ''} at ${stackText(stack)}`;
+  const place =
+    stack.length === 0 ? '' : `${isStart ? '; it was set' : ''} at ${stackText(stack, names)}`;
   return {
     kind: 'change',
     node,
@@ -58,9 +59,10 @@ function changeLines(
   steps: readonly SourceStep[],
   failure: string,
   proximity: Proximity,
+  names: FileNames,
 ): SourceLine[] {
-  const [, topic] = topics.find(([names]) => names.test(failure)) ?? [];
-  const scored = [...Map.groupBy(fieldChanges(steps), kindOf).values()]
+  const [, topic] = topics.find(([failures]) => failures.test(failure)) ?? [];
+  const scored = [...Map.groupBy(fieldChanges(steps), (one) => kindOf(one, names)).values()]
     .map((alike) => {
       const change = alike.reduce((a, b) => (proximity(b.step) >= proximity(a.step) ? b : a));
       const weight = (topic?.test(change.field) ? 6 : 1) * (isRegression(change) ? 3 : 1);
@@ -69,26 +71,43 @@ function changeLines(
     .sort((a, b) => b.score - a.score);
   const best = scored.filter(({ score }) => score > minRelativeScore * (scored[0]?.score ?? 0));
   // One statement may change several fields.
-  const byPlace = Map.groupBy(best, ({ change }) => stackText(change.stack) || change.field);
+  const byPlace = Map.groupBy(best, ({ change }) => stackText(change.stack, names) || change.field);
   return [...byPlace.values()]
     .slice(0, changesShown)
-    .flatMap(([one]) => (one ? changeLine(one.change) : []));
+    .flatMap(([one]) => (one ? changeLine(one.change, names) : []));
 }
 
-function effectLines({ step: { node, timeMs }, record }: CitedStep): SourceLine[] {
+function effectLines(
+  { step: { node, timeMs }, record }: CitedStep,
+  names: FileNames,
+): SourceLine[] {
   const { effect, stack = [] } = record ?? {};
   if (effect === undefined || stack.length === 0) return [];
   return [
-    { kind: 'effect', node, timeMs, stack, text: `${node} ${effect.text} at ${stackText(stack)}` },
+    {
+      kind: 'effect',
+      node,
+      timeMs,
+      stack,
+      text: `${node} ${effect.text} at ${stackText(stack, names)}`,
+    },
   ];
 }
 
-/** A panic right after a snapshot is usually its consequence: the indices no longer fit. */
-function snapshotLines(steps: readonly SourceStep[], { step, record }: CitedStep): SourceLine[] {
-  if (record?.effect?.type !== 'panic') return [];
+/**
+ * Returns the snapshot right before a failure, which is its usual cause: the indices no longer fit.
+ */
+function precedingSnapshot(
+  steps: readonly SourceStep[],
+  { step, record }: CitedStep,
+  previous: CitedStep | undefined,
+): CitedStep[] {
   const { node, timeMs } = step;
-  const latest = citedStep(steps, { node, timeMs, effects: ['apply', 'snapshot'] });
-  return latest?.record?.effect?.type === 'snapshot' ? effectLines(latest) : [];
+  const latest =
+    record?.effect?.type === 'panic'
+      ? citedStep(steps, { node, timeMs, effects: ['apply', 'snapshot'] })
+      : previous;
+  return latest?.record?.effect?.type === 'snapshot' ? [latest] : [];
 }
 
 /** The block near the violation that the fewest steps have run, here and in the `baseline`. */
@@ -96,6 +115,7 @@ function suspectLines(
   steps: readonly SourceStep[],
   baseline: readonly SourceStep[],
   proximity: Proximity,
+  names: FileNames,
 ): SourceLine[] {
   const all = [...steps, ...baseline];
   const counts = Map.groupBy(
@@ -114,7 +134,8 @@ function suspectLines(
     .sort((a, b) => b.score - a.score);
   if (rarest === undefined) return [];
   const { step, block, count } = rarest;
-  const place = stackText([block]) + (block.function ? ` in ${shorten(block.function, 60)}` : '');
+  const place =
+    stackText([block], names) + (block.function ? ` in ${shorten(block.function, 60)}` : '');
   const text = `Suspect: ${step.node} ran ${place}, as did ${count} of ${all.length} steps`;
   return [{ kind: 'suspect', node: step.node, timeMs: step.timeMs, stack: [block], text }];
 }
@@ -137,11 +158,18 @@ export function sourceLines({ name, moments, steps, baseline }: TracedFailure): 
     cited.map(({ step }) => step),
     last.step,
   );
-  const effects = [...snapshotLines(steps, last), ...effectLines(last)];
-  const changes = changeLines(steps, name, proximity).slice(0, factsShown - effects.length);
+  const places = steps.flatMap(({ records, blocks }) => [
+    ...records.flatMap(({ stack }) => stack),
+    ...blocks,
+  ]);
+  const names = fileNames(places.map(({ file }) => file));
+  const effects = [...precedingSnapshot(steps, last, cited.at(-2)), last].flatMap((one) =>
+    effectLines(one, names),
+  );
+  const changes = changeLines(steps, name, proximity, names).slice(0, factsShown - effects.length);
   const facts = [...changes, ...effects];
   return [
     ...facts.sort((a, b) => a.timeMs - b.timeMs),
-    ...suspectLines(steps, baseline, proximity),
+    ...suspectLines(steps, baseline, proximity, names),
   ];
 }

@@ -2,6 +2,7 @@
 
 import { shorten } from '../kit/text.ts';
 import { fieldsAt } from './fields.ts';
+import { fileNames } from './places.ts';
 import type { Place, RecordedStep, SourceLine, SourceRecording } from './types.ts';
 
 /** As docs/source-lines.md states them. An entry is an effect, or the change of one field. */
@@ -35,20 +36,6 @@ const folded = (steps: readonly RecordedStep[]): RecordedStep[] =>
     isStart: true,
     records: [{ stack: [], changes: Object.fromEntries(fieldsAt(own, Infinity).values) }],
   }));
-
-/** The shortest end of a path that no other has, which does not depend on the project's folder. */
-function nameAmong(files: readonly string[], file: string): string {
-  const all = file.split('/');
-  const namesakes = files.map((one) => one.split('/')).filter((one) => one.at(-1) === all.at(-1));
-  // Without the folders that they share, which include that of the project.
-  const parts = all
-    .slice(all.findIndex((part, i) => namesakes.some((one) => one[i] !== part)))
-    .filter(Boolean);
-  const ends = parts.map((_, i) => parts.slice(-1 - i).join('/'));
-  const isUnique = (end: string): boolean =>
-    files.every((other) => other === file || !`/${other}`.endsWith(`/${end}`));
-  return ends.find(isUnique) ?? parts.join('/');
-}
 
 type ReadSource = (file: string) => string | undefined;
 
@@ -85,8 +72,7 @@ export function recordingOf(
     located.flatMap(({ stack }) => stack),
     read,
   );
-  const files = [...excerpts.keys()];
-  const names = new Map(files.map((file) => [file, nameAmong(files, file)]));
+  const names = fileNames([...excerpts.keys()]);
   const renamed = <T extends { readonly stack: readonly Place[] }>(one: T): T => ({
     ...one,
     stack: one.stack.map(({ file, line, function: name }) => ({

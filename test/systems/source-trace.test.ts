@@ -128,6 +128,32 @@ describe('the source lines of a failure', () => {
     assert.deepEqual(textsAfter(snapshot, effect(7, 'apply')), [panic]);
   });
 
+  it('name the snapshot before a rejected entry of the same step', () => {
+    const effect = (line, type) => ({ stack: [at(line)], effect: { type, text: type } });
+    const events = ['snapshotInstalled', 'entryRejected'].map((ev) => ({
+      ev,
+      node: 'n1',
+      timeNs: 1e6,
+    }));
+    const moments = momentsOf({ anomalies: [{ events }], results: {} });
+    const steps = [step(1, [effect(5, 'snapshot'), effect(7, 'apply'), effect(9, 'role')])];
+    assert.deepEqual(
+      sourceLines({ name: '', moments, steps, baseline: [] }).map(({ text }) => text),
+      ['n1 snapshot at raft.go:5', 'n1 apply at raft.go:7'],
+    );
+  });
+
+  it('tell files of one name apart, even if only one of them is shown', () => {
+    const stack = ['vote/mod.rs', 'log/mod.rs', 'main.rs'].map((file) => ({
+      file: `/app/src/${file}`,
+      line: 4,
+    }));
+    const first = (stack, blocks) =>
+      linesWith({ ...step(2, [{ stack, changes: { votedFor: '-1' } }]), blocks })[0];
+    assert.match(first(stack, []), / at vote\/mod.rs:4 ← log\/mod.rs:4 ← main.rs:4$/);
+    assert.match(first(stack.slice(0, 1), stack), / at vote\/mod.rs:4$/);
+  });
+
   it('name where a value was set that a restart has lost', () => {
     const [first] = linesWith(step(2, [set(1, { votedFor: '-1', timer: '9' })], [], true));
     assert.equal(first, 'n1: votedFor 2 → -1 in a restart; it was set at raft.go:19');
