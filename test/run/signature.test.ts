@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { mock } from 'node:test';
+import { judgeAssertions } from '#checkers/assertions';
 import { linearizable } from '#checkers/index';
 import { logPattern } from '#checkers/log-pattern';
 import { parseSignature } from '#packages/core/failure-identity';
@@ -55,6 +56,14 @@ const go = (name, root) =>
   `example.com/kv/raft.(*log).${name}(0xc01)\n\t${root}kv/raft/log.go:12 +0x1\n`;
 
 describe('the signatures of a run', () => {
+  it('names a failed assertion by its message', async () => {
+    const assertion = { id: 'a', message: 'the "log" grows', assert_type: 'always', hit: true };
+    const assertions = judgeAssertions([{ assertion, node: 'n1', atMs: 5 }]);
+    assert.deepEqual(await signaturesOf({}, { others: { assertions } }), [
+      'assertion: the "log" grows',
+    ]);
+  });
+
   it('keeps the signature that an exit had before its report was recognized', async () => {
     const log =
       "terminate called after throwing an instance of 'std::logic_error'\n  what():  gap\n";

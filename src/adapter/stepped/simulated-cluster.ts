@@ -1,6 +1,7 @@
 /** Stepped nodes on the driver, network and write-ahead log of the built-in algorithms. */
 
 import type { ReplicaSetup } from '../../builtin/consensus/replica.ts';
+import { fatalMarks } from '../../builtin/node/error-message.ts';
 import { PortableCluster } from '../../builtin/sim/cluster.ts';
 import { nodeParts } from '../../builtin/sim/node-parts.ts';
 import type { SimEvent } from '../../sim/events.ts';
@@ -175,7 +176,8 @@ export class SteppedCluster {
   #onEnd(ended: NodeEnd): void {
     const { during: _during, ...end } = ended;
     const { simulation, onEnd } = this.#context;
-    const error = summaryOf(end.error.replace(/^invariant: /, ''));
+    const { invariant: mark } = fatalMarks;
+    const error = summaryOf(end.error.startsWith(mark) ? end.error.slice(mark.length) : end.error);
     this.events.stopped(end.node, end.timeNs);
     simulation.harness.at(0, () => onEnd({ ...end, error }));
   }
