@@ -99,6 +99,14 @@ export const excuseTable = {
     remedy:
       'lengthen their shortest timeout or lease, or lower `electionTimeoutMs` to five times that',
   },
+  'real-clock': {
+    cause: "the nodes stalled unless the system's clock followed virtual time",
+    remedy: 'take the time from `now`',
+  },
+  'unrepeated-failure': {
+    cause: 'a program that does not repeat failed as an ordinary process, but not in its last run',
+    remedy: 'make the program repeat, or run more tests',
+  },
   'skewed-lease': {
     cause: 'a lock that was granted before the clocks were healed outlasted its lease',
     remedy: 'time leases with a monotonic clock, or also hunt without clock faults',

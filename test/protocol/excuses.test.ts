@@ -11,6 +11,7 @@ import { enterCommandScope } from '#packages/core/command-scope';
 import { excuse, excused, excusesOf, excuseTable } from '#packages/core/excuse';
 import { excusedLines } from '#reports/hunt/coverage-lines';
 import { coverageFields } from '#src/batch/formats/hunt-coverage';
+import { runInLoop } from '#src/batch/hunt/loop-modes';
 import { refusalIn } from '#src/batch/hunt/situations/refusal';
 import { runConfirmingStalls } from '#src/run/loop/confirm-stall';
 import { probeIdleReplica } from '#src/run/recovery/replication';
@@ -30,6 +31,26 @@ function outcomeOf({ anomalies = [] as { name: string }[], observations }): stri
     excusesOf(Object(one)).map(({ name, subjects }) => `${rule}: ${name} (${subjects.join()})`),
   );
   return [...anomalies.map(({ name }) => `violated ${name}`), ...excuses];
+}
+
+/** A test of the step loop, which stalls in the modes that `stalls` chooses. */
+async function inLoopModes(stalls, repeats: boolean): Promise<string[]> {
+  using _ = enterCommandScope();
+  let runs = 0;
+  const stall = { kind: 'failed', by: 'liveness', name: 'recovers', signature: 'stall' };
+  const { outcome } = await runInLoop(
+    Object({ system: 'x', seed: 1, sim: { stepLoop: {} } }),
+    async ({ sim }) => {
+      const verdict = stalls(sim.stepLoop) ? stall : { kind: 'passed' };
+      return Object({ verdict, faults: [], ends: [], claims: [], traceHash: repeats || ++runs });
+    },
+    () => true,
+    async () => undefined,
+  );
+  return outcomeOf({
+    anomalies: outcome.verdict.kind === 'failed' ? [outcome.verdict] : [],
+    observations: Object.fromEntries(outcome.claims.map((one) => [one.name, one.observation])),
+  });
 }
 
 function played(scenario, options = {}): string[] {
@@ -396,6 +417,16 @@ const rows: Record<
     'nodes-end-alike',
   ],
   'long-steps': [afterShortSteps, 'progress: long-steps ()', 'nodes-end-alike'],
+  'real-clock': [
+    (isBug) => inLoopModes(({ shim, frozenClock }) => !shim || (frozenClock && !isBug), true),
+    'progress: real-clock (stall)',
+    'recovers',
+  ],
+  'unrepeated-failure': [
+    (isBug) => inLoopModes(({ shim }) => !shim || isBug, false),
+    'progress: unrepeated-failure (stall)',
+    'recovers',
+  ],
   'refused-size': [
     (isBug) => {
       const spec = { ...buildSpec({ system: 'raft', world: 'sim' }, 1), focus: 'even-cluster' };

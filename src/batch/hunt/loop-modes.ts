@@ -4,8 +4,10 @@
  * sample of the tests, and every new failure, also runs with a process for each start of a node.
  */
 
+import type { Claim } from '#packages/core/claim';
 import { perCommand } from '#packages/core/command-scope';
 import { codeOf } from '#packages/core/error-code';
+import { type ExcuseName, excuse, excused } from '#packages/core/excuse';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -48,20 +50,50 @@ const restartsIn = ({ faults }: SimulatedOutcome): number =>
 
 const hasCrash = ({ outcome }: LoopRun): boolean => outcome.ends.length > 0;
 
+const hasStall = ({ verdict }: SimulatedOutcome): boolean =>
+  symptomsIn(verdict).some(({ by }) => by === 'liveness');
+
 /**
- * Whether a stall ends in the simulated runtime, where the system's clock follows virtual time. As
- * an ordinary process, a node that reads that clock never times out, and stalls alike in every run.
+ * Whether a run has failed only because a node reads the system's clock, which hardly advances in
+ * an ordinary process. The simulated runtime also changes random numbers and the order of threads,
+ * so the stall must end there, and return once that runtime's clock is frozen.
  */
 async function waitsForRealTime(
   { outcome }: LoopRun,
   run: (mode: Mode) => Promise<LoopRun>,
 ): Promise<boolean> {
-  const isStall = ({ verdict }: SimulatedOutcome): boolean =>
-    verdict.kind === 'failed' && verdict.by === 'liveness';
-  if (!isStall(outcome)) return false;
+  if (!hasStall(outcome) || symptomsIn(outcome.verdict).some(({ by }) => by !== 'liveness'))
+    return false;
   // A program that the runtime cannot run keeps its failure.
-  const simulated = (await run({ shim: true }).catch(() => undefined))?.outcome;
-  return simulated !== undefined && simulated.verdict.kind !== 'undecided' && !isStall(simulated);
+  const outcomeIn = async (mode: Mode) => (await run(mode).catch(() => undefined))?.outcome;
+  const running = await outcomeIn({ shim: true });
+  if (!running || running.verdict.kind === 'undecided' || hasStall(running)) return false;
+  const frozen = await outcomeIn({ shim: true, frozenClock: true });
+  return frozen !== undefined && hasStall(frozen);
+}
+
+/** The ordinary runs of a test, which a run in the simulated runtime replaces. */
+interface Discarded {
+  readonly runs: readonly LoopRun[];
+  readonly excuse: ExcuseName;
+}
+
+/** Adds an excuse for each failure that only the discarded runs had. */
+function withExcuses(outcome: SimulatedOutcome, discarded: Discarded): SimulatedOutcome {
+  const kept = new Set(symptomsIn(outcome.verdict).map(({ signature }) => signature));
+  const claims = discarded.runs
+    .flatMap((one) => symptomsIn(one.outcome.verdict))
+    .filter(({ signature }) => !kept.has(signature))
+    .map(
+      ({ by, name, signature }): Claim => ({
+        ...(by === 'checker' || by === 'invariant'
+          ? { kind: by, name }
+          : { kind: 'liveness', name: 'progress' }),
+        observation: excused([excuse(discarded.excuse, signature)]),
+        tests: 1,
+      }),
+    );
+  return { ...outcome, claims: [...outcome.claims, ...claims] };
 }
 
 type RunTest = (spec: TestSpec) => Promise<SimulatedOutcome>;
@@ -87,18 +119,21 @@ class LoopModes {
     };
     this.#tests += 1;
     let difference: string | undefined;
+    let discarded: Discarded | undefined;
     if (this.#fallback === undefined) {
       const plain = await this.#plain(timed);
-      if (this.#fallback === undefined && plain) return plain;
+      if (plain && 'outcome' in plain) return plain;
+      discarded = plain;
       if (this.#fallback === 'shim') difference = await findDifference(spec, { isolated: true });
     }
     const untimed = { ...untimedFallback, ...(difference && { difference }) };
     const fallback = this.#fallback ?? 'shim';
     const isolated = fallback === 'isolated' || spec.seed % isolatedOneIn === 0;
-    const { ms, ...done } = await timed({
+    const { ms, ...ran } = await timed({
       ...(isolated && { isolated }),
       ...(fallback === 'shim' && { shim: true }),
     });
+    const done = discarded ? { ...ran, outcome: withExcuses(ran.outcome, discarded) } : ran;
     this.#fallback = fallback;
     if (fallback === 'shim' && !hasShim()) return { ...done, fallbacks: { unrepeatable: untimed } };
     // The user should know what the remedy would gain.
@@ -116,8 +151,8 @@ class LoopModes {
     this.#dueAt = Math.min(sampling.factor * this.#tests, this.#tests + sampling.longest);
   }
 
-  /** Undefined if the program does not start as an ordinary process. */
-  async #plain(run: (mode: Mode) => Promise<LoopRun>): Promise<LoopRun | undefined> {
+  /** Returns the run that counts, unless the test must run again in a fallback. */
+  async #plain(run: (mode: Mode) => Promise<LoopRun>): Promise<LoopRun | Discarded | undefined> {
     const shared = await run({}).catch((error: unknown) => {
       // The simulated runtime has its own loader, in which a module may still start.
       if (this.#tests === 1 && codeOf(error) === 'exited-at-start') return undefined;
@@ -134,7 +169,8 @@ class LoopModes {
       return isolated;
     this.#fallback = !isSame && (await this.#repeats(isolated, run)) ? 'isolated' : 'shim';
     this.#dueAt = this.#tests;
-    return undefined;
+    if (this.#fallback === 'isolated') return undefined;
+    return { runs: [shared, isolated], excuse: isSame ? 'real-clock' : 'unrepeated-failure' };
   }
 
   async #repeats({ outcome }: LoopRun, run: (mode: Mode) => Promise<LoopRun>): Promise<boolean> {

@@ -215,7 +215,13 @@ describe('the mode of the step loop', () => {
     for (const seed of upTo(tests)) {
       const run = async ({ sim: { stepLoop } }) => {
         runs.push(stepLoop);
-        const usual = { verdict: { kind: 'passed' }, faults: [restart], ends: [], traceHash: 'a' };
+        const usual = {
+          verdict: { kind: 'passed' },
+          faults: [restart],
+          ends: [],
+          claims: [],
+          traceHash: 'a',
+        };
         return { ...usual, ...program(stepLoop, seed) };
       };
       results.push(
@@ -239,15 +245,27 @@ describe('the mode of the step loop', () => {
     assert.equal(notes, '');
   });
 
-  it('is the shim for a stall that ends there, and only then', async () => {
+  it('is the shim for a stall that only its running clock ends', async () => {
     const stall = { verdict: { kind: 'failed', by: 'liveness', name: 'stall', signature: 's' } };
-    const undecided = { verdict: { kind: 'undecided' } };
-    const modeIf = async (underShim) =>
-      (await hunt(({ shim }) => (shim ? underShim : stall), 2)).modes[1];
-    assert.deepEqual(
-      [await modeIf({}), await modeIf(stall), await modeIf(undecided)],
-      [{ shim: true }, {}, {}],
-    );
+    const symptoms = [stall.verdict, { by: 'crash', name: 'x', signature: 'x' }];
+    const modeIf = async (plain, running, frozen) =>
+      (await hunt((mode) => (mode.frozenClock ? frozen : mode.shim ? running : plain), 2)).modes[1];
+    assert.deepEqual(await modeIf(stall, {}, stall), { shim: true });
+    for (const [plain, running, frozen] of [
+      [stall, {}, {}],
+      [stall, stall, stall],
+      [stall, { verdict: { kind: 'undecided' } }, stall],
+      [{ verdict: { ...stall.verdict, symptoms } }, {}, stall],
+    ])
+      assert.deepEqual(await modeIf(plain, running, frozen), {});
+  });
+
+  it('is checked late, but still checked, if all tests have very many restarts', async () => {
+    const firstCheck = async (restarts) => {
+      const { runs } = await hunt(() => ({ faults: Array(restarts).fill(restart) }));
+      return runs.findIndex(({ isolated }) => isolated);
+    };
+    assert.deepEqual([await firstCheck(15), await firstCheck(16)], [1, 19]);
   });
 
   it('is checked in tests with few restarts, or else a little later', async () => {

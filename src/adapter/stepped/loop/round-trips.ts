@@ -75,13 +75,14 @@ export class RoundTrips {
 
   /** Sends their inputs, and resolves once every process has returned its effects. */
   run(due: readonly Exchange[]): Promise<void> {
-    const { timeline, simulation } = this.#context;
+    const { spec, timeline, simulation } = this.#context;
     const wait = { ...Promise.withResolvers<void>(), pending: due.length };
     this.#wait = wait;
     const fire = (): void => {
       for (const exchange of due) exchange.flush();
     };
-    if (simulation) simulation.timeline.push(timeline.nowNs(), { fire });
+    const atNs = spec.sim?.stepLoop?.frozenClock ? 0 : timeline.nowNs();
+    if (simulation) simulation.timeline.push(atNs, { fire });
     else fire();
     return wait.promise;
   }
