@@ -9,8 +9,9 @@ import { exitCodes } from '#packages/core/errors';
 import type { IsolationTable } from '#reports/isolation/types';
 import type { StoredKind } from '#reports/store/types';
 import { campaignFile, isolationFile, resultsFile } from '../batch/file-names.ts';
+import { exitCodeOf } from '../batch/formats/campaign-outcome.ts';
+import { readCampaign } from '../batch/formats/merge-campaigns.ts';
 import { pageOf } from '../batch/hunt/repro/repro-page.ts';
-import { exitCodeOfFailures, worstExitCode } from '../run/analyze/verdict.ts';
 import { runFiles } from '../run/folder/run-files.ts';
 import { resultKinds } from './kinds.ts';
 import {
@@ -154,13 +155,13 @@ function verdictOf(kind: FolderKind, folder: string): StoredVerdict {
   return valid === 'false' ? 'violation' : 'unknown';
 }
 
-/** The most severe verdict of its runs and hunts. */
+/** The verdict with which the campaign has ended. It depends on the whole file. */
 function campaignVerdict(file: string): StoredVerdict {
-  const text = readFileSync(file, 'utf8');
-  const codes = [...text.matchAll(/"exitCode": (\d+)/g)].map(([, code]) => Number(code));
-  const found = [...text.matchAll(/^ *"by": "(\w+)"/gm)].map(([, by = '']) => by);
-  const ofHunts = found.length > 0 ? exitCodeOfFailures(found, 'batch') : exitCodes.valid;
-  return verdictOfCode(worstExitCode([...codes, ofHunts]));
+  try {
+    return verdictOfCode(exitCodeOf(readCampaign(file).campaign));
+  } catch {
+    return 'unknown';
+  }
 }
 
 /** The worst verdict of its levels. Witnesses lie between them, so the whole file is read. */

@@ -9,6 +9,7 @@ import { runFiles } from '#src/run/folder/run-files';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { type StoredVerdict, storeEntries } from '#src/store/entries';
 import { type PruneRules, prune } from '#src/store/prune';
+import { campaign, huntOf } from '../batch/chaos/support.ts';
 
 describe('a store', () => {
   let store = '';
@@ -48,6 +49,20 @@ describe('a store', () => {
     assert.deepEqual([first?.system, first?.kind], ['raft', 'run']);
     assert.ok((first?.bytes ?? 0) > 1000);
     assert.throws(() => storeEntries(join(store, 'nowhere')), BadInput);
+  });
+
+  it('lists a campaign with the verdict of its command', () => {
+    const folder = createRunFolder(store, 'chaos', new Date());
+    writeFileSync(join(folder, runFiles.report), '');
+    const verdicts = [
+      { hunts: [huntOf({})] },
+      { hunts: [huntOf({ valid: 'unknown' })] },
+      { hunts: [huntOf({})], notRun: ['real raft storm'] },
+    ].map((parts) => {
+      writeFileSync(join(folder, 'campaign.json'), documentText(campaign(parts)));
+      return storeEntries(store)[0].verdict;
+    });
+    assert.deepEqual(verdicts, ['valid', 'unknown', 'unknown']);
   });
 
   it('lists repro files', () => {
