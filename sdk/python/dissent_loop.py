@@ -21,6 +21,8 @@ from dissent_clock import Clock
 # More turns of the loop than this at one instant are polling, which must let time pass. A node
 # that has polled once gets a lower limit, which saves CPU time.
 _TURNS_FIRST, _TURNS_LATER, _TURNS_WITHOUT_TIMERS = 10_000, 100, 1000
+# A callback that reads the clock this often is waiting for it, but time passes only between turns.
+_CLOCK_READS_MAX = 200_000
 # The seconds between two searches for failed tasks that can no longer be awaited.
 _SWEEP_INTERVAL = 0.5
 # The normal results of faults.
@@ -106,7 +108,7 @@ class Loop(asyncio.BaseEventLoop):
         super().__init__()
         self.io, self.clock, self.numbers = io, clock, itertools.count()
         self.failure: BaseException | None = None
-        self.clock_reads = 0  # In this turn.
+        self._clock_reads = 0  # In this turn.
         self._selector, self._clock_resolution = self, 1e-6
         self._turns = 0
         self._turns_max = _TURNS_FIRST if clock.has_timers else _TURNS_WITHOUT_TIMERS
@@ -115,13 +117,26 @@ class Loop(asyncio.BaseEventLoop):
         self._lost: list[dict[str, Any]] = []
         self._notes: set[str] = set()
         self._signals: dict[int, bool] = {}
-        self._is_in_executor = False
+        self.job: object = None  # Identifies the executor's function that is running.
         # The end of each time.sleep that is not due yet, and the effects that followed it.
         self._sleeps: collections.deque[tuple[float, list[str]]] = collections.deque()
         self.set_task_factory(self._new_task)
 
     def time(self) -> float:
-        return self.clock.time
+        return self.clock.time + self.count_read("loop.time")
+
+    def count_read(self, call: str) -> float:
+        """Counts a reading of a clock, and returns the seconds to add to it.
+
+        In a busy wait the clock races, so that the step ends and reports this limit. An endless
+        loop that merely reads the clock never ends its step, and so fails.
+        """
+        self._clock_reads += 1
+        if self._clock_reads < _CLOCK_READS_MAX:
+            return 0
+        if self._clock_reads == _CLOCK_READS_MAX:
+            self.io._unsupported("call", f"{call} in a busy wait")
+        return (self._clock_reads - _CLOCK_READS_MAX) / 1000
 
     def advance(self, now: int) -> None:
         """Moves to Dissent's time, and fires the timers on the way."""
@@ -158,7 +173,7 @@ class Loop(asyncio.BaseEventLoop):
             raise ValueError("sleep length must be non-negative")
         if not self.clock.has_timers or seconds == 0:
             return
-        if self._is_in_executor:
+        if self.job:
             self.refuse("call", "time.sleep in an executor")
         self.clock.time += seconds
         if not self.clock.is_due(self.clock.time):
@@ -178,7 +193,10 @@ class Loop(asyncio.BaseEventLoop):
 
     def select(self, timeout: float | None) -> None:
         self._turns += 1
-        self.clock_reads = 0
+        if self._clock_reads >= _CLOCK_READS_MAX:
+            self.stop()
+            return
+        self._clock_reads = 0
         if timeout is None or not self.clock.is_due(self.clock.time + timeout):
             self.stop()
         elif self._turns > self._turns_max:
@@ -216,11 +234,11 @@ class Loop(asyncio.BaseEventLoop):
             if self.clock.has_timers and len(call) > 1 and call[-2] is time.sleep:
                 await asyncio.sleep(call[-1])
                 return None
-            self._is_in_executor = True
+            self.job = object()
             try:
                 return func(*args)
             finally:
-                self._is_in_executor = False
+                self.job = None
 
         return self.create_task(inline())
 

@@ -5,6 +5,7 @@ It needs no edits. Code outside a node gets the original functions.
 
 from __future__ import annotations
 
+import _thread
 import asyncio
 import copyreg
 import datetime
@@ -21,9 +22,6 @@ from typing import Any
 import dissent_loop
 from dissent_clock import Clock
 from dissent_loop import Loop
-
-# A callback that reads the clock this often is waiting for it, but time passes only between turns.
-_CLOCK_READS_MAX = 200_000
 
 
 def _patch(owner: object, name: str, virtual: Callable[..., Any]) -> None:
@@ -42,10 +40,7 @@ def _patch(owner: object, name: str, virtual: Callable[..., Any]) -> None:
 
 def _patch_clock(name: str, read: Callable[[Clock], float]) -> None:
     def seconds(loop: Loop) -> float:
-        loop.clock_reads += 1
-        if loop.clock_reads > _CLOCK_READS_MAX:
-            loop.refuse("call", f"time.{name} in a busy wait")
-        return read(loop.clock)
+        return read(loop.clock) + loop.count_read(f"time.{name}")
 
     _patch(time, name, seconds)
     _patch(time, f"{name}_ns", lambda loop: int(seconds(loop) * 1e9))
@@ -153,12 +148,59 @@ def _install_loops() -> None:
                 _guard(Loop, name, what, f"loop.{name}")
 
 
+class _Lock:
+    """Replaces threading.Lock, to refuse an executor's function that would wait for it.
+
+    A real thread would get the lock later, but here its holder cannot run meanwhile. A task that
+    waits for a lock blocks a real event loop too, so that remains a deadlock.
+    """
+
+    _create: Any = _thread.allocate_lock
+
+    def __init__(self) -> None:
+        self._lock = self._create()
+        self._job: object = None
+
+    def _is_held(self) -> bool:
+        return bool(self._lock.locked())
+
+    def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
+        loop = dissent_loop.running
+        job = loop and loop.job
+        if loop and job and job is not self._job and self._is_held():
+            if not blocking or timeout == 0:
+                return False
+            loop.refuse("call", "a contended lock of threading in an executor")
+        is_acquired: bool = self._lock.acquire(blocking, timeout)
+        if is_acquired:
+            self._job = job
+        return is_acquired
+
+    __enter__ = acquire
+
+    def __exit__(self, *_: object) -> None:
+        self._lock.release()
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(object.__getattribute__(self, "_lock"), name)
+
+
+class _RLock(_Lock):
+    """All jobs share one thread, so the original would admit a job while a task holds the lock."""
+
+    _create = vars(_thread)["RLock"]
+
+    def _is_held(self) -> bool:
+        return bool(self._lock._is_owned())
+
+
 def install() -> None:
     """Replaces the functions, before a library can import them by name."""
     _install_time()
     _install_datetime()
     _install_random()
     _install_loops()
+    vars(threading).update(Lock=_Lock, RLock=_RLock)
     _guard(threading.Thread, "start", "thread", "threading.Thread")
     _guard(threading.Condition, "wait", "call", "a blocking wait for a thread")
     for name in ("alarm", "setitimer"):

@@ -57,10 +57,14 @@ export class EventLoop {
     this.originMs = epochMs + io.now;
   }
 
-  /** Returns the monotonic clock to the library. `call` is the function that it has called. */
+  /**
+   * Returns the monotonic clock to the library. `call` is the function that it has called. In a
+   * busy wait the clock races, so that the step ends and reports this limit. An endless loop that
+   * merely reads the clock never ends its step, and so fails.
+   */
   readUptime(call: string): number {
-    if (++this.#clockReads > clockReadsMax) this.refuse('call', `${call} in a busy wait`);
-    return this.uptimeMs;
+    if (++this.#clockReads === clockReadsMax) this.#report('call', `${call} in a busy wait`);
+    return this.uptimeMs + Math.max(0, this.#clockReads - clockReadsMax);
   }
 
   readDate(): number {
@@ -109,11 +113,15 @@ export class EventLoop {
 
   /** Ends the test without a verdict, even if the library catches the error. */
   refuse(what: Unsupported, call: string): never {
+    throw this.#report(what, call);
+  }
+
+  #report(what: Unsupported, call: string): Error {
     const error = new Error(`an async node cannot call ${call}`);
     const [place = ''] = libraryFrame.exec(String(error.stack)) ?? [];
     if (!this.#isUnsupported) this.#io.unsupported(what, `${call} ${place.trim()}`);
     this.#isUnsupported = true;
-    throw error;
+    return error;
   }
 
   #nextTimer(): Timer | undefined {
@@ -138,7 +146,7 @@ export class EventLoop {
 
   #start(task: Task, depth: number): void {
     this.#depth = depth;
-    this.#clockReads = 0;
+    if (!this.#isUnsupported) this.#clockReads = 0;
     current.run(this, async () => task()).catch((error: unknown) => this.fail(error));
   }
 

@@ -49,9 +49,25 @@ const asyncLimits: Variant['limits'] = {
   wait: ['call', at('a blocking wait for a thread')],
   executor: ['call', at('time.sleep in an executor')],
   spin: ['call', at('time.monotonic in a busy wait')],
+  loop_spin: ['call', at('loop.time in a busy wait')],
+  lock: ['call', at('a contended lock of threading in an executor')],
+  rlock: ['call', at('a contended lock of threading in an executor')],
 };
 
 conforms(variantOf('async', 'dissent_async.py', asyncLimits), (probe) => {
+  it('does not interrupt a loop that merely reads the clock, so an endless one fails', async () => {
+    const { start, step, act, printed } = probe();
+    await start();
+    await step(0, act('endless'));
+    assert.match(printed(), /still looping/);
+  });
+
+  it('lets tasks and executors take free locks', async () => {
+    const { start, texts, act } = probe();
+    await start();
+    assert.equal(await texts(0, act('uncontended')), 'locked');
+  });
+
   it('holds effects and inputs back during time.sleep', async () => {
     const { start, step, texts, act } = probe();
     await start(0, { timers: true });

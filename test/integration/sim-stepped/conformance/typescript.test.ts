@@ -39,6 +39,13 @@ conforms(
     },
   },
   (probe) => {
+    it('does not interrupt a loop that merely reads the clock, so an endless one fails', async () => {
+      const { start, step, act, printed } = probe();
+      await start();
+      await step(0, act('endless'));
+      assert.match(printed(), /still looping/);
+    });
+
     it('finishes 5 000 immediates, a compression and a digest within one step', async () => {
       const { start, texts, act } = probe();
       await start(0, { timers: true });
