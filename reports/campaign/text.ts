@@ -196,7 +196,10 @@ export function contestSentence(row: ContestRow, systems: readonly string[]): st
     'too-few': 'too few pairs of faults for a significance test',
     'not-ranked': 'not ranked',
   }[row.verdict];
-  return `Total downtime ${what}: ${each}; ${conclusion} ${proof}.`;
+  // Unlike a comparison, a campaign has no spare clients.
+  const caveat =
+    row.kind === null ? ' It includes the time for which all clients awaited a timeout.' : '';
+  return `Total downtime ${what}: ${each}; ${conclusion} ${proof}.${caveat}`;
 }
 
 /** The end of a campaign, for a terminal. */

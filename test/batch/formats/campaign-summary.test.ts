@@ -118,6 +118,7 @@ describe('campaign: downtime comparison', () => {
       campaignConsole(summaryOf(losses(Array(length).fill([300, 700])), '')).join('\n');
     assert.match(printed(7), /under kill: .*raft had significantly less/);
     assert.doesNotMatch(printed(4), /under kill/);
+    assert.match(printed(4), /over all faults: .*all clients awaited a timeout/);
   });
 
   it('finds no significance from one outlier or too few pairs', () => {
