@@ -1,11 +1,14 @@
 /** `dissent replay DIR`: the repros of a folder as a regression suite. */
 
+import { join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { shortPath } from '#packages/core/short-path';
 import { statusLine } from '#reports/kit/status-line';
 import { plural } from '#reports/kit/text';
 import { suiteText } from '#reports/replay/render';
 import { replaySuite, type SuiteOptions } from '../batch/replay/suite.ts';
+import { readReport } from '../run/analyze/render.ts';
+import { printFailure } from './replay-verdict.ts';
 import { type RunFlags, runOptions } from './shared-options.ts';
 import type { Outcome, Shell } from './shell.ts';
 
@@ -32,6 +35,11 @@ export async function replayAll(
     onProgress: (runs, failed) =>
       status.phase(runs === 0 ? doing : `${doing}: ${plural(runs, 'run')}, ${failed} failed`),
   }).finally(() => status.end());
+  const [first, second] = result.repros;
+  if (second === undefined && first?.status === 'failed' && first.run !== undefined) {
+    const report = await readReport(join(folder, first.run));
+    printFailure(shell, report, report.results);
+  }
   shell.line(suiteText(result, shortPath(folder)));
   return { result, exitCode };
 }

@@ -24,7 +24,11 @@ import { runFiles } from '../run/folder/run-files.ts';
 import type { Shell } from './shell.ts';
 
 /** As a hunt prints it. `whole`: the results of the run, which may have further failures. */
-export function printFailure(shell: Shell, report: ReportData, whole: Results): void {
+export function printFailure(
+  shell: Shell,
+  report: ReportData,
+  whole: Pick<Results, 'failures'>,
+): void {
   const { failure } = report.results;
   if (failure === undefined) return;
   const others = (whole.failures ?? [])

@@ -20,6 +20,7 @@ describe('a folder of repros', () => {
     const { exitCode, text, result } = await dissent(`replay ${words} --out ../out`);
     const { repros = [] } = result as Partial<SuiteResult>;
     assert.equal([exitCode, ...repros.map(({ status }) => status)].join(' '), expected, text);
+    if (expected === '1 failed') assert.match(text, /^✗ .*\n {2}signature: checker/ms);
     return result;
   }
 
