@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { costIn } from '#packages/core/metrics/episode-cost';
 import { TrafficTally, trafficOfSamples } from '#packages/core/metrics/traffic';
-import { messageTypeOf } from '#src/adapter/stepped/message-cost';
+import { messageTypeOf } from '#src/adapter/stepped/message-types';
 import { Payload } from '#src/adapter/stepped/payload';
 import { trafficOfLog, trafficWitness } from '#src/run/folder/traffic-file';
 

@@ -10,7 +10,7 @@ import type { RaftLibrary } from '../../system-kind/messages/raftpb.ts';
 import { ContractError } from './contract-error.ts';
 import { eventLine } from './events.ts';
 import { Exchange } from './exchange.ts';
-import { messageTypeOf } from './message-cost.ts';
+import { messageTypeOf } from './message-types.ts';
 import { lineHandlerOf } from './module.ts';
 import { importModule } from './module-loader.ts';
 import { Preamble } from './preamble.ts';
