@@ -1,8 +1,13 @@
 /** Where an adapter's protocol events come from: `events`, `roleIn` or polls of `leads`. */
 
+import type { SimOptions } from '../sim/test-options.ts';
 import { offerOf } from '../system-kind/events/offer.ts';
 import { hasPattern, patternsOf } from '../system-kind/events/patterns.ts';
-import { type EventSources, roleEvents } from '../system-kind/events/recorder.ts';
+import {
+  type EventRecorder,
+  type EventSources,
+  roleEvents,
+} from '../system-kind/events/recorder.ts';
 import { mappedIn } from '../system-kind/messages/mapping.ts';
 import type { EventOffer } from '../system-kind/protocol.ts';
 import { hasLeads } from './groups.ts';
@@ -11,7 +16,21 @@ import type { Options, System } from './system.ts';
 const defaultElectionTimeoutMs = 1000;
 
 /** The election timeouts for which stepped nodes get no request unless they hold an election. */
-export const silenceBeforeRequests = 10;
+const timeoutsBeforeRequests = 10;
+
+/**
+ * Whether stepped nodes without a leader have reported no candidacy for long after their start.
+ * Many a Paxos elects its first leader only for a request, so the test must begin without one.
+ * Stored tests with `bootClocks` have waited for a leader, and must keep their executions.
+ */
+export const awaitsRequest = (
+  { matches }: Pick<EventRecorder, 'matches'>,
+  waitedTimeouts: number,
+  sim?: Pick<SimOptions, 'bootClocks'>,
+): boolean =>
+  waitedTimeouts >= timeoutsBeforeRequests &&
+  !matches.has(roleEvents.candidate) &&
+  !sim?.bootClocks;
 
 export const electionTimeoutOf = (system: System, { electionTimeoutMs: set }: Options): number =>
   typeof set === 'number' ? set : (system.electionTimeoutMs ?? defaultElectionTimeoutMs);

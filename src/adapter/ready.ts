@@ -10,13 +10,12 @@ import { unusedLinks } from '../cluster/network/proven-links.ts';
 import { earlyExitText } from '../cluster/node-process.ts';
 import type { RealCluster } from '../cluster/real-world.ts';
 import { EffectPattern } from '../system-kind/events/patterns.ts';
-import { roleEvents } from '../system-kind/events/recorder.ts';
-import { electionTimeoutOf, silenceBeforeRequests } from './events.ts';
+import { awaitsRequest, electionTimeoutOf } from './events.ts';
 import { hasLeads, isLeaderless } from './groups.ts';
 import { adapterError } from './mistakes.ts';
 import type { UserView } from './program.ts';
 import { callAdapter, type UserProgram } from './program.ts';
-import type { System } from './system.ts';
+import type { Options, System } from './system.ts';
 
 /** The timeout for all nodes to respond, and separately for `form`. */
 const formTimeoutOf = ({ startTimeoutMs }: System): number => startTimeoutMs ?? limits.nodeReady;
@@ -47,16 +46,6 @@ function throwIfExited(file: string, cluster: RealCluster<UserView>): void {
   throw adapterError(file, `the cluster did not start: ${why}`);
 }
 
-/** Whether these are stepped nodes that seem to elect their first leader only for a request. */
-function awaitsRequest(system: System, { recorder }: UserProgram, waitedMs: number): boolean {
-  const limitMs = silenceBeforeRequests * electionTimeoutOf(system, {});
-  return (
-    Object(system.events).leader instanceof EffectPattern &&
-    !recorder.matches.has(roleEvents.candidate) &&
-    waitedMs >= Math.min(limitMs, formTimeoutOf(system))
-  );
-}
-
 /**
  * Waits until every node reports its status and one is the leader. Throws BadInput for a user's
  * system.
@@ -66,9 +55,11 @@ export async function untilAllRespond(
   system: System,
   program: UserProgram,
   cluster: RealCluster<UserView>,
-  signal: AbortSignal,
+  { signal, options }: { readonly signal: AbortSignal; readonly options: unknown },
 ): Promise<void> {
   const formTimeoutMs = formTimeoutOf(system);
+  const electionTimeoutMs = electionTimeoutOf(system, options as Options);
+  const reportsRoles = Object(system.events).leader instanceof EffectPattern;
   const startMs = performance.now();
   for (;;) {
     signal.throwIfAborted();
@@ -76,7 +67,9 @@ export async function untilAllRespond(
     const views = await cluster.statuses();
     const hasLeader = [...views.values()].some(({ role }) => role === 'leader');
     const waitedMs = performance.now() - startMs;
-    const needsNone = isLeaderless(system) || awaitsRequest(system, program, waitedMs);
+    const waitedTimeouts = waitedMs > formTimeoutMs ? Infinity : waitedMs / electionTimeoutMs;
+    const needsNone =
+      isLeaderless(system) || (reportsRoles && awaitsRequest(program.recorder, waitedTimeouts));
     if (views.size === cluster.nodes.length && (hasLeader || needsNone)) return;
     if (waitedMs > formTimeoutMs) {
       const silent = cluster.nodes.filter((node) => !views.has(node));

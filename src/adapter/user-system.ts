@@ -137,7 +137,7 @@ async function untilServing(
   try {
     await formCluster(system, file, program, cluster);
     await untilAllJoined(file, system, cluster, signal);
-    await untilAllRespond(file, system, program, cluster, signal);
+    await untilAllRespond(file, system, program, cluster, context);
   } catch (error) {
     const advice =
       (await program.advice()) ?? (await program.listenAdvice(cluster.exits.length > 0));

@@ -6,8 +6,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { World } from '#nemesis/world/world';
 import { HarnessFailure } from '#packages/core/errors';
 import { PortableCluster } from '../../builtin/sim/cluster.ts';
+import type { SimOptions } from '../../sim/test-options.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
-import { electionTimeoutOf } from '../events.ts';
+import { awaitsRequest, electionTimeoutOf } from '../events.ts';
 import { isLeaderless } from '../groups.ts';
 import { keyValueSession } from '../session.ts';
 import type { Options, System } from '../system.ts';
@@ -16,7 +17,6 @@ import { SteppedCluster } from './simulated-cluster.ts';
 import type { SteppedSystem } from './system.ts';
 import {
   atOf,
-  awaitsRequest,
   firstElectionTimeout,
   noAddress,
   noLeader,
@@ -57,13 +57,13 @@ function worldOf(system: System, stepped: SteppedCluster, context: SimulatedCont
 async function untilLeading(
   { system, file }: SteppedSystem,
   { cluster, program, events }: SteppedCluster,
-  { options, seed }: SimulatedContext,
+  { options, seed, simulation }: SimulatedContext,
 ): Promise<void> {
   const pollMs = poll * electionTimeoutOf(system, options as Options);
   while (program.exchange.responses === 0) await delay(pollMs);
   for (let waited = 0; waited < firstElectionTimeout; waited += poll) {
     if (isLeaderless(system) || cluster.ends.length + events.recorder.leaders().length > 0) return;
-    if (awaitsRequest(cluster.counters.messages, waited)) return;
+    if (awaitsRequest(events.recorder, waited, simulation.environment as SimOptions)) return;
     await delay(pollMs);
   }
   throw noLeader(file, seed);

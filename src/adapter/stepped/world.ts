@@ -9,7 +9,6 @@ import type { Transport } from '../../builtin/node/line.ts';
 import type { SimTimeline } from '../../sim/timeline.ts';
 import type { EventRecorder } from '../../system-kind/events/recorder.ts';
 import type { SimProgram } from '../../system-kind/sim-program.ts';
-import { silenceBeforeRequests } from '../events.ts';
 import { Joins } from '../joins.ts';
 import { type OperatorTiming, userOperator } from '../operator.ts';
 import type { At, Options, System } from '../system.ts';
@@ -32,13 +31,6 @@ export const touching = (line: Transport, timeline: SimTimeline): Transport => (
 
 /** In election timeouts. */
 export const firstElectionTimeout = 100;
-
-/**
- * Whether the nodes have sent no message for long after their start. Many a Paxos elects its first
- * leader only for a request, so the test must begin without one.
- */
-export const awaitsRequest = (messages: number, waitedTimeouts: number): boolean =>
-  waitedTimeouts >= silenceBeforeRequests && messages === 0;
 
 export const noLeader = (file: string, seed: number): BadInput =>
   withCode(

@@ -135,11 +135,21 @@ const ownIo = missed({
   isOptional: true,
 });
 
-/** The invariants that lack evidence because no node reported an applied entry. */
-function lackingApply({ system, systemOptions, world }: TestSpec, invariants?: CheckResult) {
+/** A mapping may show the leaders, but most faults of a hunt wait for a reported one. */
+const noReportedLeader = missed({
+  cause: 'no node reported that it leads',
+  remedy: 'return a `role` effect when a node leads, or declare `leaderless: true`',
+});
+
+/** The invariants that lack evidence because no node reported the event of this key. */
+function lackingEvent(
+  key: string,
+  { system, systemOptions, world }: TestSpec,
+  invariants?: CheckResult,
+) {
   const { declared = [] } = systems.get(system)?.events?.(systemOptions, world) ?? {};
-  const apply = declared.find(({ key }) => key === 'apply');
-  return apply && !fieldOf(invariants?.['eventCounts'], apply.event) ? apply.invariants : [];
+  const own = declared.find((one) => one.key === key);
+  return own && !fieldOf(invariants?.['eventCounts'], own.event) ? own.invariants : [];
 }
 
 /**
@@ -152,8 +162,11 @@ export function claimsOfSystem(
   invariants: CheckResult | undefined,
 ): Claim[] {
   const remedy = systems.get(spec.system)?.remedies?.progress;
-  const lacking = remedy === undefined ? [] : lackingApply(spec, invariants);
+  const lacking = remedy === undefined ? [] : lackingEvent('apply', spec, invariants);
+  const lackingLeader = hasOwnIo(spec.system) ? [] : lackingEvent('leader', spec, invariants);
   const own = claims.map((claim) => {
+    if (lackingLeader.includes(claim.name) && !isExcused(claim))
+      return { ...claim, observation: noReportedLeader };
     const isLacking = lacking.includes(claim.name) && !isExcused(claim);
     if (!remedy || !isLacking || !isMissed(claim) || !claim.observation.isOptional) return claim;
     const cause = 'no node reported an applied entry';

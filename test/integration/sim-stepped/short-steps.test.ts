@@ -56,7 +56,14 @@ describe('a stall of stepped nodes', () => {
   }
 
   it('is excused before the first election', async () =>
-    assert.match(await run([...voteTimeout(20), noCandidacy], inLoop, 0), /long-steps/));
+    assert.match(
+      await run(
+        [...voteTimeout(20), noCandidacy],
+        `${inLoop} --time 12 --rate 3 --recovery-timeout 10s`,
+        0,
+      ),
+      /long-steps/,
+    ));
 
   it('is excused during a workload on slow links', async () => {
     const options = '{"stepLoop":{},"stepMs":100,"network":{"latencyMs":{"min":30,"mean":30}}}';

@@ -193,6 +193,42 @@ describe('the step loop', () => {
     assert.match(await dissent('adapter --nodes 1'), /first effect that differs: a written record/);
   });
 
+  it("excuses a node that waits for the system's clock, and names the seed", async () => {
+    const { dissent, edit } = store('if (hasDrifted && now > first.now + 800) return []');
+    // Unlike a timeout, this stalls an ordinary process on a machine of any speed.
+    const drift = `if (type === 'request') first ??= { now, date: Date.now() };
+      if (first) hasDrifted ||= Math.abs(Date.now() - first.date - now + first.now) > 150;`;
+    edit('node.mjs', 'let data,', 'let first, hasDrifted, data,');
+    edit('node.mjs', 'body }) => {', `body, now }) => {${drift}`);
+    assert.match(
+      await dissent(
+        `${hunt} --nemesis none --time 1 --rate 20 --recovery-timeout 10 --seed 1 --runs 1`,
+      ),
+      /excused progress: real-clock in seed 1: /,
+    );
+  });
+
+  it('starts nodes that send heartbeats, but elect a leader only for a request', async () => {
+    const { dissent, schedule, edit } = project('typescript');
+    schedule();
+    edit(
+      'raft.ts',
+      /\btick\(\).*\{/,
+      "$& if (!this.isAsked) return this.io.send(this.peers[0], { type: 'Ping', term: 0 });",
+    );
+    edit('raft.ts', /\brequest\(request.*\{/, '$& this.isAsked = true;');
+    for (const driver of ['', ` ${inLoop}`]) assert.match(await dissent(test + driver), /✓/);
+  });
+
+  it('does not pass nodes that never report a leader', async () => {
+    const { dissent, edit } = project('typescript');
+    edit('raft.ts', 'this.io.role(', 'if (false) $&');
+    assert.match(
+      await dissent(`${hunt} --nemesis none --seed 1 --runs 1`, 2),
+      /no node reported that it leads/,
+    );
+  });
+
   it('has a repro that is inconclusive once the effect that it needs is gone', async () => {
     const { cwd, dissent, edit } = store('replace = writes % every === 0');
     await dissent(`${hunt} --nemesis kill --rate 20 --runs 30`, 1);

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import type { UserProgram, UserView } from '#src/adapter/program';
 import { formCluster, untilAllRespond } from '#src/adapter/ready';
+import { eventsOf } from '#src/adapter/stepped/events';
 import type { System } from '#src/adapter/system';
 import type { RealCluster } from '#src/cluster/real-world';
 
@@ -27,11 +28,33 @@ const expectedError = {
     /^mine\.yaml: .*node n2 exited .*code 1; .*\n +Error: listen EADDRINUSE\n +next: open \/run\/nodes\/n2\/log$/,
 };
 
+describe('stepped nodes without a leader', () => {
+  /** Resolves with the number of polls. */
+  async function start(events: string[], startTimeoutMs: number): Promise<number> {
+    let polls = 0;
+    const statuses = async () => new Map([['n1', { poll: ++polls }]]);
+    await untilAllRespond(
+      'mine.yaml',
+      Object({ events: eventsOf(), startTimeoutMs }),
+      Object({ recorder: { matches: new Set(events) } }),
+      Object({ ...cluster, nodes: ['n1'], exits: [], statuses }),
+      { signal: new AbortController().signal, options: { electionTimeoutMs: 1 } },
+    );
+    return polls;
+  }
+
+  it("get requests after ten of the run's election timeouts", async () =>
+    assert.ok((await start([], 1000)) <= 2));
+
+  it('do not start if their elections fail', () =>
+    assert.rejects(start(['becomeCandidate'], 20), /no node leads/));
+});
+
 describe('a node that exits during startup', () => {
   it('is reported immediately, with its error and log path', async () => {
     const { signal } = new AbortController();
     await assert.rejects(
-      untilAllRespond('mine.yaml', system, program, cluster, signal),
+      untilAllRespond('mine.yaml', system, program, cluster, { signal, options: {} }),
       expectedError,
     );
   });

@@ -18,6 +18,7 @@ import { batchGapNsOf, persistMsOf } from '../../../system-kind/events/allowance
 import { EventList } from '../../../system-kind/events/event-list.ts';
 import { EventRecorder, roleEvents } from '../../../system-kind/events/recorder.ts';
 import type { LoopCluster, LoopContext } from '../../../system-kind/step-loop.ts';
+import { awaitsRequest } from '../../events.ts';
 import { keyValueAbilities } from '../../kv/invoker.ts';
 import type { Client, Options, System } from '../../system.ts';
 import type { Access } from '../client.ts';
@@ -27,7 +28,6 @@ import { ProgramOutput } from '../output.ts';
 import type { SteppedSystem } from '../system.ts';
 import {
   atOf,
-  awaitsRequest,
   firstElectionTimeout,
   noAddress,
   noLeader,
@@ -152,7 +152,7 @@ export class StepLoopCluster implements LoopCluster {
       this.#roundTrips.output.hasResponded &&
       (!this.#hasLeader ||
         this.#steps.hasStorm ||
-        awaitsRequest(this.#network.traffic.messages, waited()) ||
+        awaitsRequest(this.#recorder, waited(), this.#options) ||
         electionEvents.some((ev) => this.#recorder.matches.has(ev)) ||
         this.#nodes.some(({ end }) => end));
     await new Promise<void>((resolve, reject) => {
