@@ -93,6 +93,8 @@ export interface EvidenceStep {
   readonly to?: string;
   /** What the failing node received, logged or undid before it failed. */
   readonly isLeadUp?: true;
+  /** It characterizes a stall, so even the shortest summary keeps it. */
+  readonly isDecisive?: true;
 }
 
 /** The requests of one node's clients during a liveness failure. */

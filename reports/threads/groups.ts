@@ -37,16 +37,35 @@ export function waitOf(stack: Stack): string {
 export const isBlocked = (stack: Stack): boolean =>
   waits.slice(0, 2).some(([text]) => text === waitOf(stack));
 
+export const waitsForLock = (stack: Stack): boolean => waitOf(stack) === waits[0][0];
+
+export const holdsLock = ({ lockedAt }: Stack): boolean => lockedAt !== undefined;
+
+const idleCalls = /poll|accept|sleep|select|^_*(?:libc_)?(?:recv(?:from|msg)?|read)$|Socket/i;
+
+/** Whether it waits for the network or a timer, as the loops of a healthy node do. */
+export const looksIdle = (stack: Stack): boolean =>
+  calledFrames(stack).some(({ name }) => idleCalls.test(name));
+
 export function keyOf(stack: Stack): string {
   const own = ownFrames(stack);
-  return JSON.stringify([stack.kind, waitOf(stack), own.length > 0 ? own : stack.frames]);
+  return JSON.stringify([
+    stack.kind,
+    stack.lockedAt,
+    waitOf(stack),
+    own.length > 0 ? own : stack.frames,
+  ]);
 }
 
 export const isApplication = (stack: Stack): boolean =>
-  stack.frames.some(({ origin }) => origin === 'application');
+  holdsLock(stack) || stack.frames.some(({ origin }) => origin === 'application');
 
-/** Blocked threads come first, then those of the application, then the largest groups. */
+/**
+ * The holders of locks come first, then blocked threads, then those of the application, then the
+ * largest groups.
+ */
 export const byRelevance = (a: ThreadGroup, b: ThreadGroup): number =>
+  Number(holdsLock(b)) - Number(holdsLock(a)) ||
   Number(isBlocked(b)) - Number(isBlocked(a)) ||
   Number(isApplication(b)) - Number(isApplication(a)) ||
   b.count - a.count;

@@ -11,6 +11,8 @@ export interface Stack {
   readonly kind: 'thread' | 'goroutine' | 'task';
   /** Innermost first. */
   readonly frames: readonly StackFrame[];
+  /** Where it took a lock that it still holds, if known. Without frames, it has ended. */
+  readonly lockedAt?: string;
 }
 
 /** Threads with the same application frames, and the stack of one of them. */

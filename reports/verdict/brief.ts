@@ -36,6 +36,7 @@ function keySteps(steps: readonly EvidenceStep[], count: number): EvidenceStep[]
   );
   const leadUpRank = hasProof ? ranks.fault + 0.5 : ranks.liveness / 2;
   const rankOf = (step: EvidenceStep): number => {
+    if (step.isDecisive) return -1;
     if (step.isLeadUp) return leadUpRank;
     const later = steps.slice(steps.indexOf(step) + 1).filter(({ kind }) => kind === step.kind);
     return step.kind === 'liveness' ? ranks.liveness : ranks[step.kind] * (1 + later.length);

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { groupStacks } from '#reports/threads/groups';
 import { threadSteps } from '#reports/threads/steps';
+import { briefEvidence } from '#reports/verdict/brief';
+import { threadsOf } from '#src/adapter/stepped/go/stacks';
 import { nodeThreads, noStacks } from '#src/sim/runtime/threads/read';
 
 const lock = { name: 'sync.(*Mutex).Lock', place: 'mutex.go:46', origin: 'runtime' };
@@ -37,5 +39,52 @@ describe('the threads in the evidence of a stall', () => {
       'n1 (70 goroutines) waiting for a lock at f7 (kv.go:70)',
     ]);
     assert.equal(texts.at(-1), 'The tab Threads has 2 more blocked groups.');
+  });
+});
+
+describe("the threads in a hunt's summary", () => {
+  const at = (call: string, name: string) =>
+    `${call}()\n\t/go/a.go:1\nmain.${name}()\n\t/app/kv.go:7\n`;
+  const held = 'holds a lock from /my app/kv.go:5\n';
+  const queues = { [at(lock.name, 'put')]: 500, [at(lock.name, 'snapshot')]: 1 };
+
+  /** The lines that remain beside more earlier steps than a summary has room for. */
+  function summary(...stacks: Record<string, number>[]): string[] {
+    const nodes = stacks.map((counts, i) => threadsOf(`n${i + 1}`, counts));
+    const earlier = Array.from({ length: 9 }, () => ({ kind: 'operation', timeMs: 0, text: '' }));
+    const steps = [...earlier, ...threadSteps({ timeMs: 1, phase: 'recovery', nodes })];
+    const results = { evidence: { harm: {}, steps }, failure: { explanation: '' } };
+    return briefEvidence(Object({ results, anomalies: [] })).flatMap(
+      (line) => line.split(' s  ')[1] || [],
+    );
+  }
+
+  it('show the stack that one node has, and not its larger groups of idle readers', () => {
+    const readers = Object.fromEntries(
+      ['a', 'b', 'c'].map((name) => [at('internal/poll.(*FD).Read', name), 9]),
+    );
+    const common = { [at('sync.(*Cond).Wait', 'apply')]: 4 };
+    const leader = { ...common, ...readers, [at('sync.(*Cond).Wait', 'propose')]: 1 };
+    assert.deepEqual(summary(common, leader, common), [
+      'Only n2 (1 goroutine) calling sync.(*Cond).Wait at main.propose (kv.go:7)',
+    ]);
+  });
+
+  it('show the holder of a contended lock, and its waiters in one line', () => {
+    const harmless = { [held + at('time.Sleep', 'save')]: 1 };
+    assert.deepEqual(
+      summary({ ...queues, [held + at('runtime.chansend1', 'apply')]: 1 }, harmless),
+      [
+        'n1 (1 goroutine) holding the lock taken at kv.go:5, sending on a channel at main.apply (kv.go:7)',
+        'n1 (501 goroutines) waiting for a lock at main.snapshot (kv.go:7) and main.put (kv.go:7)',
+      ],
+    );
+  });
+
+  it('show a holder that has ended', () => {
+    assert.equal(
+      summary({ ...queues, [held]: 1 })[0],
+      'n1 (1 goroutine) ended without releasing the lock taken at kv.go:5',
+    );
   });
 });

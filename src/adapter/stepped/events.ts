@@ -4,7 +4,7 @@
  */
 
 import { rejectionPrefix } from '#checkers/invariants/deliveries';
-import type { Captured } from '#checkers/invariants/log-event';
+import type { Captured, Matched } from '#checkers/invariants/log-event';
 import type { Events, PresetName } from '../../system-kind/events/events.ts';
 import { abridged, EffectPattern } from '../../system-kind/events/patterns.ts';
 import type { EventRecorder } from '../../system-kind/events/recorder.ts';
@@ -17,10 +17,9 @@ export const appliedLine = new EffectPattern(/^event: applied (?<index>\d+) "(?<
 
 /** What the node's state machine has rejected, if the effect reports a rejection. */
 export function rejectedIn(effect: EventEffect): string | undefined {
-  if (effect.type === 'snapshot' && 'foreign' in effect && effect.foreign === true)
-    return 'a foreign snapshot';
-  if (effect.type !== 'apply' || !('expected' in effect)) return undefined;
-  const expected = Number(effect.expected ?? effect.index);
+  if (effect.type === 'snapshot' && effect.foreign) return 'a foreign snapshot';
+  if (effect.type !== 'apply') return undefined;
+  const expected = effect.expected ?? effect.index;
   return expected === effect.index ? undefined : `index ${effect.index}, and expected ${expected}`;
 }
 
@@ -58,6 +57,10 @@ const rolePatterns = {
   candidate: new EffectPattern(/^event: candidate /),
   follower: new EffectPattern(/^event: follower /),
 };
+
+/** The event of a `role` effect omits a candidate's term, so that no invariant compares it. */
+export const campaignTermIn = ({ isEffect, line = '' }: Matched): string | undefined =>
+  isEffect && /^event: candidate in term (\d+)$/.exec(line)?.[1];
 
 const effectPatterns = {
   ...rolePatterns,

@@ -19,6 +19,7 @@ import { headlineText } from '#reports/verdict/headline';
 import { livenessSteps } from '#reports/verdict/liveness-steps';
 import { logText } from '#reports/verdict/log-text';
 import { lostInCrash } from '#reports/verdict/lost-in-crash';
+import { risingBallotSteps } from '#reports/verdict/rising-ballots';
 import { stepsOf } from '#reports/verdict/steps';
 import { verdictOf } from '#reports/verdict/verdict';
 import { hasOwnIo, systems } from '../../systems/index.ts';
@@ -29,6 +30,7 @@ import { oldDataSurvives } from '../rules/old-data.ts';
 import { recordsOf } from '../rules/probes.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { nodesIn } from '../spec/spares.ts';
+import { readBallots } from '../states/ballots.ts';
 import { neverStoredAdvice } from '../storage/never-stored.ts';
 import { readThreads } from '../threads/file.ts';
 import { withBackgroundFaults } from './background-faults.ts';
@@ -207,6 +209,7 @@ export async function explainRun(
       outliers: stall?.rule === 'nodes-end-alike' ? outliersIn(recorded) : [],
     }),
     ...(liveness ? livenessSteps(liveness, events) : []),
+    ...(liveness ? risingBallotSteps(readBallots(recorded, liveness), liveness) : []),
     ...(threads ? threadSteps(threads) : []),
   ].sort((a, b) => a.timeMs - b.timeMs);
   const steps = withBackgroundFaults(observed, spec, list);

@@ -37,7 +37,7 @@ describe('async nodes in Go', () => {
     edit('dissent-node/main.go', /$/, 'func init() { fmt.Println("banner") }');
     assert.match(
       await dissent(test, 3),
-      / s +n1 \(\d+ goroutines\) waiting for a lock.*\n.*n1 \(1 goroutine\) waiting for a lock at .*main\.go:39/,
+      / s +n1 \(1 goroutine\) holding the lock taken at main\.go:\d+, waiting for a lock at .*main\.go:39.*\n.*n1 \(\d+ goroutines\) waiting/,
     );
   });
 

@@ -2,14 +2,14 @@
 
 import { plural, seconds } from '../../../kit/text.ts';
 import { h } from '../../../kit/viewer/dom.ts';
-import { isApplication, isBlocked } from '../../../threads/groups.ts';
+import { holdsLock, isApplication, isBlocked } from '../../../threads/groups.ts';
 import { stackText } from '../../../threads/steps.ts';
 import type { NodeThreads, ThreadDump, ThreadGroup } from '../../../threads/types.ts';
 
 const groupView = (group: ThreadGroup): HTMLElement =>
   h(
     'details',
-    { class: isBlocked(group) ? 'blocked' : '' },
+    { class: isBlocked(group) || holdsLock(group) ? 'blocked' : '' },
     h('summary', {}, h('b', {}, plural(group.count, group.kind)), ` ${stackText(group)}`),
     h(
       'ol',

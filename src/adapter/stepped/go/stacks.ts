@@ -1,7 +1,7 @@
 /** The `stacks` effect of an async node in Go, as a thread dump. */
 
 import { groupStacks } from '#reports/threads/groups';
-import type { NodeThreads, StackFrame } from '#reports/threads/types';
+import type { NodeThreads, Stack, StackFrame } from '#reports/threads/types';
 import { framesIn } from '../../../sim/runtime/go/traces.ts';
 import { frameOf } from '../../../sim/runtime/threads/go-tables.ts';
 
@@ -21,10 +21,17 @@ function framesOf(trace: string): StackFrame[] {
   });
 }
 
+/** The runtime overlay puts this line before the frames of a goroutine that holds a mutex. */
+function lockIn(trace: string): Pick<Stack, 'lockedAt'> {
+  const [, lockedAt] = /^holds a lock from (?:.*\/)?(.+)/.exec(trace) ?? [];
+  return lockedAt === undefined ? {} : { lockedAt };
+}
+
 export function threadsOf(node: string, counts: StackCounts): NodeThreads {
   const stacks = Object.entries(counts).map(([trace, count]) => ({
     kind: 'goroutine' as const,
     frames: framesOf(trace),
+    ...lockIn(trace),
     count,
   }));
   return { node, groups: groupStacks(stacks), notes: [] };
