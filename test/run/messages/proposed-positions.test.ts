@@ -70,6 +70,11 @@ describe('proposed positions in a log', () => {
     assert.equal(propose(raft({ ack: (lastIndex) => ({ lastIndex }) })).appended.index, undefined);
   });
 
+  it('are found by the name of a wrapper with the field `id`', () => {
+    const ack = (id) => ({ match_idx: { id }, last_log_idx: { id } });
+    assert.equal(propose(raft({ ack }), false).appended.index, 'match_idx.id');
+  });
+
   it('take a next index only if there is no request, since it may be the end of the log', () => {
     const of = (isPaired) =>
       propose(raft({ ack: (last) => ({ NextIndex: last + 1 }) }), isPaired).appended.index;

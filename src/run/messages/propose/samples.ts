@@ -116,9 +116,12 @@ export const pathsIn = (all: readonly Fields[], fits: Fits): string[] =>
 export const marked = (all: readonly Fields[], path: string | undefined): string | undefined =>
   path && (all.every((one) => (one.get(path) ?? undefined) !== undefined) ? path : `${path}?`);
 
-/** A wrapper type, as in `term: {value: 1}`, has the name of its parent. */
+/**
+ * A wrapper type, as in `term: {value: 1}`, has the name of its parent. `id` wraps only terms and
+ * indexes, because in a ballot it usually names the proposer.
+ */
 function namesOf(steps: readonly string[]): string[] {
-  const isWrapped = /^(value|val|inner)$/i.test(steps.at(-1) ?? '');
+  const isWrapped = /(^|\.)(value|val|inner)$|(term|index|idx)\.id$/i.test(steps.join('.'));
   const own = [-1, -2].map((from) => normalized(steps.slice(from).join('')));
   return isWrapped ? [...own, ...namesOf(steps.slice(0, -1))] : own;
 }
