@@ -13,6 +13,7 @@ import { clientMeter } from '../../cluster/network/traffic-meters.ts';
 import { reservePorts } from '../../cluster/ports.ts';
 import { startToxiproxy } from '../../cluster/toxiproxy/discover.ts';
 import { connectProxies } from '../../cluster/toxiproxy/proxies.ts';
+import { toxiproxyText } from '../../cluster/toxiproxy/server.ts';
 import { trackProxy } from '../../cluster/usage/harness.ts';
 import type { StartContext } from '../../system-kind/system.ts';
 
@@ -59,7 +60,7 @@ export async function startClientProxies(
   const proxies = new Map(nodes.map((node) => [node, clientLine(node)]));
   const lines = proxiedLines(proxies, ['upstream', 'downstream'], seed);
   owner.defer(() => lines.stop());
-  const description = bypassProxies ? bypassedText : `${server.kind} ${server.version}`;
+  const description = bypassProxies ? bypassedText : toxiproxyText(server);
   const meters =
     server.kind === 'embedded' ? { clients: clientMeter(api, (node) => `${prefix}-${node}`) } : {};
   return { description, clients: clientsOver(lines), meters, address, clientLine };

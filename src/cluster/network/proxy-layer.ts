@@ -13,7 +13,7 @@ import { type Placement, planCluster, portsNeeded } from '../plan.ts';
 import { reservePorts } from '../ports.ts';
 import { startToxiproxy } from '../toxiproxy/discover.ts';
 import { connectProxies, type Proxies } from '../toxiproxy/proxies.ts';
-import type { ToxiproxyOptions } from '../toxiproxy/server.ts';
+import { type ToxiproxyOptions, toxiproxyText } from '../toxiproxy/server.ts';
 import { trackProxy } from '../usage/harness.ts';
 import { type LineProxy, proxiedLines } from './lines.ts';
 import { clientsOver } from './links.ts';
@@ -125,7 +125,7 @@ export async function startProxyLayer(
       : {},
     servers,
     lines,
-    description: request.bypassProxies ? bypassedText : `${toxiproxy.kind} ${toxiproxy.version}`,
+    description: request.bypassProxies ? bypassedText : toxiproxyText(toxiproxy),
     clients: clientsOver(clients),
     clientLine: (node) => line(plan.clientProxies.get(node) ?? ''),
   };

@@ -29,3 +29,9 @@ export interface Toxiproxy extends AsyncDisposable {
   /** Stops the server unless it is external. Idempotent. */
   stop(): Promise<void>;
 }
+
+/** Names a server in reports. A build of Shopify's from source states its version as `git`. */
+export function toxiproxyText({ kind, version }: Pick<Toxiproxy, 'kind' | 'version'>): string {
+  const release = /\d+(\.\d+)+[^+]*/.exec(version)?.[0] ?? 'unknown';
+  return `${kind} (${kind === 'real' ? "Shopify's, " : ''}version ${release})`;
+}
