@@ -479,7 +479,7 @@ export const rankingWarnings = ({
   ...(unknownLeader === undefined
     ? []
     : [
-        `The leader of ${listed(unknownLeader)} is unknown, so faults may or may not have hit it, and are not compared by role. Add \`leads\` to the adapter, or \`leaderless: true\` if there is no leader.`,
+        `The leader of ${listed(unknownLeader)} is unknown, so faults may or may not have hit it, and are not compared by role. Add \`events.leader\` or a server's \`leads\` to the adapter, or \`leaderless: true\` if there is no leader.`,
       ]),
   ...(harnessLimited === undefined
     ? []

@@ -228,8 +228,8 @@ async function checkSimulated(
     })),
   ];
   const valid = checks.every(({ problem }) => problem === undefined);
-  if (valid)
-    shell.line('\nThe system can be simulated. --world real checks its client in more depth.');
+  const more = isNode(kind) ? '' : ' --world real checks its client in more depth.';
+  if (valid) shell.line(`\nThe system can be simulated.${more}`);
   return { result: { valid, checks, workloads }, exitCode: exitCodeOfValid(valid), failed };
 }
 

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { planRounds } from '#src/batch/compare/compare';
 import { declaredSpace, toleratedKinds } from '#src/batch/hunt/generate/declared';
+import { owedClaims } from '#src/batch/hunt/situations/claims';
 import { hasUnknownLeader } from '#src/batch/unknown-leader';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { addMaelstrom } from '#src/systems/index';
@@ -36,6 +37,13 @@ describe('the adapter of a Maelstrom node', () => {
     assert.deepEqual(crashes(add({}, { durable: false })), []);
     const { options } = declaredSpace({ system: add({ options: { duplicates: 0 } }) });
     assert.deepEqual(Object.keys(options), ['latency', 'latencyDistribution', 'reordered']);
+  });
+
+  it("is not advised to declare a server's requests", () => {
+    const events = { leader: 'leads (?<term>\\d+)', snapshot: 'installed (?<index>\\d+)' };
+    const advice = JSON.stringify(owedClaims({ system: add({ events }) }, 'sim'));
+    assert.match(advice, /snapshot threshold/);
+    assert.doesNotMatch(advice, /POST|server|client|maxValueSize/);
   });
 
   it('gets the load and the faults of a built-in algorithm, in either order', () => {

@@ -113,6 +113,9 @@ async function candidates({ run: { spec, stage }, core }: Recovery): Promise<rea
     : nodes.toSorted((a, b) => Number(a === leader) - Number(b === leader));
 }
 
+const ownRemedy = ({ run }: Recovery): string | undefined =>
+  systems.get(run.spec.system)?.remedies?.operation;
+
 /**
  * Transfers leadership to each voter in turn, and probes the cluster each time. Resolves with
  * whether to go on, or with why there was no transfer.
@@ -121,7 +124,7 @@ export async function probeTransfers(recovery: Recovery): Promise<boolean | Miss
   if (operatorFor(recovery, transfer.kind) === undefined) {
     return {
       cause: 'the system has no leadership transfer',
-      remedy: 'add `transfer` to its adapter',
+      remedy: ownRemedy(recovery) ?? 'add `transfer` to its adapter',
     };
   }
   const nodes = await candidates(recovery);
@@ -143,7 +146,7 @@ export async function probeReconfiguration(recovery: Recovery): Promise<boolean 
   if (operator === undefined) {
     return {
       cause: 'the system has no membership changes',
-      remedy: 'add `members`, `add` and `remove` to its adapter',
+      remedy: ownRemedy(recovery) ?? 'add `members`, `add` and `remove` to its adapter',
     };
   }
   if (!(await transferTo(recovery, (await candidates(recovery))[0]))) return false;

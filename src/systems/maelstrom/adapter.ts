@@ -96,6 +96,7 @@ function kindOf(adapter: MaelstromAdapter, system: System, file: string): System
     ...kind,
     ...pickFields(maelstrom, [
       'ownWorkloads',
+      'remedies',
       'cutStyle',
       'routesMessages',
       'endsWithNode',

@@ -190,6 +190,10 @@ export const maelstrom: SystemKind<Settings> = {
   tolerates: ({ tolerates }) => tolerates,
   faults,
   configured: ({ durable }) => (durable ? whenDurable : { faultAdvice }),
+  remedies: {
+    snapshot: 'lower the snapshot threshold, if the node has snapshots',
+    operation: 'write a stepped node, since Maelstrom has no such request',
+  },
   cutStyle: 'drop',
   routesMessages: true,
   endsWithNode: true,

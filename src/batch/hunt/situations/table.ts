@@ -228,7 +228,7 @@ const table = {
     needs: [need.swarm, need.ownIo, need.fault('kill')],
     focus: scripted('shutdown'),
     sign: is.some(is.completedShutdown, shows.earlierWrite()),
-    remedy: 'make the server exit within 30 s of SIGTERM',
+    remedy: 'make the program exit within 30 s of SIGTERM',
   },
   'even-cluster': {
     title: 'an even cluster split in half',
