@@ -168,6 +168,19 @@ async function bugCheck(
   return { name: 'the nodes pass a short test', problem: plain(verdict.signature ?? verdict.name) };
 }
 
+/** A crash ends a run for the proposal early, so the mapping may lack later messages. */
+function crashRemarks({ ends }: SimulatedRun): AdapterCheck[] {
+  const crash = ends.find(({ cause }) => cause === 'system');
+  if (crash === undefined) return [];
+  return [
+    {
+      name: `${crash.node} crashed in the run with faults from which the mapping is proposed`,
+      isOpen: true,
+      details: ['next: hunt for that crash; --out keeps the logs of this run'],
+    },
+  ];
+}
+
 /** Only `deposing` is sure to have an election, and one in which the logs are not empty. */
 async function proposedMappings(
   { simulation, file }: SystemKind,
@@ -184,10 +197,13 @@ async function proposedMappings(
   if (sizeOf(first) === 0) return proposalChecks(first);
   const better = (earlier: typeof first, later: typeof first): typeof first =>
     sizeOf(later) >= sizeOf(earlier) ? later : earlier;
-  const second = better(first, propose(await deposing(failoversOf)));
-  return proposalChecks(
-    second.assumesTieOrder ? better(second, propose(await deposing(duelsOf))) : second,
-  );
+  const failovers = await deposing(failoversOf);
+  const second = better(first, propose(failovers));
+  const crashes = crashRemarks(failovers);
+  // The duels begin with the same failovers, and would end in the same crash.
+  if (!second.assumesTieOrder || crashes.length > 0) return [...crashes, ...proposalChecks(second)];
+  const dueling = await deposing(duelsOf);
+  return [...crashRemarks(dueling), ...proposalChecks(better(second, propose(dueling)))];
 }
 
 async function provenMappings(

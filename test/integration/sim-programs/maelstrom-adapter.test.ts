@@ -20,6 +20,21 @@ describe('a Maelstrom node with an adapter', () => {
     assert.match(await dissent('adapter'), /these rules catch a violation/);
   });
 
+  it('is told of a crash in the run from which its mapping is proposed', async () => {
+    const { dissent, edit } = create('../maelstrom');
+    edit('dissent.yaml', / {2}messages:.*/s, '');
+    // Only an isolated node campaigns three times in a row.
+    edit('dissent.yaml', 'electionTimeoutMs: 300', 'electionTimeoutMs: 500');
+    edit(
+      'raft.js',
+      'role = name;',
+      "node.tries = name === 'candidate' ? (node.tries ?? 0) + 1 : 0; if (node.tries > 2) throw new Error('lost'); $&",
+    );
+    const output = await dissent('adapter');
+    assert.match(output, /\? n\d crashed in the run with faults.*look like Raft/s);
+    assert.doesNotMatch(output, /checks its client/);
+  });
+
   it('gets its options, and exits with 2 for a limit that it reports before it ends', async () => {
     const { dissent, edit } = create('../maelstrom');
     edit('dissent.yaml', 'tolerates', 'options: { reason: a socket }\n$&');
