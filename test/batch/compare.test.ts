@@ -28,7 +28,9 @@ describe('a comparison', () => {
   it('keeps the rounds completed before a harness failure, and can be reanalyzed', async () => {
     // A file in place of its folder makes the third round fail.
     const words = Object.assign(new PassThrough(), { isTTY: true }).setEncoding('utf8');
+    let printed = '';
     words.on('data', (text: string) => {
+      printed += text;
       if (!text.includes('round 2 of 3: paxos')) return;
       writeFileSync(join(store, 'latest', 'runs', 'round-3-raft'), '');
     });
@@ -41,6 +43,7 @@ describe('a comparison', () => {
       { ...request, nodes: 3, clients: 3, rate: 20, time: 1.5 },
       { store, words: words as unknown as NodeJS.WriteStream },
     );
+    assert.match(printed, /Comparing raft and paxos without faults/);
     assert.equal(exitCode, exitCodes.harnessFailure);
     assert.equal(comparison.valid, 'unknown');
     assert.match(comparison.harnessFailure ?? '', /^round 3 of 3: raft failed: .*round-3-raft/s);

@@ -107,7 +107,8 @@ export async function compareAtRate(
   const batchIn = (folder: string): Batch<Job, Finished> => {
     prepareFolder(folder, first.schedule);
     const size = sizeInWords(request, first.time, isSequential);
-    const lines = wrap(plain(`Comparing ${listed(labels)}: ${size}`), lineWidth);
+    const calm = first.schedule.length === 0 ? ' without faults (see --nemesis)' : '';
+    const lines = wrap(plain(`Comparing ${listed(labels)}${calm}: ${size}`), lineWidth);
     options.words?.write(`${lines.join('\n')}\n`);
     return rounds.batchIn(folder);
   };
