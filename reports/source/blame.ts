@@ -11,6 +11,8 @@ export interface Moment {
   /** The types of effect that can have caused it. Empty: the node's last step did. */
   readonly effects: readonly string[];
   readonly to?: string | undefined;
+  /** The log index of the event. One step may apply many entries. */
+  readonly index?: number | undefined;
 }
 
 /** The time of a crash comes from the node's log, which rounds it down. */
@@ -39,12 +41,15 @@ export function momentsOf({
         effects: ['panic'],
       },
     ];
-  const cited = (anomalies[0]?.events ?? []).map(({ node, timeNs, ev, message }: LogEvent) => ({
-    node,
-    timeMs: timeNs / 1e6,
-    effects: message ? ['send'] : (effectsByEvent.get(ev) ?? ['role', 'apply', 'snapshot']),
-    to: message?.to,
-  }));
+  const cited = (anomalies[0]?.events ?? []).map(
+    ({ node, timeNs, ev, index, message }: LogEvent) => ({
+      node,
+      timeMs: timeNs / 1e6,
+      effects: message ? ['send'] : (effectsByEvent.get(ev) ?? ['role', 'apply', 'snapshot']),
+      to: message?.to,
+      index: index === undefined ? undefined : Number(index),
+    }),
+  );
   if (cited.length > 0) return cited.toSorted((a, b) => a.timeMs - b.timeMs);
   if (observed && results.failure?.by === 'checker') {
     return [...(before ? [before] : []), observed].map(({ node, endMs }) => ({
@@ -73,7 +78,11 @@ export function citedStep(steps: readonly SourceStep[], moment: Moment): CitedSt
     ({ node, timeMs }) => node === moment.node && timeMs <= moment.timeMs + roundingMs,
   );
   const step = own.findLast(({ records }) => records.some(fits)) ?? own.at(-1);
-  return step && { step, record: step.records.findLast(fits) };
+  const records = step?.records.filter(fits) ?? [];
+  const indexed = records.findLast(
+    ({ effect }) => effect?.index !== undefined && effect.index === moment.index,
+  );
+  return step && { step, record: indexed ?? records.at(-1) };
 }
 
 /**

@@ -9,6 +9,8 @@ export interface FieldChange {
   readonly to: string;
   /** For a value that a restart has lost: where that value was set. */
   readonly stack: readonly Place[];
+  /** Where a restart has set the new value. */
+  readonly recovery?: readonly Place[] | undefined;
 }
 
 type State = Map<string, { readonly value: string; readonly stack: readonly Place[] }>;
@@ -37,8 +39,8 @@ export function fieldChanges(steps: readonly SourceStep[]): FieldChange[] {
     states.set(step.node, recovered);
     apply(step, recovered);
     return [...(before ?? [])].flatMap(([field, { value: from, stack }]) => {
-      const to = recovered.get(field)?.value ?? from;
-      return from === to ? [] : { step, field, from, to, stack };
+      const { value: to = from, stack: recovery } = recovered.get(field) ?? {};
+      return from === to ? [] : { step, field, from, to, stack, recovery };
     });
   });
 }

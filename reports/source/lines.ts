@@ -4,7 +4,7 @@ import { shorten } from '../kit/text.ts';
 import { type CitedStep, citedStep, type Moment, proximityTo } from './blame.ts';
 import { type FieldChange, fieldChanges } from './changes.ts';
 import { type FileNames, fileNames, placeKey, stackText } from './places.ts';
-import type { SourceLine, SourceStep } from './types.ts';
+import type { Place, SourceLine, SourceStep } from './types.ts';
 
 const changesShown = 2;
 /** Changes and effects together. */
@@ -40,18 +40,16 @@ const kindOf = (change: FieldChange, names: FileNames): string =>
 
 type Proximity = (step: SourceStep) => number;
 
-function changeLine({ step, field, from, to, stack }: FieldChange, names: FileNames): SourceLine {
+function changeLine(change: FieldChange, names: FileNames): SourceLine {
+  const { step, field, from, to, stack } = change;
   const { node, timeMs, isStart } = step;
-  const change = `${node}: ${shorten(field, 60)} ${shorten(from, 30)} → ${shorten(to, 30)}`;
-  const place =
-    stack.length === 0 ? '' : `${isStart ? '; it was set' : ''} at ${stackText(stack, names)}`;
-  return {
-    kind: 'change',
-    node,
-    timeMs,
-    stack,
-    text: `${change}${isStart ? ' in a restart' : ''}${place}`,
-  };
+  const at = (places: readonly Place[], before = ''): string =>
+    places.length === 0 ? '' : `${before} at ${stackText(places, names)}`;
+  // A value that is set back was probably not saved. Any other was probably restored wrongly.
+  const recovery = isRegression(change) ? [] : (change.recovery ?? []);
+  const place = isStart ? ` in a restart${at(recovery)}${at(stack, '; it was set')}` : at(stack);
+  const text = `${node}: ${shorten(field, 60)} ${shorten(from, 30)} → ${shorten(to, 30)}${place}`;
+  return { kind: 'change', node, timeMs, stack: recovery.length > 0 ? recovery : stack, text };
 }
 
 /** Prefers a rare change, near the violation, that sets back a field which the failure concerns. */

@@ -18,6 +18,8 @@ export interface SourceRecord {
     readonly type: string;
     /** The recipient of a message. */
     readonly to?: string;
+    /** The index of an applied entry. */
+    readonly index?: number;
     /** Follows the node's name, such as "sent Vote to n2". */
     readonly text: string;
   };

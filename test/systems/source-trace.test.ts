@@ -143,6 +143,22 @@ describe('the source lines of a failure', () => {
     );
   });
 
+  it('name the entry of the violation among those that one step applied', () => {
+    const applied = (index) => ({
+      stack: [at(5)],
+      effect: { type: 'apply', index, text: `applied ${index}` },
+    });
+    const events = [{ ev: 'apply', node: 'n1', timeNs: 1e6, index: '7' }];
+    const moments = momentsOf({ anomalies: [{ events }], results: {} });
+    const [line] = sourceLines({
+      name: '',
+      moments,
+      steps: [step(1, [6, 7, 8].map(applied))],
+      baseline: [],
+    });
+    assert.equal(line.text, 'n1 applied 7 at raft.go:5');
+  });
+
   it('tell files of one name apart, even if only one of them is shown', () => {
     const stack = ['vote/mod.rs', 'log/mod.rs', 'main.rs'].map((file) => ({
       file: `/app/src/${file}`,
@@ -152,6 +168,14 @@ describe('the source lines of a failure', () => {
       linesWith({ ...step(2, [{ stack, changes: { votedFor: '-1' } }]), blocks })[0];
     assert.match(first(stack, []), / at vote\/mod.rs:4 ← log\/mod.rs:4 ← main.rs:4$/);
     assert.match(first(stack.slice(0, 1), stack), / at vote\/mod.rs:4$/);
+  });
+
+  it('name where a restart has restored a wrong value', () => {
+    const lines = linesWith(step(2, [set(7, { votedFor: '3', timer: '9' })], [], true));
+    assert.equal(
+      lines[0],
+      'n1: votedFor 2 → 3 in a restart at raft.go:7; it was set at raft.go:19',
+    );
   });
 
   it('name where a value was set that a restart has lost', () => {

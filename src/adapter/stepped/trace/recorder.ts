@@ -28,7 +28,17 @@ function recordsOf(effect: Effect): SourceRecord[] {
   if (effect.type === 'state') return [{ stack, changes: effect.changes }];
   const text = effectText(effect);
   return text
-    ? [{ stack, effect: { type, text, ...(effect.type === 'send' && { to: effect.to }) } }]
+    ? [
+        {
+          stack,
+          effect: {
+            type,
+            text,
+            ...(effect.type === 'send' && { to: effect.to }),
+            ...(effect.type === 'apply' && { index: effect.index }),
+          },
+        },
+      ]
     : [];
 }
 

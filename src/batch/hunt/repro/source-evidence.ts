@@ -96,6 +96,8 @@ export async function sourceEvidence(
 ): Promise<SourceEvidence | undefined> {
   const prepare = programSimulatorOf(repro.spec.system)?.prepareTrace;
   if (prepare === undefined || data.results.evidence === undefined) return undefined;
+  if (data.results.failure?.name === 'traffic-is-bounded')
+    return unavailable('a message storm takes too long to trace');
   const scratch = mkdtempSync(join(tmpdir(), 'dissent-trace-'));
   try {
     const variables = await prepare(repro.spec, scratch);
