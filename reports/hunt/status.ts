@@ -42,6 +42,8 @@ const drawEveryMs = 200;
 const plainEveryMs = 15_000;
 /** The first test is reported sooner. */
 const plainFirstMs = 1000;
+/** How often the line is repeated while no test ends. */
+const repeatEveryMs = 20_000;
 const clearLine = '\r\u001b[2K';
 
 function describe(progress: HuntProgress): string {
@@ -61,6 +63,12 @@ function describe(progress: HuntProgress): string {
   ].join(' · ');
 }
 
+const later = (progress: HuntProgress, seconds: number): HuntProgress => ({
+  ...progress,
+  seconds: progress.seconds + seconds,
+  leftSeconds: (progress.leftSeconds ?? 0) - seconds,
+});
+
 const triedText = (tried: number | undefined): string =>
   tried === undefined ? '' : ` (${plural(tried, 'run')} so far)`;
 
@@ -69,19 +77,29 @@ export function huntStatus(stream: StatusStream): HuntStatus {
   let drawnMs = isTerminal ? Number.NEGATIVE_INFINITY : performance.now();
   let ended = false;
   let hasReported = false;
+  let repeating: NodeJS.Timeout | undefined;
+  const draw = (progress: HuntProgress): void => {
+    const now = performance.now();
+    const plainMs = progress.runs > 0 && !hasReported ? plainFirstMs : plainEveryMs;
+    if (ended || now - drawnMs < (isTerminal ? drawEveryMs : plainMs)) return;
+    hasReported = progress.runs > 0;
+    drawnMs = now;
+    const text = describe(progress);
+    if (!isTerminal) stream.write(`${text}\n`);
+    else {
+      const line = shorten(text, Math.max(10, (stream.columns ?? 80) - 1));
+      stream.write(`${clearLine}${styleText('dim', line, { validateStream: false })}`);
+    }
+  };
   return {
     progress(progress) {
-      const now = performance.now();
-      const plainMs = progress.runs > 0 && !hasReported ? plainFirstMs : plainEveryMs;
-      if (ended || now - drawnMs < (isTerminal ? drawEveryMs : plainMs)) return;
-      hasReported = progress.runs > 0;
-      drawnMs = now;
-      const text = describe(progress);
-      if (!isTerminal) stream.write(`${text}\n`);
-      else {
-        const line = shorten(text, Math.max(10, (stream.columns ?? 80) - 1));
-        stream.write(`${clearLine}${styleText('dim', line, { validateStream: false })}`);
-      }
+      draw(progress);
+      clearInterval(repeating);
+      if (ended) return;
+      // A new failure runs several times before it is counted, which may take minutes.
+      const sinceMs = performance.now();
+      const repeat = (): void => draw(later(progress, (performance.now() - sinceMs) / 1000));
+      repeating = setInterval(repeat, repeatEveryMs).unref();
     },
     clear() {
       if (ended || !isTerminal) return;
@@ -90,6 +108,7 @@ export function huntStatus(stream: StatusStream): HuntStatus {
     },
     end() {
       if (!ended && isTerminal) stream.write(clearLine);
+      clearInterval(repeating);
       ended = true;
     },
   };

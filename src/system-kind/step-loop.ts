@@ -35,6 +35,8 @@ export interface LoopContext {
   /** Undefined unless people will read the run. */
   readonly record: RecordEvent | undefined;
   readonly capture: MessageCapture | undefined;
+  /** Counts the operations that clients have invoked so far. */
+  readonly operations: () => number;
   readonly onEvent: (event: LogEvent) => void;
   readonly onNodeEvent: (event: NodeEvent) => void;
   /** See `SimulatedContext`. */

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { excuse, excused, excuseTable } from '#packages/core/excuse';
 import { huntSummary } from '#reports/hunt/console';
 import { foundLine } from '#reports/hunt/failure-lines';
@@ -127,6 +128,22 @@ describe('the terminal output of a hunt', () => {
     assert.match(causes({ events: [{ message: {} }] }), /wrong mapping/);
     assert.equal(causes({ cause: 'A timeout is not a refusal.' }), 'A timeout is not a refusal.');
     assert.equal(causes({ events: [{}] }), '');
+  });
+
+  it('repeats its progress while no test ends', () => {
+    const written = [];
+    const status = huntStatus({ write: (text) => written.push(text) });
+    const startMs = Math.ceil(performance.now());
+    mock.timers.enable({ apis: ['setInterval', 'Date'] });
+    mock.method(performance, 'now', () => startMs + Date.now());
+    try {
+      status.progress({ runs: 30, seconds: 10, failures: 0, shrinking: 0, leftSeconds: 50 });
+      mock.timers.tick(20_000);
+      status.end();
+    } finally {
+      mock.reset();
+    }
+    assert.equal(written.at(-1), '30 tests · 1.0/s · no failure · 30 s left\n');
   });
 
   it('shows the tests, their rate, the failures and the time left as progress', () => {

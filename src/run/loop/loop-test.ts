@@ -3,6 +3,7 @@
 import type { LogEvent } from '#checkers/invariants/log-event';
 import type { World } from '#nemesis/world/world';
 import { BadInput, SeedFailure } from '#packages/core/errors';
+import type { History } from '#packages/core/history/operation';
 import { nodeTurns } from '../../sim/node-turns.ts';
 import type { NodeEnd } from '../../sim/process.ts';
 import { eventLogger } from '../../sim/runtime/kernel/event-logger.ts';
@@ -23,6 +24,7 @@ import type { OnProgress } from '../execute/running-test.ts';
 import { ProgramFeatures } from '../programs/features.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { eventSummary } from '../programs/protocol-events.ts';
+import type { SlowTest } from '../programs/slow-tests.ts';
 import { programEvents } from '../programs/triggers.ts';
 import { readLogs, writeWorkerFiles } from '../programs/worker-files.ts';
 import { nodesOf } from '../spec/build-spec.ts';
@@ -65,6 +67,7 @@ export class LoopTest {
   readonly #points: PointObserver | undefined;
   readonly #features: ProgramFeatures | undefined;
   readonly #cluster: LoopCluster;
+  #history: History | undefined;
   #originNs = 0;
   /** A node that reports no candidacy has a leader before the test begins. Triggers count it. */
   #firstElection: NodeEvent | undefined;
@@ -93,6 +96,9 @@ export class LoopTest {
       shortStepsFromNs: job.shortStepsFromNs,
       record: job.logsEvents ? eventLogger(timeline, this.#logged.add) : undefined,
       capture: this.#capture,
+      operations: () =>
+        this.#history?.filter(({ type, process }) => type === 'invoke' && process !== 'nemesis')
+          .length ?? 0,
       onEvent: (event) => this.#onEvent(event),
       onNodeEvent: (event) => this.#onNodeEvent(event),
       onActivity: points
@@ -125,6 +131,15 @@ export class LoopTest {
     return this.#summary(executed);
   }
 
+  /** Describes how far the test has come after this much real time. */
+  progress(realMs: number): SlowTest {
+    const { seed, time } = this.#job.spec;
+    const { messages } = this.#cluster.counters();
+    const start = this.#history ? undefined : { virtualMs: this.#nowMs, lastLine: undefined };
+    const virtualMs = this.#history && this.#nowMs;
+    return { seed, realMs, virtualMs, start, workloadMs: 1000 * time, messages };
+  }
+
   writeFiles(folder: string): void {
     const logs = this.#logsAs((log) => log.stamped(this.#originNs));
     writeWorkerFiles(folder, { ...this.#lines, logs, assertions: [] });
@@ -137,7 +152,7 @@ export class LoopTest {
     const { system } = this.#cluster;
     return execute(
       spec,
-      { system, control: this.#control, open: () => this.#open() },
+      { system, control: this.#control, open: ({ history }) => this.#open(history) },
       {
         log: files && ((line) => log.push(`${line}\n`)),
         onSamples: files && ((lines) => samples.push(lines)),
@@ -147,9 +162,10 @@ export class LoopTest {
     );
   }
 
-  #open(): Stage {
+  #open(history: History): Stage {
     const { system } = this.#cluster;
     const { sim, time } = this.#job.spec;
+    this.#history = history;
     this.#originNs = this.#timeline.nowNs();
     this.#cluster.beginFaults();
     if (this.#stopReason !== undefined) this.#control.stop(this.#stopReason);

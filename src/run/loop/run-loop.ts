@@ -10,9 +10,22 @@ import { limitMsOf } from '../execute/program-run.ts';
 import { hostInputsOf } from '../programs/host-inputs.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import type { JobHost } from '../programs/program-test.ts';
+import { announceSlowTest, slowTestMs } from '../programs/slow-tests.ts';
 import { type LoopHost, LoopTest } from './loop-test.ts';
 
 const abortPollMs = 200;
+
+/** Returns a listener for the turns of a runtime, whose timers do not follow real time. */
+function slowTestReporter(test: LoopTest, host: JobHost): (nowMs: number) => void {
+  let startMs: number | undefined;
+  let reportedMs = 0;
+  return (nowMs) => {
+    startMs ??= nowMs;
+    if (nowMs - startMs < reportedMs + slowTestMs) return;
+    reportedMs = nowMs - startMs;
+    host.onSlow(test.progress(reportedMs));
+  };
+}
 
 function loadCluster({ spec: { system } }: ProgramJob) {
   const loop = programSimulatorOf(system)?.loop;
@@ -26,6 +39,9 @@ function loadCluster({ spec: { system } }: ProgramJob) {
 export async function runLoop(job: ProgramJob, host: LoopHost): Promise<ProgramRun> {
   channel('dissent:simulation').publish(job.spec);
   const test = new LoopTest(job, host, await loadCluster(job));
+  const startMs = performance.now();
+  const announce = (): void => announceSlowTest(test.progress(performance.now() - startMs));
+  using _ = setInterval(announce, slowTestMs).unref();
   const run = await test.run();
   if (job.files) test.writeFiles(job.files.folder);
   return run;
@@ -49,6 +65,7 @@ export async function runLoopInRuntime(job: ProgramJob, host: JobHost): Promise<
     const lines = job.coversLines ? new LineCoverage(simulation) : undefined;
     const { onProgress } = host;
     const test = new LoopTest(job, { simulation, signal: interrupted.signal, onProgress }, create);
+    if (!job.debug) simulation.work.onTurn = slowTestReporter(test, host);
     return { test, run: await test.run(), simulation, lines };
   });
   if (job.files) test.writeFiles(job.files.folder);

@@ -5,7 +5,7 @@
 
 import { cpus, loadavg } from 'node:os';
 import { BroadcastChannel } from 'node:worker_threads';
-import { duration } from '#reports/kit/text';
+import { duration, plural } from '#reports/kit/text';
 
 export interface StartProgress {
   readonly virtualMs: number;
@@ -23,7 +23,9 @@ export interface SlowTest {
   readonly start?: StartProgress | undefined;
   readonly workloadMs: number;
   /** The processes that used the most CPU time, with their shares. */
-  readonly busiest: string;
+  readonly busiest?: string;
+  /** The messages between nodes so far, which the step loop reports instead. */
+  readonly messages?: number;
 }
 
 /** The real time until a test's first report, and between two. */
@@ -41,14 +43,16 @@ export function announceSlowTest(test: SlowTest | string): void {
   channel.close();
 }
 
-function describe({ seed, realMs, virtualMs, start, workloadMs, busiest }: SlowTest): string {
+function describe(test: SlowTest): string {
+  const { seed, realMs, virtualMs, start, workloadMs, busiest, messages } = test;
+  const cost = messages === undefined ? `CPU: ${busiest}` : plural(messages, 'message');
   const of = (virtualMs ?? 0) > workloadMs ? '(final phase)' : `of ${duration(workloadMs)}`;
   const where =
     virtualMs === undefined
       ? `starting the cluster, at ${duration(start?.virtualMs ?? 0)}`
       : `at ${duration(virtualMs)} ${of}`;
   const log = start?.lastLine ? ` · ${start.lastLine}` : '';
-  return `seed ${seed} is still simulating after ${duration(realMs)}: ${where} · CPU: ${busiest}${log}`;
+  return `seed ${seed} is still simulating after ${duration(realMs)}: ${where} · ${cost}${log}`;
 }
 
 /** A hunt alone keeps every core busy, so only a load well above that counts. */
@@ -73,7 +77,7 @@ export function printSlowTests(
     if (performance.now() - printedMs < 0.9 * slowTestMs) return;
     printedMs = performance.now();
     print(describe(test));
-    if (hasAdvised || test.realMs < (test.virtualMs ?? 0)) return;
+    if (hasAdvised || test.busiest === undefined || test.realMs < (test.virtualMs ?? 0)) return;
     hasAdvised = true;
     print(
       isOverloaded()

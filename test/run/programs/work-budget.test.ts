@@ -223,6 +223,13 @@ describe('a slow simulated test', () => {
     });
   }
 
+  it('shows the messages of the step loop', async () => {
+    const { promise, resolve } = Promise.withResolvers<string>();
+    using _ = printSlowTests(resolve);
+    announceSlowTest({ seed: 4, realMs: 10_000, virtualMs: 2000, workloadMs: 5000, messages: 900 });
+    assert.match(await promise, /at 2 s of 5 s · 900 messages$/);
+  });
+
   it('shows the virtual time and the latest log line of a start, as text', async () => {
     const logOf = (text: string, timeNs: number) => {
       const log = new SimLog(() => ({ timeNs, text: '' }));

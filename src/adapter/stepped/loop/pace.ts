@@ -34,6 +34,10 @@ export class Pace {
     this.#options = options;
   }
 
+  get electionTimeoutMs(): number {
+    return this.#timing.electionTimeoutMs;
+  }
+
   get isConfirmingStall(): boolean {
     return this.#shortSteps !== undefined;
   }

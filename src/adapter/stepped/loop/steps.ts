@@ -3,12 +3,13 @@
  * nodes. A step exchanges those for effects, while virtual time stands still.
  */
 
+import type { Stall } from '../../../system-kind/stall.ts';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
 import type { Exchange } from '../exchange.ts';
 import type { LoopNode } from './node.ts';
 import type { Pace } from './pace.ts';
 import type { RoundTrips } from './round-trips.ts';
-import { StormWatch } from './storm.ts';
+import { GrowthWatch, StormWatch } from './storm.ts';
 
 export interface StepParts {
   readonly context: LoopContext;
@@ -25,6 +26,7 @@ export class Steps {
   hasStorm = false;
   readonly #parts: StepParts;
   readonly #storms: StormWatch;
+  #growth: GrowthWatch | undefined;
   #lastRoundTripNs = 0;
 
   constructor(parts: StepParts) {
@@ -38,7 +40,7 @@ export class Steps {
     const { timeline } = context;
     // 1. Stop if the program has broken the contract, or has caused a message storm.
     roundTrips.throwIfFailed();
-    const storm = this.#storms.step(timeline.nowNs(), traffic.messages);
+    const storm = this.#storms.step(timeline.nowNs(), traffic.messages) ?? this.#runawayTraffic();
     this.hasStorm = storm !== undefined;
     if (storm) return context.onStall(storm);
     // 2. Queue the ticks and timers that are due.
@@ -53,6 +55,19 @@ export class Steps {
       this.#scheduleNext();
     });
     timeline.waitFor(performed);
+  }
+
+  #runawayTraffic(): Stall | undefined {
+    const { context, pace, traffic } = this.#parts;
+    const { bootClocks, workBudget } = context.spec.sim ?? {};
+    // A repro of release 0.9 or earlier has `bootClocks`, and must keep its execution.
+    if (pace.phase !== 'fault-free' || bootClocks) {
+      this.#growth = undefined;
+      return undefined;
+    }
+    this.#growth ??= new GrowthWatch(pace.electionTimeoutMs, workBudget);
+    const now = { timeNs: context.timeline.nowNs(), messages: traffic.messages };
+    return this.#growth.step(now, pace.stepMs, context.operations);
   }
 
   /** Whether to skip this round trip, which costs more than a few ticks are worth. */

@@ -26,3 +26,54 @@ export class StormWatch {
     return { rule: 'traffic-is-bounded', explanation, fromNs: full.timeNs, untilNs };
   }
 }
+
+/**
+ * Traffic is runaway if it rises in each of this many windows, by `factor` in their second half,
+ * and reaches this many messages. A window lasts `timeouts` election timeouts.
+ */
+const growth = { windows: 8, timeouts: 2, factor: 1.5, messages: 10_000 };
+
+/**
+ * Traffic may also grow while a correct node catches up. For each entry, that can take a round trip
+ * back, one forward, and a write.
+ */
+const catchUpStepsPerOperation = 5;
+
+/** The totals of a test at one step. */
+export interface TrafficReading {
+  readonly timeNs: number;
+  readonly messages: number;
+}
+
+/**
+ * Detects traffic that keeps growing without faults, as when each heartbeat starts an endless chain
+ * of retries. That stays within the budget of a step, but its cost is quadratic in time.
+ */
+export class GrowthWatch {
+  readonly #windowNs: number;
+  readonly #leastMessages: number;
+  /** The ends of the latest windows, each of which had a higher rate than the one before. */
+  #rising: (TrafficReading & { readonly rate: number })[] = [];
+
+  constructor(electionTimeoutMs: number, workBudget = 1) {
+    this.#windowNs = growth.timeouts * electionTimeoutMs * 1e6;
+    this.#leastMessages = growth.messages * workBudget;
+  }
+
+  /** Takes a step without faults, and returns the storm if there is one. */
+  step(now: TrafficReading, stepMs: number, operations: () => number): Stall | undefined {
+    const last = this.#rising.at(-1);
+    if (last && now.timeNs < last.timeNs + this.#windowNs) return undefined;
+    const rate = last ? (now.messages - last.messages) / (now.timeNs - last.timeNs) : 0;
+    if (last && rate <= last.rate) this.#rising = [];
+    const windows = this.#rising.push({ ...now, rate }) - 1;
+    const [first, middle] = [this.#rising[0], this.#rising[Math.floor(windows / 2)]];
+    if (!first || !middle || windows < growth.windows || rate < growth.factor * middle.rate)
+      return undefined;
+    const [sent, ms] = [now.messages - first.messages, (now.timeNs - first.timeNs) / 1e6];
+    if (sent < this.#leastMessages || ms < catchUpStepsPerOperation * stepMs * operations())
+      return undefined;
+    const explanation = `the nodes sent ${sent} messages within ${Math.round(ms)} ms without faults, at a rate that kept rising`;
+    return { rule: 'traffic-is-bounded', explanation, fromNs: first.timeNs, untilNs: now.timeNs };
+  }
+}
