@@ -170,6 +170,7 @@ type asyncDriver struct {
 	hasJumped, isReporting bool
 	hasFailed, hasTimer    bool
 	timerMs                int64 // The outstanding timer, if hasTimer.
+	isPolling              bool  // It has had a timer within pollingNs.
 	lastLine               string
 	// For dissent_stalls.go.
 	seed   uint64
@@ -224,6 +225,7 @@ func (d *asyncDriver) reportTimer() {
 		return
 	}
 	when, exists := group.NextTimer()
+	d.isPolling = d.isPolling || exists && when > d.clock && when <= d.clock+pollingNs
 	at := d.io.Now + max(0, when-d.clock-1)/1e6 + 1
 	if exists && (!d.hasTimer || at < d.timerMs) {
 		d.hasTimer, d.timerMs = true, at
@@ -279,16 +281,28 @@ func (d *asyncDriver) respond(from string, m asyncMessage) {
 	}
 }
 
+const pollingNs = 1000
+
+// advance sets the clock. That of a node which polls with sleeps of nanoseconds jumps by whole
+// milliseconds, because each second would otherwise cost millions of wake-ups.
+func (d *asyncDriver) advance(until int64) {
+	for d.isPolling && !d.hasJumped && d.clock+1e6 < until {
+		d.clock += 1e6
+		d.group.Jump(d.clock)
+		d.run(nil)
+	}
+	if d.clock = until; d.hasJumped || d.isPolling {
+		d.group.Jump(until)
+	}
+}
+
 const ticksPerStackDump = 40
 
 func (d *asyncDriver) Flush() {
 	collectGarbage()
 	nodeLog.current = d
 	// Timers are monotonic, so a clock that is set back only loses one step.
-	d.clock += max(0, d.io.Now-d.lastMs) * 1e6
-	if d.hasJumped {
-		d.group.Jump(d.clock)
-	}
+	d.advance(d.clock + max(0, d.io.Now-d.lastMs)*1e6)
 	inputs := d.wakeups
 	d.lastMs, d.hasJumped, d.wakeups = d.io.Now, false, nil
 	if d.node != nil {

@@ -83,6 +83,13 @@ function schedulingTests(probe: () => Probe): void {
     assert.deepEqual((await texts(100, tick)).split(',').sort(), ['poll', 'yield']);
   });
 
+  it('wakes a goroutine that sleeps for nanoseconds once per millisecond', async () => {
+    const { start, texts, act } = probe();
+    await start(0, { timers: true });
+    assert.equal(await texts(0, act('nap')), 'timer');
+    assert.equal(await texts(100, tick), '5');
+  });
+
   it('reports no timer that is stopped or abandoned, and serves an input of its first batch', async () => {
     const { texts, act } = probe();
     assert.equal(

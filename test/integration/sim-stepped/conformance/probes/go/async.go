@@ -115,6 +115,12 @@ func actInTime(action string) string {
 		for start := time.Now(); time.Since(start) < 50*time.Millisecond; mutex.Unlock() {
 			mutex.Lock()
 		}
+	case "nap":
+		naps := 0
+		for start := time.Now(); time.Since(start) < 5*time.Millisecond; naps++ {
+			time.Sleep(50 * time.Nanosecond)
+		}
+		return fmt.Sprint(naps)
 	case "yield":
 		for start := time.Now(); time.Since(start) < 50*time.Millisecond; {
 			runtime.Gosched()
