@@ -24,9 +24,16 @@ import type { Repro } from './repro.ts';
 /** The variations that show which blocks are common. Limits in time would change the result. */
 const baselineLimits = { tests: 8, steps: 4000 };
 
+/** Tracing a long stall can take many minutes, for which the ordinary evidence must not wait. */
+const timeLimitSeconds = 60;
+
 type Traced = (spec: TestSpec, level: TraceLevel) => TestSpec;
 
-async function baselineOf(repro: Repro, traced: Traced): Promise<SourceStep[]> {
+async function baselineOf(
+  repro: Repro,
+  traced: Traced,
+  signal: AbortSignal,
+): Promise<SourceStep[]> {
   const passing: (readonly SourceStep[])[] = [];
   for (
     let number = 1, steps = 0;
@@ -37,7 +44,9 @@ async function baselineOf(repro: Repro, traced: Traced): Promise<SourceStep[]> {
     const { verdict, sourceSteps = [] } = await runInMemory(spec, {
       core: 'some',
       usesCheckpoints: true,
+      signal,
     });
+    signal.throwIfAborted();
     steps += sourceSteps.length;
     if (verdict.kind !== 'failed') passing.push(sourceSteps);
   }
@@ -56,8 +65,10 @@ async function trace(
   repro: Repro,
   data: ReportData,
   traced: Traced,
+  signal: AbortSignal,
 ): Promise<SourceEvidence> {
-  const run = await runFresh({ spec: traced(repro.spec, 'all'), stopsAtCrash: true }, {});
+  const run = await runFresh({ spec: traced(repro.spec, 'all'), stopsAtCrash: true }, { signal });
+  signal.throwIfAborted();
   const { sourceSteps: steps = [] } = run;
   if (
     !steps.some(({ records }) => records.some(({ changes, stack }) => changes || stack.length > 0))
@@ -74,7 +85,7 @@ async function trace(
       );
   if (!isSame) return unavailable('the traced program took a different execution');
   const baseline = steps.some(({ blocks }) => blocks.length > 0)
-    ? await baselineOf(repro, traced)
+    ? await baselineOf(repro, traced, signal)
     : [];
   const name = data.results.failure?.name ?? '';
   const lines = sourceLines({ name, moments: momentsOf(data), steps, baseline });
@@ -99,13 +110,17 @@ export async function sourceEvidence(
   if (data.results.failure?.name === 'traffic-is-bounded')
     return unavailable('a message storm takes too long to trace');
   const scratch = mkdtempSync(join(tmpdir(), 'dissent-trace-'));
+  let signal: AbortSignal | undefined;
   try {
     const variables = await prepare(repro.spec, scratch);
-    return await trace(folder, repro, data, (spec, level) => ({
+    const traced: Traced = (spec, level) => ({
       ...spec,
       env: { ...spec.env, ...variables, [traceVariable]: level },
-    }));
+    });
+    signal = AbortSignal.timeout(1000 * timeLimitSeconds);
+    return await trace(folder, repro, data, traced, signal);
   } catch (error) {
+    if (signal?.aborted) return unavailable(`tracing took more than ${timeLimitSeconds} s`);
     const [reason = ''] = String(Object(error).message ?? error).split('\n');
     return unavailable(reason.replace(absoluteFolders, ''));
   } finally {
