@@ -117,6 +117,21 @@ describe('proposed positions in a log', () => {
     assert.match(propose(raft({ previous: () => ({}) })).text, /^omitted appendEntries.entries/m);
   });
 
+  it('include the slots of a Paxos whose `Accept` responds to `Propose`', () => {
+    const pairs = [1, 2].flatMap((ballot) => [
+      [
+        { type: 'Prepare', ballot },
+        { type: 'Promise', ballot },
+      ],
+      [
+        { type: 'Propose', ballot, slot: 1, value: 'x' },
+        { type: 'Accept', ballot, slot: 1 },
+      ],
+    ]);
+    const { accept, accepted } = propose(pairs, false);
+    assert.deepEqual([accept?.type, accepted?.type, accepted?.slot], ['Propose', 'Accept', 'slot']);
+  });
+
   it('include what a promise reports, unless nobody proposed it', () => {
     const of = (report, place: object = { slot: 1 }) =>
       propose(

@@ -1,7 +1,7 @@
 /** Names the messages of Paxos by their order, where types are numbers or have other names. */
 
 import { isPositional, textAt } from './columns.ts';
-import { ballotAt, ballotFieldOf, partsOfBallot } from './paxos-fields.ts';
+import { ballotAt, ballotFieldOf, names, partsOfBallot } from './paxos-fields.ts';
 import { withLayouts } from './paxos-layout.ts';
 import { commandIn, type MessageType, pathsIn, type Sample, valueIn } from './samples.ts';
 
@@ -91,6 +91,18 @@ function namedByOrder(all: readonly MessageType[]): MessageType[] | undefined {
     }));
   }
   return undefined;
+}
+
+/** Renames `Accept` where it is the response to `Propose`, and not the request of phase 2. */
+export function withAcceptAsResponse(types: readonly MessageType[]): readonly MessageType[] {
+  const [promise, propose, accept] = [names.promise, /propos(?!er)/, names.accept].map((word) =>
+    types.find((one) => word.test(one.name) && ballotFieldOf(one)),
+  );
+  if (!promise || !propose || !accept || propose === accept) return types;
+  const ballots = ballotsOf(types);
+  const isResponse =
+    follows(promise, propose, continues, ballots) && follows(propose, accept, responds, ballots);
+  return isResponse ? types.with(types.indexOf(accept), { ...accept, name: 'accepted' }) : types;
 }
 
 /** Both phases are among the first types of a run. */

@@ -18,7 +18,7 @@ import { lacksTie } from './ballot-order.ts';
 import { forwardedTypes } from './forwarded.ts';
 import type { Contradiction, NoteField } from './matches.ts';
 import { paxosMappings } from './paxos.ts';
-import { withPaxosNames } from './paxos-flow.ts';
+import { withAcceptAsResponse, withPaxosNames } from './paxos-flow.ts';
 import { unprovenRules } from './proof.ts';
 import { raftMappings } from './raft.ts';
 import { withTerms } from './raft-terms.ts';
@@ -96,7 +96,7 @@ function samplesIn({ messages }: Recording): Sample[] {
 /** Tries the usual names of each protocol, and then the behaviour of the messages. */
 const strategies: readonly ((types: readonly MessageType[], note: NoteField) => MessageMappings)[] =
   [
-    paxosMappings,
+    (types, note) => paxosMappings(withAcceptAsResponse(types), note),
     (types, note) => raftMappings(withTerms(types), note),
     (types, note) => paxosMappings(withPaxosNames(types), note),
   ];
