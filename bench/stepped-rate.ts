@@ -23,9 +23,9 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { aligned } from '#reports/kit/aligned';
 import type { HuntResult } from '#src/batch/formats/hunt-result';
-import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { repeatsExactly } from './sim/repeats.ts';
 import { childrenOf, withCpuTime } from './tree-cpu.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -127,18 +127,10 @@ async function identicalRuns(system: string): Promise<string> {
     tests < count && seed < end;
     seed += 1
   ) {
-    const { sim, ...spec } = drawTest({ system, workload: 'register' }, seed);
-    if (!sim?.stepLoop) continue;
-    const hashOf = async (isolated: boolean) =>
-      (
-        await runSimulated(
-          { ...spec, sim: { ...sim, stepLoop: { isolated } } },
-          { usesCheckpoints: true },
-        )
-      ).traceHash;
-    const shared = await hashOf(false);
+    const spec = drawTest({ system, workload: 'register' }, seed);
+    if (!spec.sim?.stepLoop) continue;
     tests += 1;
-    if (shared !== undefined && shared === (await hashOf(true))) identical += 1;
+    if (await repeatsExactly(spec)) identical += 1;
   }
   return `${identical} of ${tests}`;
 }

@@ -25,11 +25,12 @@ type dissentSchedule struct {
 	Fifo           bool  // Handlers of messages must not overtake each other.
 }
 
-// dissentStallGroups is the number of groups into which stalls fall, so that shrinking can omit some.
-const dissentStallGroups = 256
-
-// dissentSitesPerGoroutine is the number of sites that together stall as much as one busy goroutine.
-const dissentSitesPerGoroutine = 4
+const (
+	dissentStallGroups       = 256 // Each stall draws a group, so that shrinking can omit it.
+	dissentSitesPerGoroutine = 4   // A goroutine stalls at most as often as this many sites.
+	dissentGoroutineMemory   = 10  // In mean stalls. A stall must not make a busy goroutine look quiet.
+	dissentUsualSites        = 25  // A larger program stalls less at each site.
+)
 
 // These two types are shared with the runtime overlay.
 type (
@@ -98,8 +99,8 @@ func (a *Async) Role(role string, term uint64) {
 
 // decide runs at each lock, unlock, channel operation and go statement.
 //
-// The probability of a stall is divided by the recent visits of the site or of the goroutine.
-// Rare code therefore stalls often, and an event loop only for a bounded share of its time.
+// The probability of a stall is divided by the recent visits of the site or of the goroutine, and by
+// the size of the program. Rare code therefore stalls often, and an event loop seldom.
 func (s *dissentScheduler) decide(path dissentCallPath, goroutine *dissentLoad, hasLock bool) (func(), bool) {
 	site := dissentSiteAt(path)
 	if site == nil {
@@ -113,12 +114,13 @@ func (s *dissentScheduler) decide(path dissentCallPath, goroutine *dissentLoad, 
 	random := visits.random
 	yields := random.Float64() < s.Yields && !(hasLock && s.Fifo)
 	chance, length, group := random.Float64(), min(3, random.ExpFloat64()), random.IntN(dissentStallGroups)
-	// A stall with a lock would only pause the node, or all nodes if they share the lock.
-	if position := float64(site.hash) / (1 << 32); hasLock || position < s.Sites.From || position >= s.Sites.To {
-		return nil, yields
+	load := s.visit(&visits.load, 1)
+	if site != dissentStateMachine {
+		load = max(load, s.visit(goroutine, dissentGoroutineMemory)/dissentSitesPerGoroutine)
+		load *= max(1, float64(len(s.visits))/dissentUsualSites)
 	}
-	load := max(s.visit(&visits.load), s.visit(goroutine)/dissentSitesPerGoroutine)
-	if chance*load >= s.Stalls || s.Groups != nil && !slices.Contains(s.Groups, group) {
+	// A stall with a lock would only pause the node, or all nodes if they share the lock.
+	if hasLock || chance*load >= s.Stalls || !s.includes(site, group) {
 		return nil, yields
 	}
 	// The conversion prevents a fused multiply-add, whose result differs between processors.
@@ -126,9 +128,14 @@ func (s *dissentScheduler) decide(path dissentCallPath, goroutine *dissentLoad, 
 	return func() { s.driver.stall(site, ms) }, false
 }
 
-// visit counts one, and returns about the number of visits within the mean length of a stall.
-func (s *dissentScheduler) visit(load *dissentLoad) float64 {
-	elapsed := float64(s.driver.clock-load.At) / 1e6 / max(1, s.StallMs.Mean)
+func (s *dissentSchedule) includes(site *dissentSite, group int) bool {
+	position := float64(site.hash) / (1 << 32)
+	return position >= s.Sites.From && position < s.Sites.To && (s.Groups == nil || slices.Contains(s.Groups, group))
+}
+
+// visit counts one, and returns about the number of visits within memory, which is in mean stalls.
+func (s *dissentScheduler) visit(load *dissentLoad, memory float64) float64 {
+	elapsed := float64(s.driver.clock-load.At) / 1e6 / max(1, memory*s.StallMs.Mean)
 	load.Visits, load.At = load.Visits/(1+elapsed)+1, s.driver.clock
 	return load.Visits
 }

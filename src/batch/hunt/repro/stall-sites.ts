@@ -27,7 +27,7 @@ export async function stallsIn(logs: ReadonlyMap<string, NodeLog>): Promise<read
   for (const [node, log] of logs) {
     await log((line) => {
       const [, site, ms] = timedStall.exec(line) ?? [];
-      if (site !== undefined) stalls.push({ line, text: `${site} on ${node} for ${ms} ms` });
+      if (site !== undefined) stalls.push({ line, text: `${site} on ${node} for up to ${ms} ms` });
       return true;
     });
   }

@@ -106,6 +106,8 @@ export async function removeStalls(
     if (await removes(low)) needed.push(high);
     else needed.push(low, ...((await removes(high)) ? [] : [high]));
   }
+  // A stall may have been needed only beside one that is now gone.
+  for (const group of kept) if (kept.length > 1) await removes([group]);
 }
 
 /** Undefined for a test without yields or stalls to lower. */
