@@ -324,7 +324,7 @@ pub(crate) fn print_line(line: impl std::fmt::Display) {
 static RUNNING: Mutex<String> = Mutex::new(String::new());
 
 /// The innermost function on the stack that belongs to neither the glue nor a runtime.
-fn calling_place() -> Option<String> {
+pub(crate) fn calling_place() -> Option<String> {
     let trace = std::backtrace::Backtrace::force_capture().to_string();
     let lines: Vec<_> = trace.lines().map(str::trim).collect();
     let runtimes = ["alloc", "core", "mio", "socket2", "std", "tokio"];

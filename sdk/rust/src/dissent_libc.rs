@@ -2,11 +2,14 @@
 //! Dissent, by defining symbols of the C library. Other threads get the originals. It needs no edits.
 #![allow(dead_code)]
 
-use crate::dissent::unsupported;
+use crate::dissent::{self, unsupported};
 use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 const EPOCH_MS: i64 = 1_700_000_000_000;
+
+/// Tasks that read the clock this often are waiting, but time passes only while all of them sleep.
+const CLOCK_READS_MAX: u64 = 200_000;
 
 /// Whether the module `symbols` exists on this platform.
 pub const HAS_SYMBOLS: bool = cfg!(all(
@@ -23,6 +26,9 @@ thread_local! {
     pub static ON_WAIT: Cell<Option<fn(Duration)>> = const { Cell::new(None) };
     /// What such a wait adds to the clocks, for a caller that checks whether its time has passed.
     pub static SKIPPED: Cell<Duration> = const { Cell::new(Duration::ZERO) };
+    /// Since the runtime has last parked.
+    static CLOCK_READS: Cell<u64> = const { Cell::new(0) };
+    static BUSY_WAIT_PLACE: Cell<Option<String>> = const { Cell::new(None) };
     static RANDOM: Cell<u64> = const { Cell::new(0) };
     static MONOTONIC: Cell<Duration> = const { Cell::new(Duration::from_secs(1 << 20)) };
     /// The time of day at which the monotonic clock was zero.
@@ -36,6 +42,27 @@ pub fn enter(seed: u64) {
 
 pub fn set_monotonic(now: Instant) {
     MONOTONIC.set(MONOTONIC.get() + now.saturating_duration_since(Instant::now()));
+    CLOCK_READS.set(0);
+}
+
+/// Counts a reading of a clock, and returns what to add to it. In a busy wait the clock races, so
+/// that the task returns to tokio's scheduler, whose own reading reports this limit. An endless loop
+/// never returns there, and so fails.
+fn count_read() -> Duration {
+    if !IN_TASKS.get() {
+        return Duration::ZERO;
+    }
+    let reads = CLOCK_READS.replace(CLOCK_READS.get() + 1);
+    if reads >= CLOCK_READS_MAX && tokio::task::try_id().is_none() {
+        IN_TASKS.set(false);
+        let place = BUSY_WAIT_PLACE.take().unwrap_or_default();
+        let text = format!("`std::time` or `yield_now` in a busy wait{place}");
+        dissent::refuse("call", &text);
+    }
+    if reads == CLOCK_READS_MAX {
+        BUSY_WAIT_PLACE.set(dissent::calling_place());
+    }
+    Duration::from_millis(reads.saturating_sub(CLOCK_READS_MAX))
 }
 
 /// Makes the time of day `now_ms` plus `offset`, once the monotonic clock has advanced by `after`.
@@ -65,6 +92,7 @@ unsafe extern "C" fn socket(domain: i32, kind: i32, protocol: i32) -> i32 {
 mod symbols {
     use super::*;
     use libc::{c_char, c_int, c_long, c_uint, timespec};
+    use std::backtrace::Backtrace;
     use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
     use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
@@ -89,6 +117,7 @@ mod symbols {
         }
         let now = MONOTONIC.get()
             + SKIPPED.get()
+            + count_read()
             + if id == libc::CLOCK_REALTIME {
                 BOOT.get()
             } else {
@@ -148,30 +177,36 @@ mod symbols {
             libc::FUTEX_WAIT_BITSET => MONOTONIC.get(),
             _ => return None,
         };
-        if value == PARKED {
-            // No other task can run now, but a thread from before `serve` may still end the wait.
-            let limit = timespec {
-                tv_sec: 1,
-                tv_nsec: 0,
-            };
-            let wait = libc::FUTEX_WAIT | libc::FUTEX_PRIVATE_FLAG;
-            let result: c_long = original!(syscall(
-                libc::SYS_futex,
-                address,
-                wait,
-                value,
-                &raw const limit
-            ));
-            if result < 0 && *libc::__errno_location() == libc::ETIMEDOUT {
-                refuse("call", "a blocking `recv`, `block_on` or `park` in a task");
-            }
+        let timeout = timeout
+            .map(|one| Duration::new(one.tv_sec as _, one.tv_nsec as _).saturating_sub(origin));
+        if value != PARKED && timeout.and_then(skip_wait).is_some() {
+            *libc::__errno_location() = libc::ETIMEDOUT;
+            return Some(-1);
+        }
+        // No other task can run now, but a thread from before `serve` may still end the wait.
+        let limit = timespec {
+            tv_sec: 1,
+            tv_nsec: 0,
+        };
+        let wait = libc::FUTEX_WAIT | libc::FUTEX_PRIVATE_FLAG;
+        let result: c_long = original!(syscall(
+            libc::SYS_futex,
+            address,
+            wait,
+            value,
+            &raw const limit
+        ));
+        if result >= 0 || *libc::__errno_location() != libc::ETIMEDOUT {
             return Some(result);
         }
-        skip_wait(
-            Duration::new(timeout?.tv_sec as _, timeout?.tv_nsec as _).saturating_sub(origin),
-        )?;
-        *libc::__errno_location() = libc::ETIMEDOUT;
-        Some(-1)
+        if value == PARKED {
+            refuse("call", "a blocking `recv`, `block_on` or `park` in a task");
+        }
+        if timeout.is_some() || Backtrace::force_capture().to_string().contains("Condvar") {
+            refuse("call", "a `Condvar` or a timed lock in a task");
+        }
+        // A task cannot hold a mutex of std across an `await`, so this deadlock is real.
+        None
     }
 
     fn skip_wait(timeout: Duration) -> Option<()> {

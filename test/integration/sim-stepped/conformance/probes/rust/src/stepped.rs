@@ -117,6 +117,18 @@ async fn act(action: String) {
         #[cfg(feature = "full")]
         "block_in_place" => tokio::task::block_in_place(String::new),
         "recv" => std::sync::mpsc::channel().1.recv().unwrap(),
+        "spin" => {
+            let start = Instant::now();
+            while start.elapsed() < Duration::from_secs(1) {}
+            return;
+        }
+        "yield" => loop {
+            tokio::task::yield_now().await
+        },
+        "condvar" => {
+            let mutex = std::sync::Mutex::new(());
+            return drop(std::sync::Condvar::new().wait(mutex.lock().unwrap()));
+        }
         "nested" => return io(|_| send("n2", 1)),
         "file" => format!("{:?}", std::fs::File::create("wal")),
         "thread" => tokio::task::spawn_blocking(String::new).await.unwrap(),
