@@ -4,7 +4,9 @@ import { runSimulated } from '#src/batch/hunt/run-simulated';
 import type { TestSpec } from '#src/run/spec/spec';
 import { defaultSimOptions } from '#src/sim/test-options';
 
-/** Whether a test has the same trace hash in a reused process, and with a process for each start. */
+/**
+ * Whether a test has the same trace hash in a reused process, and with a process for each start.
+ */
 export async function repeatsExactly({
   sim = defaultSimOptions,
   ...spec

@@ -90,9 +90,9 @@ func (a *Async) Applied(index uint64, value string) {
 	}
 }
 
-// Role ignores a leader's higher term during a stall, because the leader may be stepping down.
+// Role ignores a leader's higher term in a Report during a stall: the leader may be stepping down.
 func (a *Async) Role(role string, term uint64) {
-	if d, ok := a.node.(*asyncDriver); !ok || len(d.stalls) == 0 || role != "leader" || a.role != role {
+	if d, ok := a.node.(*asyncDriver); !ok || !d.isReporting || len(d.stalls) == 0 || role != "leader" || a.role != role {
 		a.IO.Role(role, term)
 	}
 }
@@ -112,7 +112,8 @@ func (s *dissentScheduler) decide(path dissentCallPath, goroutine *dissentLoad, 
 		s.visits[site.hash] = visits
 	}
 	random := visits.random
-	yields := random.Float64() < s.Yields && !(hasLock && s.Fifo)
+	// Only the holder of a lock yields. Other goroutines stall instead, which the evidence can name.
+	yields := random.Float64() < s.Yields && hasLock && !s.Fifo
 	chance, length, group := random.Float64(), min(3, random.ExpFloat64()), random.IntN(dissentStallGroups)
 	load := s.visit(&visits.load, 1)
 	if site != dissentStateMachine {

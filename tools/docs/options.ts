@@ -109,7 +109,10 @@ function simulatorsOf([name]: Row): string {
   const modelling = all.filter(([, models]) =>
     models.some((one) => name === code(one) || name.startsWith(`\`${one}.`)),
   );
-  return modelling.length === all.length ? 'all' : modelling.map(([kind]) => kind).join(', ');
+  if (modelling.length === all.length) return 'all';
+  const kinds = modelling.map(([kind]) => kind);
+  // An async node is a stepped node too.
+  return kinds.filter((kind) => kind !== 'async Go' || !kinds.includes('stepped nodes')).join(', ');
 }
 
 export const optionsReference = (): string =>

@@ -43,6 +43,8 @@ export interface ObserverParts {
 export class NodeObserver {
   /** The nodes that have written a record. */
   readonly writers = new Set<string>();
+  /** The stalls of goroutines so far. */
+  stalls = 0;
   readonly #parts: ObserverParts;
   readonly #logs = new Map<string, SimLog>();
   readonly #applied = new Map<string, number>();
@@ -103,7 +105,10 @@ export class NodeObserver {
       },
       onReplace: () => onActivity?.(node, 'the effect "write" with `replace`'),
       onStacks: (stacks) => this.#stacks.set(node, stacks),
-      onStall: (site, ms) => this.#print(node, timedStallLine(site, ms)),
+      onStall: (site, ms) => {
+        this.stalls += 1;
+        this.#print(node, timedStallLine(site, ms));
+      },
       onSend: (to, body) => this.#onSend(node, to, body),
     };
   }

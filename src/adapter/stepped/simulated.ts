@@ -116,6 +116,7 @@ export async function startStepped(
     statuses: () => statusesOf(stepped),
     sharedLog: () => output.sharedLog,
     sourceSteps: stepped.trace?.steps,
+    stalls: () => observer.stalls,
     threads: () => observer.threads(),
     appliedIndices: () => observer.applied,
     isCaughtUp: (node) => events.recorder.isCaughtUp(node),

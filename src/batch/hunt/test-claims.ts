@@ -9,6 +9,7 @@ import { type Miss, missed } from '#packages/core/observation';
 import { faultClaims } from '../../run/analyze/claims.ts';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import { phaseStartNs } from '../../run/execute/phase-marks.ts';
+import { stallsItself } from '../../run/spec/sim-options.ts';
 import { newSymptoms } from './known/match.ts';
 import type { Run } from './runner.ts';
 
@@ -53,12 +54,27 @@ function crashedBeforeServing(history: History): (fault: FaultWindow) => boolean
     hit.length > 0 && hit.every((node) => (lastServedNs.get(node) ?? Infinity) < endNs);
 }
 
+const noStall = missed({
+  cause: 'races inside a node, because no goroutine stalled',
+  remedy: 'run more tests, and see docs/async-go.md#stalls',
+  isOptional: true,
+});
+
+/** Says whether a goroutine stalled, for a node whose glue can stall them. */
+function stallClaims({ spec, outcome }: Run): Claim[] {
+  if (!stallsItself(spec)) return [];
+  const stalls = 'lineDelays' in outcome ? Number(outcome.lineDelays) : 0;
+  const observation = stalls > 0 ? ({ kind: 'observed', counts: { stalls } } as const) : noStall;
+  return [{ kind: 'scenario', name: 'goroutine-stalls', observation, tests: 1 }];
+}
+
 /**
  * Returns the claims that a test adds to its hunt. They lose their evidence if the test was
  * inconclusive, or if a known failure cut it short.
  */
 export function claimsOfTest({ spec, outcome }: Run): TestClaims {
-  const { verdict, history, claims } = outcome;
+  const { verdict, history } = outcome;
+  const claims = [...outcome.claims, ...stallClaims({ spec, outcome })];
   if (verdict.kind === 'idle' || verdict.kind === 'undecided') {
     const cause = 'it occurred only in inconclusive tests';
     return { claims: withoutEvidence(claims, { cause, remedy: 'run more or longer tests' }, true) };

@@ -65,7 +65,7 @@ export interface ProgramFields extends DebugResults {
   readonly host?: HostInputs;
   /** Whether a node is a native program. */
   readonly isNative: boolean;
-  /** How often a thread was delayed at a source line. */
+  /** How often a thread, or a goroutine of an async node, was delayed at a source line. */
   readonly lineDelays: number;
   /** When nodes became leaders, on the clock of the history. */
   readonly electedNs: readonly number[];

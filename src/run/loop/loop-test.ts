@@ -256,7 +256,7 @@ export class LoopTest {
       logTimesMs: this.#logsAs((log) => log.lineTimesMs(originNs)),
       startSteps: 0,
       isNative: false,
-      lineDelays: 0,
+      lineDelays: cluster.system.stalls?.() ?? 0,
       removed: [],
       ...(this.#features && { features: this.#features.found }),
       ...(points && { occurrences: points.occurrences(executed.faults) }),

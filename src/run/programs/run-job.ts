@@ -110,7 +110,7 @@ function summary(
     isNative: system.nodes.some(({ machine }) => simulation.nativeMachines.has(machine)),
     ...(system.build && { build: system.build }),
     ...(system.version && { version: system.version }),
-    lineDelays: simulation.lineDelays,
+    lineDelays: simulation.lineDelays + (system.stalls?.() ?? 0),
     ends: test.ends,
     ...eventSummary(system, history, test.originNs),
     removed: test.removed,

@@ -336,6 +336,7 @@ export class StepLoopCluster implements LoopCluster {
         }),
       sharedLog: () => output.sharedLog,
       sourceSteps: this.#roundTrips.trace?.steps,
+      stalls: () => this.#observer.stalls,
       threads: () => this.#observer.threads(),
       appliedIndices: () => this.#observer.applied,
       isCaughtUp: (node) => recorder.isCaughtUp(node),

@@ -108,7 +108,7 @@ function adviceFor(name: string): Record<'what' | 'restore' | 'entry', string> {
     what: plain(name),
     restore:
       name === lineDelay
-        ? 'a build that has debug information'
+        ? 'a build that has debug information, or the overlay of async Go'
         : 'the earlier thresholds and log level',
     entry: 'its step from `calibration.events.steps`',
   };

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { needGo } from '../sim-go/support.ts';
+import { useProjects } from './support.ts';
+
+const source = readFileSync('test/fixtures/async-go/races.go', 'utf8');
+const linesMarked = (mark) =>
+  source.split('\n').flatMap((line, i) => (line.endsWith(`// ${mark}`) ? i + 1 : []));
+const hunt = 'hunt --nodes 1 --nemesis pause --workload counter --workers 1 --seed 1 --runs 12';
+const always = { stalls: 1, stallMs: { min: 10, mean: 10 } };
+
+describe('stalls of an async node in Go', () => {
+  const project = useProjects();
+  let cwd: string;
+  let dissent: (line: string, exitCode?: number) => Promise<string>;
+  let unstalled: string;
+  before(async function () {
+    needGo(this);
+    ({ cwd, dissent } = project());
+    await dissent('init --stepped go-async');
+    writeFileSync(join(cwd, 'dissent-node/main.go'), source);
+    unstalled = await dissent(
+      `${hunt} --json --sim-options {"goroutines":{"stalls":0,"yields":0}}`,
+    );
+  });
+
+  /** Sends a message, and then the input `next`. Returns the effects of both steps. */
+  function handle(type, schedule, next = { type: 'tick', now: 100_000 }) {
+    const input = [
+      { type: 'start', version: 1, seed: 1 },
+      { type: 'schedule', body: schedule },
+      { type: 'message', from: 'n2', body: { type, _value: null } },
+      next,
+    ].map((one) => `${JSON.stringify([{ node: 'n1', now: 0, ...one }])}\n`);
+    const output = execFileSync(join(cwd, 'dissent-node/node'), { input: input.join('') });
+    const steps = String(output)
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    return {
+      sites: steps.flat().flatMap(({ site }) => site ?? []),
+      doneIn: steps.slice(2).findIndex((effects) => effects.some(({ text }) => text === 'done')),
+    };
+  }
+
+  it('reveal a race that passes without them, and name its line', async () => {
+    assert.match(unstalled, /no goroutine stalled/);
+    const output = await dissent(`${hunt} --skip-build`, 1);
+    const site = `node\\.Request \\(main\\.go:(${linesMarked('race').join('|')})\\)`;
+    assert.match(output, new RegExp(`stalls at ${site} on n1 for up to \\d+ ms$`, 'm'));
+    assert.match(output, /n1: .* at main\.go:\d+/);
+    const { claims } = JSON.parse(
+      readFileSync(join(cwd, 'store/hunt/latest/results.json'), 'utf8'),
+    );
+    assert.ok(claims.find(({ name }) => name === 'goroutine-stalls').observation.counts.stalls > 0);
+  });
+
+  it('also occur outside the step loop', async () => {
+    const test = 'test --skip-build --seed 1 --nodes 1 --time 1 --rate 100 --workload counter';
+    await dissent(`${test} --sim-options ${JSON.stringify({ goroutines: always })}`, 1);
+  });
+
+  for (const kind of ['lock', 'channel', 'spawn']) {
+    it(`delay a goroutine at a ${kind}, unless it holds a lock`, () => {
+      const sites = linesMarked(kind).map((line) => `node.Handle (main.go:${line})`);
+      assert.deepEqual(handle(kind, always), { sites, doneIn: 1 });
+    });
+  }
+
+  it('delay the state machine, whose site is in the first range', () => {
+    const { sites } = handle('apply', { ...always, sites: { from: 0, to: 1e-9 } });
+    assert.deepEqual(sites, ['the state machine']);
+  });
+
+  it('become yields under a lock, which reveal a wrong order of locks', () => {
+    assert.equal(handle('order', {}).doneIn, 0);
+    assert.equal(handle('order', { yields: 1 }).doneIn, -1);
+  });
+
+  it('are rare in a busy loop', () => {
+    const { length } = handle('loop', always).sites;
+    assert.ok(length > 1 && length < 50, String(length));
+  });
+
+  it("spare Go's library, ordered messages, and other sites and groups", () => {
+    const spared = { sites: [], doneIn: 0 };
+    assert.deepEqual(handle('library', always), spared);
+    for (const limit of [{ fifo: true }, { groups: [] }, { sites: { from: 0, to: 1e-9 } }])
+      assert.deepEqual(handle('lock', { ...always, ...limit }), spared);
+  });
+
+  it('end with the faults', () => {
+    assert.equal(handle('lock', always, { type: 'tick', now: 1 }).doneIn, -1);
+    assert.equal(handle('lock', always, { type: 'schedule', now: 1, body: {} }).doneIn, 1);
+  });
+});
