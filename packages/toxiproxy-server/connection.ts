@@ -46,7 +46,7 @@ export class Connection {
     // Half-open: the end of one direction must not end the other.
     this.#upstream = connect({ host, port, family: 4, allowHalfOpen: true, noDelay: true });
     this.#upstream.once('connect', () => {
-      options.sourcePorts.add(this.#upstream.localPort ?? 0);
+      this.#recordSourcePort();
       this.#start();
     });
     this.#watch(this.#client, 'upstream');
@@ -68,12 +68,19 @@ export class Connection {
   close(how: CloseHow): void {
     if (this.#closing) return;
     this.#closing = true;
+    // The kernel may have connected the socket already, and 'connect' will not report it.
+    if (this.#upstream.connecting) this.#recordSourcePort();
     this.#links?.upstream.stop();
     this.#links?.downstream.stop();
     for (const socket of [this.#client, this.#upstream]) {
       if (how === 'reset') socket.resetAndDestroy();
       else closeGracefully(socket);
     }
+  }
+
+  #recordSourcePort(): void {
+    const { localPort } = this.#upstream;
+    if (localPort) this.#options.sourcePorts.add(localPort);
   }
 
   #start(): void {
