@@ -29,16 +29,18 @@ const forBoth =
       await test(cell, world, await subjectOf(cell, isFaulty), isFaulty);
   };
 
+const comparedUnder: Partial<Record<Way['kind'], object>> = {
+  maelstrom: { at: 1500, for: 300, target: 'leader', fault: { kind: 'partition', style: 'drop' } },
+  // A stale read needs a follower that lags.
+  shipped: { at: 500, for: 2000, target: 'follower', fault: { kind: 'slow-link', latencyMs: 30 } },
+};
+
 async function compare(cell: Cell, world: World): Promise<void> {
   const [correct, twin] = [await subjectOf(cell, false), await subjectOf(cell, true)];
   const isRouted = cell.way.kind === 'maelstrom';
-  correct.schedule({
-    at: 1500,
-    for: 300,
-    target: 'leader',
-    fault: { kind: 'partition', style: 'drop' },
-  });
-  const size = `${sizeOf(cell.way)} --rounds 1 --time 3${isRouted ? ' --schedule s.json' : ''}`;
+  const entry = comparedUnder[cell.way.kind];
+  if (entry) correct.schedule(entry);
+  const size = `${sizeOf(cell.way)} --rounds 1 --time 3${entry ? ' --schedule s.json' : ''}`;
   const line = `compare ${correct.compared} ${twin.compared} --world ${world} ${size}`;
   const output = await correct.dissent(line, 1);
   const runs = globSync(join(correct.cwd, 'store/compare-*/2*/runs/round-*/2*/results.json')).map(

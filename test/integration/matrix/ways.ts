@@ -24,7 +24,7 @@ export interface Way {
   readonly edits?: readonly Edit[];
   /** Default: `dissent.yaml`. */
   readonly system?: string;
-  /** An edit or an option. It shows without a fault, so that no cell depends on a lucky seed. */
+  /** An option, or an edit that shows without a fault and so needs no lucky seed. */
   readonly bug:
     | Edit
     | { readonly option: string; readonly faulty: string; readonly correct: string };
