@@ -10,9 +10,12 @@ import { abridged, EffectPattern } from '../../system-kind/events/patterns.ts';
 import type { EventRecorder } from '../../system-kind/events/recorder.ts';
 import type { Effect } from './contract.ts';
 
+/** The effects that report a protocol event. */
 export type EventEffect = Extract<Effect, { type: 'role' | 'apply' | 'snapshot' | 'members' }>;
 
-/** Its value is data, whatever it looks like. */
+/**
+ * Matches the log line of an `apply` effect. Its value is the user's data, whatever it looks like.
+ */
 export const appliedLine = new EffectPattern(/^event: applied (?<index>\d+) "(?<value>.*)"$/s);
 
 /** What the node's state machine has rejected, if the effect reports a rejection. */
@@ -23,6 +26,7 @@ export function rejectedIn(effect: EventEffect): string | undefined {
   return expected === effect.index ? undefined : `index ${effect.index}, and expected ${expected}`;
 }
 
+/** Returns the log line of an effect, such as `event: leader in term 3`. */
 export function eventLine(effect: EventEffect): string {
   const rejected = rejectedIn(effect);
   if (rejected) return rejectionPrefix + rejected;
@@ -45,7 +49,7 @@ function capturedOf(effect: EventEffect): Captured {
   return effect.type === 'apply' ? { index, value: abridged(effect.value) } : { index };
 }
 
-/** `line` is its `eventLine`. */
+/** Records the effect as a protocol event of its node. `line` is its `eventLine`. */
 export function recordEffect(recorder: EventRecorder, effect: EventEffect, line: string): void {
   if (rejectedIn(effect)) return recorder.line(effect.node, line);
   const key = effect.type === 'role' ? effect.role : effect.type;
@@ -68,7 +72,10 @@ const effectPatterns = {
   snapshot: new EffectPattern(/^event: installed snapshot (?<index>\d+)$/),
 };
 
-/** The adapter's own `events` take precedence. */
+/**
+ * Returns the event patterns of a stepped system, which match the lines of `eventLine`. The
+ * adapter's own `events` take precedence.
+ */
 export function eventsOf(declared: Events | PresetName = {}, isLeaderless = false): Events {
   const own = typeof declared === 'string' ? { preset: declared } : declared;
   const { apply, snapshot } = effectPatterns;

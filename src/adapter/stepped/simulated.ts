@@ -81,7 +81,10 @@ const statusesOf = async ({ cluster }: SteppedCluster) =>
     commitIndex: undefined,
   }));
 
-/** Throws BadInput if the cluster does not start. */
+/**
+ * Starts stepped nodes in the simulated runtime, and resolves when they are ready for clients.
+ * Throws BadInput if the cluster does not start.
+ */
 export async function startStepped(
   declared: SteppedSystem,
   context: SimulatedContext,

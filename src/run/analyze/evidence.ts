@@ -90,7 +90,10 @@ function focusOf({ betweenMs }: Harm, { history }: Recorded, endMs: number): Foc
   return { atMs, calmUntilMs: Math.min(fromMs, (injection?.time ?? Infinity) / 1e6) };
 }
 
-/** The conflicting lines or messages of a program. A message marks its own arrow, if it has one. */
+/**
+ * Adds the log lines or messages that violate an invariant to a run's events, marked as witnesses.
+ * A message marks its own arrow, if it has one.
+ */
 export function withLoggedWitness(events: RunEvents, witness: readonly LogEvent[]): RunEvents {
   const list = [...events.list];
   const isRejection = witness.some(({ line = '' }) => rejectionIn(line));
@@ -164,6 +167,7 @@ function withoutOwnLines(list: RunEvents['list'], spec: Recorded['spec']): RunEv
   return list.filter(({ kind, text }) => kind !== 'log' || !ignore.some((one) => one.test(text)));
 }
 
+/** Reads the events of a run and, if it failed, adds the evidence for that to its results. */
 export async function explainRun(
   recorded: Recorded,
   results: Results,
