@@ -27,6 +27,7 @@ import { createRunFolder, writeWhole } from './folder/folder.ts';
 import { dropLargeData } from './folder/node-data.ts';
 import { runFiles } from './folder/run-files.ts';
 import { withAllowance } from './load/node-cpu.ts';
+import { requireRealLeader } from './loop/missing-leader.ts';
 import { nodesOf, refuseUnknownGroups } from './spec/build-spec.ts';
 import { concealed, revealed } from './spec/credentials.ts';
 import { known, workloadsOf } from './spec/known.ts';
@@ -77,7 +78,9 @@ export async function runTest(given: TestSpec, options: CheckedRunOptions): Prom
   const spec = await prepare(given, options);
   const folder = newFolder(spec, options);
   await record(spec, folder, options);
-  return finishTest(folder, options);
+  const checked = await finishTest(folder, options);
+  if (spec.world === 'real' && !options.signal?.aborted) requireRealLeader(spec, checked.results);
+  return checked;
 }
 
 /**

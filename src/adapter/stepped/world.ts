@@ -32,11 +32,15 @@ export const touching = (line: Transport, timeline: SimTimeline): Transport => (
 /** In election timeouts. */
 export const firstElectionTimeout = 100;
 
-export const noLeader = (file: string, seed: number): BadInput =>
+export const noLeader = (
+  file: string,
+  seed: number,
+  when = `within ${firstElectionTimeout} election timeouts`,
+): BadInput =>
   withCode(
     'no-leader',
     new BadInput(
-      `${file}: no node became the leader within ${firstElectionTimeout} election timeouts (seed ${seed}).\n` +
+      `${file}: no node became the leader ${when} (seed ${seed}).\n` +
         'next: return a `role` effect when a node leads; check `electionTimeoutMs`, or declare `leaderless: true`',
     ),
   );

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { perCommand } from '#packages/core/command-scope';
 import { codeOf } from '#packages/core/error-code';
 import { Undecided } from '#packages/core/errors';
+import { roleEvents } from '../../system-kind/events/recorder.ts';
 import { shortStepMs } from '../../system-kind/step-loop.ts';
 import { systems } from '../../systems/index.ts';
 import { checkRun } from '../analyze/check.ts';
@@ -17,6 +18,7 @@ import { ruleFindings } from '../analyze/rule-findings.ts';
 import { runFiles } from '../folder/run-files.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { finishedRun } from '../run-in-memory.ts';
+import { electsUnprompted, lacksLeader } from './missing-leader.ts';
 
 type RunJob = (job: ProgramJob) => Promise<ProgramRun>;
 
@@ -53,6 +55,12 @@ const withExcuse = (run: ProgramRun, fromNs: number): ProgramRun => ({
     run.probes.length === 0 ? [] : run.probes.toSpliced(1, 0, { kind: 'short-steps', fromNs }),
 });
 
+/** Runs a job whose files replace those of a stalled run. */
+function runInstead(job: ProgramJob, run: RunJob): Promise<ProgramRun> {
+  if (job.files) rmSync(join(job.files.folder, runFiles.threads), { force: true });
+  return run(job);
+}
+
 /** The last execution whose stall persisted. A hunt repeats each new failure several times. */
 const persisted = perCommand(() => ({ execution: '' }));
 
@@ -84,22 +92,29 @@ async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promi
     return first;
   }
   if (second.ended === 'aborted' && !(await isUnsafe(job, second))) return first;
-  if (files) rmSync(join(files.folder, runFiles.threads), { force: true });
-  return withExcuse(files ? await run(short) : second, fromNs);
+  return withExcuse(files ? await runInstead(short, run) : second, fromNs);
 }
 
 /**
  * Runs a job. If it has long steps and stalls, repeats it with short ones. Returns the first run,
- * unless short steps end its stall.
+ * unless short steps end its stall. Rejects with SeedFailure if no node reports a leader, and
+ * neither faults nor a failure explain that.
  */
 export async function runConfirmingStalls(job: ProgramJob, run: RunJob): Promise<ProgramRun> {
   const { sim } = job.spec;
   const hasLongSteps = sim?.stepLoop !== undefined || (sim?.stepMs ?? 0) > shortStepMs;
-  if (!hasLongSteps) return run(job);
+  const withShortStart = async (): Promise<ProgramRun> =>
+    withExcuse(await runInstead({ ...job, shortStepsFromNs: 0 }, run), 0);
   const first = await run(job).catch((error: unknown) => {
-    if (codeOf(error) === 'no-leader') return undefined;
+    if (hasLongSteps && codeOf(error) === 'no-leader') return undefined;
     throw error;
   });
-  if (first !== undefined) return confirmed(job, first, run);
-  return withExcuse(await run({ ...job, shortStepsFromNs: 0 }), 0);
+  if (first === undefined) return withShortStart();
+  const result = hasLongSteps ? await confirmed(job, first, run) : first;
+  if (!lacksLeader(job, result) || (await isUnsafe(job, result))) return result;
+  const hasCampaigned = result.matches?.has(roleEvents.candidate);
+  // Elections that never succeed are a failure of the algorithm.
+  if (hasCampaigned && stallsIn(job, result).length > 0) return result;
+  const needsNoRequest = await electsUnprompted(job, run);
+  return needsNoRequest && hasLongSteps && !hasCampaigned ? withShortStart() : result;
 }

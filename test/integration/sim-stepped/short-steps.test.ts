@@ -56,20 +56,19 @@ describe('a stall of stepped nodes', () => {
   }
 
   it('is excused before the first election', async () =>
-    assert.match(
-      await run(
-        [...voteTimeout(20), noCandidacy],
-        `${inLoop} --time 12 --rate 3 --recovery-timeout 10s`,
-        0,
-      ),
-      /long-steps/,
-    ));
+    assert.match(await run([...voteTimeout(20), noCandidacy], inLoop, 0), /long-steps/));
 
   it('is excused during a workload on slow links', async () => {
     const options = '{"stepLoop":{},"stepMs":100,"network":{"latencyMs":{"min":30,"mean":30}}}';
     const line = `${test} ${options} --time 14 --rate 3`;
     assert.match(await run(rpcTimeout, line, 0), /long-steps/);
   });
+
+  it('is bad input if no node ever reports an election', async () =>
+    assert.match(
+      await run([...voteTimeout(0), noCandidacy], inLoop, 254),
+      /no node became the leader/,
+    ));
 
   it('fails if short steps do not end it', async () =>
     assert.doesNotMatch(await run(voteTimeout(0), inLoop, 3), /long-steps/));

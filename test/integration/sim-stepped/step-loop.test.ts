@@ -220,13 +220,16 @@ describe('the step loop', () => {
     for (const driver of ['', ` ${inLoop}`]) assert.match(await dissent(test + driver), /✓/);
   });
 
-  it('does not pass nodes that never report a leader', async () => {
-    const { dissent, edit } = project('typescript');
+  it('rejects nodes that never report a leader', async () => {
+    const { dissent, schedule, edit } = project('typescript');
+    schedule();
     edit('raft.ts', 'this.io.role(', 'if (false) $&');
-    assert.match(
-      await dissent(`${hunt} --nemesis none --seed 1 --runs 1`, 2),
-      /no node reported that it leads/,
-    );
+    for (const line of [
+      `${hunt} --seed 1 --runs 1`,
+      `${test} --time 1`,
+      `${test} --time 1 --nodes 1 --world real`,
+    ])
+      assert.match(await dissent(line, 254), /no node became the leader.*\n.*a `role` effect/);
   });
 
   it('has a repro that is inconclusive once the effect that it needs is gone', async () => {

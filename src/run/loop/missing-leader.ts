@@ -1,0 +1,71 @@
+/**
+ * Rejects stepped nodes that never report a leader. A test may begin without one, because many a
+ * Paxos elects it only for a request, so this mistake shows only afterwards.
+ */
+
+import { exitCodes, SeedFailure, Undecided } from '#packages/core/errors';
+import { fieldOf } from '#packages/core/fields';
+import { noLeader } from '../../adapter/stepped/world.ts';
+import { defaultSimOptions } from '../../sim/test-options.ts';
+import { roleEvents } from '../../system-kind/events/recorder.ts';
+import { hasOwnIo } from '../../systems/index.ts';
+import type { CheckedFolder } from '../analyze/analyze.ts';
+import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
+import { isLeaderless } from '../spec/build-spec.ts';
+import type { TestSpec } from '../spec/spec.ts';
+
+function leaderError({ seed, system, systemFile = system }: TestSpec): SeedFailure {
+  const cause = noLeader(systemFile, seed, 'in a whole test');
+  return new SeedFailure(cause.message, { cause });
+}
+
+/** Whether the nodes should have a leader, but reported none in a complete run with requests. */
+export const lacksLeader = ({ spec }: ProgramJob, run: ProgramRun): boolean =>
+  run.matches?.has(roleEvents.leader) === false &&
+  run.ended === 'exhausted' &&
+  !isLeaderless(spec) &&
+  run.history.some(({ process }) => process !== 'nemesis');
+
+/**
+ * Repeats a test that `lacksLeader`, without faults and with short steps. Rejects with SeedFailure
+ * if it still does. Otherwise resolves with whether a leader preceded the first request.
+ */
+export async function electsUnprompted(
+  job: ProgramJob,
+  run: (job: ProgramJob) => Promise<ProgramRun>,
+): Promise<boolean> {
+  const { sim } = job.spec;
+  const { network, disk } = defaultSimOptions;
+  const spec = {
+    ...job.spec,
+    schedule: [],
+    nemesis: [],
+    finalChecks: [],
+    ...(sim && { sim: { ...sim, network, disk } }),
+  };
+  const calm = await run({ spec, stopsAtCrash: true, shortStepsFromNs: 0 }).catch(
+    (error: unknown) => {
+      if (error instanceof Undecided) return undefined;
+      throw error;
+    },
+  );
+  if (calm === undefined) return false;
+  if (!lacksLeader(job, calm)) return calm.electedNs.some((ns) => ns <= 0);
+  throw leaderError(spec);
+}
+
+/**
+ * Throws SeedFailure if real stepped nodes reported no leader in a test that is inconclusive, or
+ * that stalled without a fault or a candidacy.
+ */
+export function requireRealLeader(
+  spec: TestSpec,
+  { checkers, exitCode }: CheckedFolder['results'],
+): void {
+  const counts = checkers['invariants']?.['eventCounts'];
+  if (!counts || hasOwnIo(spec.system) || isLeaderless(spec) || fieldOf(counts, roleEvents.leader))
+    return;
+  const isExplained = spec.schedule.length > 0 || fieldOf(counts, roleEvents.candidate);
+  if (exitCode === exitCodes.unknown || (exitCode === exitCodes.notRecovered && !isExplained))
+    throw leaderError(spec);
+}
