@@ -15,6 +15,7 @@ import {
   saveFailure,
 } from './repro/save-failure.ts';
 import type { HuntLimits } from './run-hunt.ts';
+import { inconclusive } from './run-simulated.ts';
 import type { Run } from './runner.ts';
 import { pooledCandidates } from './shrink/pooled.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
@@ -108,7 +109,14 @@ class SimulatedFailure implements FailureSource {
       budgetMs: this.#budgetMs,
       patience,
       onRun,
-      onSmaller: (smaller) => onSmaller(this.#completed(reproOf(smaller, origin))),
+      onSmaller: async ({ spec, outcome }) => {
+        // A candidate that skipped its final phase has no hash, which a repro needs.
+        const { traceHash } = outcome.traceHash
+          ? outcome
+          : await this.#workers.call('runCandidate', spec, { by: [] }).catch(inconclusive);
+        if (traceHash)
+          onSmaller(this.#completed(reproOf({ spec, outcome: { ...outcome, traceHash } }, origin)));
+      },
     }).then((repro) => this.#completed(repro), ignoreInterruption);
   }
 

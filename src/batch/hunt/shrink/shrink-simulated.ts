@@ -109,8 +109,11 @@ export function candidatesOf(
     ...(isCostly && { hints: hintsOf(by) }),
     async run(...args) {
       const outcome = await run(...args);
-      const hasDrifted = staysEarly && outcome && hasFinalPhase(outcome);
-      return hasDrifted ? { ...outcome, verdict: { kind: 'passed' } } : outcome;
+      if (!staysEarly || outcome === undefined) return outcome;
+      if (hasFinalPhase(outcome)) return { ...outcome, verdict: { kind: 'passed' } };
+      // The hash of a run that was cut off after its workload is not that of the whole test.
+      const { traceHash: _, ...unhashed } = outcome;
+      return phaseStartNs(outcome.history, 'heal') === undefined ? outcome : unhashed;
     },
     passes: ({ endNs }) =>
       (isCostly ? [1, ...seedsPerPass] : seedsPerPass).map((seeds) => ({
