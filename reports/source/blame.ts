@@ -2,6 +2,7 @@
 
 import type { LogEvent } from '#checkers/invariants/log-event';
 import type { ReportData } from '../run/types.ts';
+import { holdsLock, waitsForLock } from '../threads/groups.ts';
 import type { SourceRecord, SourceStep } from './types.ts';
 
 /** Something that the ordinary evidence of a failure cites. */
@@ -13,6 +14,8 @@ export interface Moment {
   readonly to?: string | undefined;
   /** The log index of the event. One step may apply many entries. */
   readonly index?: number | undefined;
+  /** The cause is within this node, as for a deadlock. */
+  readonly isLocal?: boolean;
 }
 
 /** The time of a crash comes from the node's log, which rounds it down. */
@@ -30,7 +33,8 @@ const effectsByEvent = new Map([
 export function momentsOf({
   anomalies,
   results,
-}: Pick<ReportData, 'anomalies' | 'results'>): Moment[] {
+  events,
+}: Pick<ReportData, 'anomalies' | 'results' | 'events'>): Moment[] {
   const { harm, steps = [] } = results.evidence ?? {};
   const { crash, before, observed } = harm ?? {};
   if (crash)
@@ -58,6 +62,10 @@ export function momentsOf({
       effects: ['respond', 'refuse'],
     }));
   }
+  const locked = events?.threads?.nodes.find(
+    ({ groups }) => groups.some(holdsLock) && groups.some(waitsForLock),
+  );
+  if (locked) return [{ node: locked.node, timeMs: Infinity, effects: [], isLocal: true }];
   const last = steps.findLast(({ node }) => node !== undefined);
   return last?.node === undefined ? [] : [{ node: last.node, timeMs: Infinity, effects: [] }];
 }

@@ -9,15 +9,15 @@ export interface FieldChange {
   readonly to: string;
   /** For a value that a restart has lost: where that value was set. */
   readonly stack: readonly Place[];
-  /** Where a restart has set the new value. */
+  /** Only for a change by a restart: where that has set the new value. */
   readonly recovery?: readonly Place[] | undefined;
 }
 
 type State = Map<string, { readonly value: string; readonly stack: readonly Place[] }>;
 
 /** Updates `state`. A field that appears or vanishes is no change: the length of its parent is. */
-function apply(step: SourceStep, state: State): FieldChange[] {
-  return step.records.flatMap(({ changes = {}, stack }) =>
+function apply(step: SourceStep, state: State, records = step.records): FieldChange[] {
+  return records.flatMap(({ changes = {}, stack }) =>
     Object.entries(changes).flatMap(([field, to]) => {
       const from = state.get(field)?.value;
       if (to === null) state.delete(field);
@@ -37,10 +37,12 @@ export function fieldChanges(steps: readonly SourceStep[]): FieldChange[] {
     if (before && !step.isStart) return apply(step, before);
     const recovered: State = new Map();
     states.set(step.node, recovered);
-    apply(step, recovered);
-    return [...(before ?? [])].flatMap(([field, { value: from, stack }]) => {
+    const { records, startRecords = records.length } = step;
+    apply(step, recovered, records.slice(0, startRecords));
+    const byRestart = [...(before ?? [])].flatMap(([field, { value: from, stack }]) => {
       const { value: to = from, stack: recovery } = recovered.get(field) ?? {};
       return from === to ? [] : { step, field, from, to, stack, recovery };
     });
+    return [...byRestart, ...apply(step, recovered, records.slice(startRecords))];
   });
 }

@@ -33,7 +33,7 @@ const isRegression = ({ from, to }: FieldChange): boolean =>
 const kindOf = (change: FieldChange, names: FileNames): string =>
   [
     change.field.replace(/\[.*?\]/g, '[]'),
-    change.step.isStart,
+    change.recovery !== undefined,
     isRegression(change),
     stackText(change.stack, names),
   ].join();
@@ -42,12 +42,14 @@ type Proximity = (step: SourceStep) => number;
 
 function changeLine(change: FieldChange, names: FileNames): SourceLine {
   const { step, field, from, to, stack } = change;
-  const { node, timeMs, isStart } = step;
+  const { node, timeMs } = step;
   const at = (places: readonly Place[], before = ''): string =>
     places.length === 0 ? '' : `${before} at ${stackText(places, names)}`;
   // A value that is set back was probably not saved. Any other was probably restored wrongly.
   const recovery = isRegression(change) ? [] : (change.recovery ?? []);
-  const place = isStart ? ` in a restart${at(recovery)}${at(stack, '; it was set')}` : at(stack);
+  const place = change.recovery
+    ? ` in a restart${at(recovery)}${at(stack, '; it was set')}`
+    : at(stack);
   const text = `${node}: ${shorten(field, 60)} ${shorten(from, 30)} → ${shorten(to, 30)}${place}`;
   return { kind: 'change', node, timeMs, stack: recovery.length > 0 ? recovery : stack, text };
 }
@@ -152,10 +154,12 @@ export function sourceLines({ name, moments, steps, baseline }: TracedFailure): 
   const cited = moments.flatMap((moment) => citedStep(steps, moment) ?? []);
   const last = cited.at(-1);
   if (last === undefined) return [];
-  const proximity = proximityTo(
+  const nearness = proximityTo(
     cited.map(({ step }) => step),
     last.step,
   );
+  const proximity: Proximity = (step) =>
+    moments.at(-1)?.isLocal && step.node !== last.step.node ? 0 : nearness(step);
   const places = steps.flatMap(({ records, blocks }) => [
     ...records.flatMap(({ stack }) => stack),
     ...blocks,

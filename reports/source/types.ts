@@ -32,6 +32,8 @@ export interface SourceStep {
   readonly timeMs: number;
   /** The step begins an incarnation, whose state is empty. */
   readonly isStart: boolean;
+  /** If a start also handled messages or requests: how many of its records precede them. */
+  readonly startRecords?: number;
   readonly records: readonly SourceRecord[];
   /** The first line of each block that ran. */
   readonly blocks: readonly Place[];
@@ -47,7 +49,7 @@ export interface SourceLine {
   readonly stack: readonly Place[];
 }
 
-export type RecordedStep = Omit<SourceStep, 'blocks'>;
+export type RecordedStep = Omit<SourceStep, 'blocks' | 'startRecords'>;
 
 /** What a report embeds. Its places have the `name` of one of its files, and no absolute path. */
 export interface SourceRecording {

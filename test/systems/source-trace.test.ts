@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { createContext, runInContext } from 'node:vm';
 import { momentsOf } from '#reports/source/blame';
+import { fieldChanges } from '#reports/source/changes';
 import { sourceLines } from '#reports/source/lines';
 import { ModuleTracer } from '#src/adapter/stepped/trace/module/tracer';
+import { traceRecorder } from '#src/adapter/stepped/trace/recorder';
 
 /** `code` defines `start`, which returns an object with `tick`. Returns the trace of one tick. */
 async function traceOf(code: string) {
@@ -24,6 +26,40 @@ async function traceOf(code: string) {
     changes: effects.map(({ changes, stack }) => [changes, ...lines(stack)]),
   };
 }
+
+describe('a message in the step of a restart', () => {
+  const start = { node: 'n1', type: 'start' };
+  const message = (body) => ({ node: 'n1', type: 'message', body });
+
+  async function assertSeparate(step) {
+    const { steps, record } = traceRecorder({ DISSENT_TRACE: 'all' }, () => 0);
+    for (const inputs of [[start], [message(5)], [start, message(7)]])
+      record(await step(inputs), inputs);
+    assert.deepEqual(
+      fieldChanges(steps).map(
+        ({ from, to, recovery }) => `${from} ${recovery ? 'restart' : 'set'} ${to}`,
+      ),
+      ['1 set 5', '5 restart 1', '1 set 7'],
+    );
+  }
+
+  it('follows the first state of a program', () =>
+    assertSeparate((inputs) =>
+      inputs.map(({ node, body = 1 }) => ({ node, type: 'state', changes: { term: `${body}` } })),
+    ));
+
+  it('follows the whole recovery of a module', () => {
+    const global = createContext({});
+    const tracer = new ModuleTracer(true, global);
+    const code = `class Raft { constructor() { this.term = 0; this.term = 1 } }
+      let raft
+      function step(inputs) {
+        for (const { body } of inputs) if (body) raft.term = body; else raft = new Raft()
+        return [] }`;
+    runInContext(tracer.instrument(code, '/app/node.js'), global, '/app/node.js');
+    return assertSeparate(tracer.traced(global.step));
+  });
+});
 
 describe('a traced module', () => {
   it('locates changes of private fields and through aliases, with their callers', async () => {
@@ -157,6 +193,26 @@ describe('the source lines of a failure', () => {
       baseline: [],
     });
     assert.equal(line.text, 'n1 applied 7 at raft.go:5');
+  });
+
+  it('name only the node whose lock is held and awaited', () => {
+    const holder = { frames: [], lockedAt: 'raft.go:3' };
+    const waiter = { frames: [{ name: 'sync.(*Mutex).Lock' }, { origin: 'application' }] };
+    const nodes = [
+      { node: 'n1', groups: [holder] },
+      { node: 'n2', groups: [holder, waiter] },
+    ];
+    const results = { evidence: { steps: [{ node: 'n1' }] } };
+    const moments = momentsOf({ anomalies: [], results, events: { threads: { nodes } } });
+    const steps = [
+      step(0, [set(1, { commit: '1' })]),
+      step(1, [set(8, { commit: '0' })], [8]),
+      { ...step(2, [], [4]), node: 'n2' },
+    ];
+    assert.deepEqual(
+      sourceLines({ name: '', moments, steps, baseline: [] }).map(({ text }) => text),
+      ['Suspect: n2 ran raft.go:4, as did 1 of 3 steps'],
+    );
   });
 
   it('tell files of one name apart, even if only one of them is shown', () => {

@@ -4,7 +4,7 @@ import type { Place, StateChanges } from '#reports/source/types';
 import { isRecord } from '#reports/trace/message-text';
 
 export type TraceEffect = { readonly node: string; readonly stack?: readonly Place[] } & (
-  | { readonly type: 'state'; readonly changes: StateChanges }
+  | { readonly type: 'state'; readonly changes: StateChanges; readonly starting?: boolean }
   | { readonly type: 'blocks'; readonly blocks: readonly Place[] }
 );
 

@@ -42,19 +42,33 @@ function recordsOf(effect: Effect): SourceRecord[] {
     : [];
 }
 
+/**
+ * Counts the records of a start: up to the last state that is `starting`, or else the first state.
+ */
+function startRecordsIn(effects: readonly Effect[]): number {
+  const last = Math.max(
+    effects.findIndex(({ type }) => type === 'state'),
+    effects.findLastIndex((effect) => effect.type === 'state' && effect.starting),
+  );
+  return effects.slice(0, last + 1).flatMap(recordsOf).length;
+}
+
 /** One step for each node that had inputs in a round trip. */
 function stepsOf(
   effects: readonly Effect[],
   inputs: readonly Input[],
   timeMs: number,
 ): SourceStep[] {
-  return [...Map.groupBy(inputs, ({ node }) => node)].map(([node, [first]]) => {
+  return [...Map.groupBy(inputs, ({ node }) => node)].map(([node, batch]) => {
     const own = effects.filter((effect) => effect.node === node);
     const blocks = own.flatMap((effect) => (effect.type === 'blocks' ? effect.blocks : []));
+    const isStart = batch[0]?.type === 'start';
+    const isServing = batch.some(({ type }) => type === 'message' || type === 'request');
     return {
       node,
       timeMs,
-      isStart: first?.type === 'start',
+      isStart,
+      ...(isStart && isServing && { startRecords: startRecordsIn(own) }),
       records: own.flatMap(recordsOf),
       blocks,
     };

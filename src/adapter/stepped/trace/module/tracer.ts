@@ -21,6 +21,8 @@ interface TracedNode {
 interface Turn {
   readonly node: TracedNode;
   readonly isStart: boolean;
+  /** In a start: the node has read a message or a request. */
+  isServing?: boolean;
   readonly blocks: Set<number>;
   /** The `state` effects since the node's last effect. */
   readonly changes: object[];
@@ -36,6 +38,22 @@ function changesBetween(
   for (const [path, value] of after) if (before.get(path) !== value) changes.push([path, value]);
   for (const path of before.keys()) if (!after.has(path)) changes.push([path, null]);
   return changes.length > 0 ? Object.fromEntries(changes) : undefined;
+}
+
+/** Notes when the body of an input is read. A separate call for the start would change the run. */
+function watched<Input extends object>(input: Input, turn: Turn): Input {
+  if (!('body' in input)) return input;
+  let { body } = input;
+  return {
+    ...input,
+    get body() {
+      turn.isServing = true;
+      return body;
+    },
+    set body(value) {
+      body = value;
+    },
+  };
 }
 
 const ownFolders = ['sdk', 'dist', '.cache'].map((name) =>
@@ -76,7 +94,7 @@ export class ModuleTracer implements Probes {
       const turn: Turn = { node, isStart, blocks: new Set(), changes: [], located: new Map() };
       this.#nodes.set(name, node);
       this.#turn = turn;
-      const effects = await step(inputs);
+      const effects = await step(isStart ? inputs.map((input) => watched(input, turn)) : inputs);
       this.#compare(undefined);
       if (!Array.isArray(effects)) return effects;
       return [
@@ -116,7 +134,7 @@ export class ModuleTracer implements Probes {
 
   #compare(place: Place | undefined): void {
     if (!this.#readsState || this.#turn === undefined) return;
-    const { node } = this.#turn;
+    const { node, isStart, isServing } = this.#turn;
     const state = stateOf(node.roots, this.#instances);
     const changes = changesBetween(node.state, state);
     if (changes === undefined) return;
@@ -124,6 +142,7 @@ export class ModuleTracer implements Probes {
     this.#turn.changes.push({
       type: 'state',
       changes,
+      ...(isStart && !isServing && { starting: true }),
       stack: place ? [place, ...this.#stack().slice(1)] : [],
     });
   }
