@@ -23,6 +23,9 @@ from dissent_clock import Clock
 _TURNS_FIRST, _TURNS_LATER, _TURNS_WITHOUT_TIMERS = 10_000, 100, 1000
 # A callback that reads the clock this often is waiting for it, but time passes only between turns.
 _CLOCK_READS_MAX = 200_000
+# A timer below the first delay gets the second, which is the resolution of a real selector.
+# A task that polls with such sleeps would otherwise cost up to millions of turns per second.
+_POLLING_DELAY, _SELECTOR_RESOLUTION = 1e-4, 1e-3
 # The seconds between two searches for failed tasks that can no longer be awaited.
 _SWEEP_INTERVAL = 0.5
 # The normal results of faults.
@@ -124,6 +127,11 @@ class Loop(asyncio.BaseEventLoop):
 
     def time(self) -> float:
         return self.clock.time + self.count_read("loop.time")
+
+    def call_at(self, when: float, *args: Any, **options: Any) -> asyncio.TimerHandle:  # type: ignore[override]
+        if self.clock.has_timers and 0 < when - self.clock.time < _POLLING_DELAY:
+            when = self.clock.time + _SELECTOR_RESOLUTION
+        return super().call_at(when, *args, **options)
 
     def count_read(self, call: str) -> float:
         """Counts a reading of a clock, and returns the seconds to add to it.

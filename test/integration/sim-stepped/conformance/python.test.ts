@@ -68,6 +68,13 @@ conforms(variantOf('async', 'dissent_async.py', asyncLimits), (probe) => {
     assert.equal(await texts(0, act('uncontended')), 'locked');
   });
 
+  it('wakes a task that sleeps for nanoseconds once per millisecond', async () => {
+    const { start, texts, act } = probe();
+    await start(0, { timers: true });
+    await texts(0, act('nap'));
+    assert.equal(await texts(100, tick), '5');
+  });
+
   it('holds effects and inputs back during time.sleep', async () => {
     const { start, step, texts, act } = probe();
     await start(0, { timers: true });
