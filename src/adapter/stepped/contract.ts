@@ -9,12 +9,13 @@ import { Payload, payloadTexts, textOf } from './payload.ts';
 import { areChanges, arePlaces, type TraceEffect } from './trace/effects.ts';
 import { UnsupportedUse, unsupportedUses } from './unsupported.ts';
 
+/** The version of the contract that each `start` input names. */
 export const contractVersion = 1;
 
-/** In characters. */
+/** The longest line of effects that a program may print, in characters. */
 export const maxLineLength = 64 * 1024 * 1024;
 
-/** Keys and values are strings. */
+/** A request of a client or the operator, as a node receives it. Keys and values are strings. */
 export interface Request {
   /** Increases over all nodes and restarts. */
   readonly id: number;
@@ -26,6 +27,7 @@ export interface Request {
 /** How a glue preempts its goroutines from now on. Without rates, it does not. */
 export type Schedule = Partial<Goroutines> & { readonly fifo: boolean };
 
+/** What a node is told. `now` is its clock, in ms. */
 export type Input = { readonly node: string; readonly now: number } & (
   | {
       readonly type: 'start';
@@ -45,6 +47,7 @@ export type Input = { readonly node: string; readonly now: number } & (
 
 const roles = ['leader', 'candidate', 'follower'] as const;
 
+/** What a node asks for or reports in response to its inputs. */
 export type Effect = { readonly node: string } & (
   | { readonly type: 'send'; readonly to: string; readonly body: Payload }
   | {
@@ -138,6 +141,7 @@ function problemOf(effect: Record<string, unknown>, nodes: readonly string[]): s
   return undefined;
 }
 
+/** Returns the error for a line on stdout that holds no effects. */
 export const strayOutput = (line: string): ContractError =>
   new ContractError(
     `printed stray output on stdout: ${show(line)}`,
@@ -155,7 +159,10 @@ function malformed(line: string): ContractError {
       );
 }
 
-/** `nodes` includes those that may join. Throws ContractError. */
+/**
+ * Parses and validates one line of a program's output. `nodes` includes those that may join. Throws
+ * ContractError.
+ */
 export function effectsIn(
   line: string,
   nodes: readonly string[],

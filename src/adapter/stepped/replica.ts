@@ -62,7 +62,7 @@ const missedTimeoutsMax = 2;
 const isVisible = (effect: ReplicaEffect): boolean =>
   effect.kind === 'send' || (effect.kind === 'reply' && effect.response.kind === 'ok');
 
-/** `step` throws it for a `panic` effect. */
+/** The crash of a node, which `step` throws for a `panic` effect. */
 export class Panic extends Error {}
 
 export class SteppedReplica implements Replica, Receiver {

@@ -13,13 +13,17 @@ import { Joins } from '../joins.ts';
 import { type OperatorTiming, userOperator } from '../operator.ts';
 import type { At, Options, System } from '../system.ts';
 
-/** Simulated clients find a node by its name. */
+/** A placeholder address, because simulated clients find a node by its name. */
 export const noAddress = { host: '', port: 0 };
 
+/** Describes a simulated node to an adapter's functions. It has only a name and options. */
 export const atOf = (node: string, options: unknown): At =>
   ({ node, options, listen: { client: noAddress } }) as At;
 
-/** Its responses settle promises, which the timeline must know. */
+/**
+ * Wraps a transport so that each response touches the timeline, which must know that promises
+ * settle.
+ */
 export const touching = (line: Transport, timeline: SimTimeline): Transport => ({
   ask: (body, timeoutMs, settle) =>
     line.ask(body, timeoutMs, (answer) => {
@@ -29,9 +33,10 @@ export const touching = (line: Transport, timeline: SimTimeline): Transport => (
   close: () => line.close(),
 });
 
-/** In election timeouts. */
+/** How long the start of a cluster waits for a leader, in election timeouts. */
 export const firstElectionTimeout = 100;
 
+/** Returns the error, with the code `no-leader`, for nodes that have reported no leader. */
 export const noLeader = (
   file: string,
   seed: number,
@@ -60,6 +65,10 @@ export interface WorldParts {
   readonly isResponsive: (name: string) => boolean;
 }
 
+/**
+ * Completes a driver's fault surface with the members, the responsive leaders and, with `spares`,
+ * an operator.
+ */
 export function steppedWorld(surface: Omit<World, 'nodes' | 'leaders'>, parts: WorldParts): World {
   const { system, recorder, members, damaged, spares, nodeOf, isResponsive: isUp } = parts;
   const leaving = new Set<string>();

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import type { ThreadDump } from '#reports/threads/types';
 import { runFiles } from '../folder/run-files.ts';
 
+/** Appends a dump to the run folder's file, and ignores a failure to write. */
 export function writeThreads(folder: string, dump: ThreadDump): void {
   try {
     appendFileSync(join(folder, runFiles.threads), `${JSON.stringify(dump)}\n`);
@@ -15,7 +16,7 @@ export function writeThreads(folder: string, dump: ThreadDump): void {
   }
 }
 
-/** The first of a phase, within an interval. */
+/** Returns the first dump of a phase within an interval, or undefined if none can be read. */
 export function readThreads(
   folder: string,
   phase: ThreadDump['phase'],

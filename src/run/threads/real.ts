@@ -29,6 +29,7 @@ async function realThreads(workerData: NodePids): Promise<readonly NodeThreads[]
   }
 }
 
+/** Dumps the threads of real nodes into a run folder. */
 export class RealDumps implements AsyncDisposable {
   /** The latest one of each node. */
   readonly processes = new Map<string, RunningProcess>();

@@ -6,6 +6,10 @@ import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import type { DumpThreads } from '../../system-kind/stage.ts';
 import { writeThreads } from './file.ts';
 
+/**
+ * Returns a function that dumps the threads of simulated nodes into a run folder, without changing
+ * the run.
+ */
 export const simulatedDumps =
   (folder: string, system: Partial<Pick<SimulatedSystem, 'nodes' | 'threads'>>): DumpThreads =>
   (phase, timeNs) => {

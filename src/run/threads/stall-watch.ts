@@ -20,7 +20,10 @@ function areWritesFailing(history: History, sinceNs: number): boolean {
   return writes.length > 0 && writes.every(({ type }) => type !== 'ok');
 }
 
-/** Call the result for each operation. A timer would change a simulation. */
+/**
+ * Returns a function that dumps the nodes' threads when the workload stalls, or undefined if the
+ * test has no such dumps. Call it for each operation: a timer would change a simulation.
+ */
 export function watchStalls({ spec, stage, recorder }: RunningTest): (() => void) | undefined {
   const { dumpThreads, timeline } = stage;
   // An open loop overloads the system on purpose.

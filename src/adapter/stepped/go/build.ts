@@ -48,7 +48,8 @@ function labFiles(root: string): File[] {
 }
 
 /**
- * None, with a warning, for a toolchain that the edits do not fit. Throws BadInput for an old one.
+ * Returns the edited files of Go's runtime, or none, with a warning, for a toolchain that the edits
+ * do not fit. Throws BadInput for an old one.
  */
 export function runtimeFiles(version: string, root: string, warn: (text: string) => void): File[] {
   const minor = Number(/go1\.(\d+)/.exec(version)?.[1]);
@@ -90,7 +91,10 @@ export function nodeOverlay(
   return { files, variables: { GOROOT, GOTOOLCHAIN: 'local', PATH } };
 }
 
-/** Empty unless the glue of an async node is in `folder`, or up to three levels below. */
+/**
+ * Returns the variables with which `go build` uses the overlay of an async node. Empty unless its
+ * glue is in `folder`, or up to three levels below.
+ */
 export async function asyncGoVariables(
   folder: string,
   warn: (text: string) => void,

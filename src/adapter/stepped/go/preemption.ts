@@ -5,6 +5,7 @@
 
 import { atStartOf, type Edit } from '../../../sim/runtime/go/overlay/edits.ts';
 
+/** Makes a file import the runtime as `stepped`, without moving its lines. */
 export const importRuntime: Edit = [/^package \w+/m, '$&; import stepped "runtime"'];
 
 const atEndOf = (method: string, statement: string): Edit => [
@@ -12,7 +13,10 @@ const atEndOf = (method: string, statement: string): Edit => [
   `$1${statement} }`,
 ];
 
-/** `RWMutex.Lock` needs no edit, because it takes an inner `Mutex`. */
+/**
+ * Returns the edits with which a type of lock reports each locking and unlocking to the runtime.
+ * `RWMutex.Lock` needs no edit, because it takes an inner `Mutex`.
+ */
 export const lockEdits = (lock: string, type: string, prefix = ''): Edit[] => [
   importRuntime,
   atStartOf(`(${lock} *${type}) ${prefix}Lock`, `stepped.StepLocking(${lock})`),
@@ -24,6 +28,7 @@ export const lockEdits = (lock: string, type: string, prefix = ''): Edit[] => [
   ],
 ];
 
+/** The Go file that adds the preemption of a node's goroutines to the runtime. */
 export const preemptionSource = `package runtime
 
 import "unsafe"

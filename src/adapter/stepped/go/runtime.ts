@@ -9,6 +9,7 @@ import { importRuntime, lockEdits } from './preemption.ts';
 
 const ownRandom: Edit[] = [importRuntime, [/(?<!func )runtime_rand\(\)/g, 'stepped.StepRandom()']];
 
+/** By file of Go's source: the edits that make the execution of an async node deterministic. */
 export const runtimeEdits: Edits = {
   'runtime/rand.go': [
     // It determines the hash functions of maps.
@@ -80,6 +81,7 @@ export const runtimeEdits: Edits = {
   ],
 };
 
+/** The Go file that is added to the runtime, for the calls that `runtimeEdits` inserts. */
 export const runtimeSource = `package runtime
 
 import "unsafe"

@@ -27,6 +27,7 @@ function lockIn(trace: string): Pick<Stack, 'lockedAt'> {
   return lockedAt === undefined ? {} : { lockedAt };
 }
 
+/** Parses the goroutine stacks that a node has reported, and groups them for a thread dump. */
 export function threadsOf(node: string, counts: StackCounts): NodeThreads {
   const stacks = Object.entries(counts).map(([trace, count]) => ({
     kind: 'goroutine' as const,

@@ -1,9 +1,9 @@
 /** Lets a traced run start an instrumented build in place of the adapter's command. */
 
-/** Holds the words of the command as JSON. */
+/** The variable that replaces the nodes' command in a traced run. It holds the words as JSON. */
 export const commandVariable = 'DISSENT_TRACE_COMMAND';
 
-/** Undefined unless the nodes' environment `env` names such a command. */
+/** Returns the command of the traced program, if the nodes' environment `env` names one. */
 export function tracedWords(env: object | undefined): readonly string[] | undefined {
   const words: string | undefined = Object(env)[commandVariable];
   return words === undefined ? undefined : JSON.parse(words);

@@ -5,6 +5,10 @@ import type { PrepareTrace } from '../../../system-kind/source-trace.ts';
 import { copiesOfAdapter } from '../../sdk/find.ts';
 import type { SteppedSystem } from '../system.ts';
 
+/**
+ * Returns the function that prepares a traced run and resolves with its variables. Only Go needs a
+ * build. It rejects for a module in the simulated runtime.
+ */
 export const traceOf =
   ({ program, file }: SteppedSystem): PrepareTrace =>
   async ({ sim }, scratch) => {

@@ -75,13 +75,14 @@ function stepsOf(
   });
 }
 
+/** Collects the steps of a traced run. Call `record` after each round trip. */
 export interface TraceRecorder {
   /** Their times are those of the simulation. */
   readonly steps: readonly SourceStep[];
   readonly record: (effects: readonly Effect[], inputs: readonly Input[]) => void;
 }
 
-/** Undefined unless the nodes' environment `env` asks for a trace. */
+/** Returns an empty recorder, or undefined unless the nodes' environment `env` asks for a trace. */
 export function traceRecorder(
   env: object | undefined,
   nowNs: () => number,

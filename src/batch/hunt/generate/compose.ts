@@ -15,7 +15,10 @@ import { allowedOf, allows, type FaultSpace } from './space.ts';
 export const place = (name: SequenceName, random: Random, placement: Placement): readonly Slot[] =>
   sequences[name].generate(random, placement).map((slot) => ({ ...slot, sequence: name }));
 
-/** Entries after `endMs` are dropped, and longer ones cut short. */
+/**
+ * Turns slots into a schedule of the faults that the space permits. Entries after `endMs` are
+ * dropped, and longer ones cut short.
+ */
 export function compose(slots: readonly Slot[], space: FaultSpace, endMs: number): ScheduleEntry[] {
   const { nodes, cutStyle, isLeaderless } = space;
   const entries = slots
@@ -38,7 +41,10 @@ export function compose(slots: readonly Slot[], space: FaultSpace, endMs: number
 const keepingTwoVoters = (slot: Slot): Slot =>
   isDeparture(slot.fault) ? { ...slot, fault: { ...slot.fault, minMembers: 2 } } : slot;
 
-/** In this order, removing the later entries preserves the indices of the earlier ones. */
+/**
+ * Sorts a schedule by start time. In this order, removing the later entries preserves the indices
+ * of the earlier ones.
+ */
 export const inTimeOrder = (schedule: readonly ScheduleEntry[]): ScheduleEntry[] =>
   schedule.toSorted((a, b) => a.at - b.at);
 

@@ -13,15 +13,17 @@ const perSecond = 3;
 /** Encoding, replicating and storing this much of a value costs as much as an operation. */
 const bytesPerUnit = 20_000;
 
+/** Estimates the work of a test's workload. A unit is one small operation on one node. */
 export function costOf({ nodes, time, rate, workloadOptions }: TestSpec): number {
   const { valueSize = 0, paddedShare } = workloadOptions;
   const share = paddedShare === undefined ? 1 : Number(paddedShare) * meanLength;
   return nodes * time * (rate * (1 + (Number(valueSize) * share) / bytesPerUnit) + perSecond);
 }
 
-/** Starting a cluster and the final phase. */
+/** The cost of starting a cluster and of the final phase, in the units of `costOf`. */
 export const fixedCost = 200;
 
+/** Estimates the work of a whole run. For a scripted test, it counts the script's operations. */
 export const runCost = (test: TestSpec): number =>
   fixedCost +
   costOf(test.operations ? { ...test, rate: test.operations.length / test.time } : test);
@@ -46,8 +48,9 @@ const scales = [
 ] as const;
 
 /**
- * Multiples of an irrational number give any range of seeds its share of each scale. The default
- * seeds begin with small ones.
+ * Returns the factor by which the cost of a seed's test exceeds the base cost. Multiples of an
+ * irrational number give any range of seeds its share of each scale. The default seeds begin with
+ * small ones.
  */
 export function scaleOf(seed: number): number {
   const position = ((seed % 2 ** 32) * Math.SQRT2) % 1;

@@ -13,16 +13,23 @@ const maxRestartMs = 10_000;
 /** Races need concurrent requests, also on a single node. */
 const minClients = 3;
 
-/** `host` is what a trial run read, which also reveals a JVM behind a start script. */
+/**
+ * Whether a JVM ran. `host` is what a trial run read, which also reveals a JVM behind a start
+ * script.
+ */
 export const hasJvm = (host: HostInputs | undefined): boolean =>
   Object.keys(host?.files ?? {}).some((file) => file.endsWith('/libjvm.so'));
 
+/** Whether the adapter's clients are programs, and its trial run has used a JVM. */
 export const startsJvms = ({ system }: HuntSubject, host: HostInputs | undefined): boolean =>
   adapterOf(system)?.clientProgram !== undefined && hasJvm(host);
 
 type Generate = (subject: HuntSubject, seed: number) => TestSpec;
 
-/** One client per node, and few restarts. Keeps what the user has set. */
+/**
+ * Wraps a generator so that a system with costly clients gets about one per node, and few restarts
+ * of them. Keeps what the user has set.
+ */
 export const withAffordableClients =
   (generate: Generate): Generate =>
   (subject, seed) => {

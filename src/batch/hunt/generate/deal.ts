@@ -11,4 +11,5 @@ export function deal<T>(deck: readonly T[], turn: number, name: string): T {
   return shuffle(random, deck)[turn % deck.length] as T;
 }
 
+/** Returns the integers from 0 to `length - 1`. */
 export const upTo = (length: number): number[] => Array.from({ length }, (_, i) => i);

@@ -23,7 +23,8 @@ import { usualKinds, usualKindsOf } from './schedule.ts';
 type World = TestSpec['world'];
 
 /**
- * Undefined unless Dissent starts the nodes from an adapter, or they are durable Maelstrom nodes.
+ * Returns what a system declares that hunts may vary. Undefined unless Dissent starts the nodes
+ * from an adapter, or they are durable Maelstrom nodes.
  */
 export function declaredSpace({ system, systemOptions = {} }: HuntSubject): HuntSpace | undefined {
   const adapter = adapterOf(system);
@@ -35,6 +36,7 @@ export function declaredSpace({ system, systemOptions = {} }: HuntSubject): Hunt
   return huntSpaceOf(adapter, options.data as Options);
 }
 
+/** Whether the system declares 1 as its only cluster size. */
 export const isSingleNode = (subject: HuntSubject): boolean =>
   declaredSpace(subject)?.nodes?.every((count) => count === 1) === true;
 
@@ -78,11 +80,16 @@ export function toleratedKinds(subject: HuntSubject, world: World = 'real'): rea
   return shippedKinds.filter((kind) => whyOmitted(kind, subject, space, world) === undefined);
 }
 
+/** The fault kinds of a hunt: those that the user has named, or else the tolerated ones. */
 export const kindsOf = (subject: HuntSubject, world: World): readonly string[] =>
   subject.nemesis ?? toleratedKinds(subject, world);
 
 const defaultNodes = [3, 3, 3, 5, 5];
 
+/**
+ * The sizes that a hunt draws from: the user's, or else the declared ones. A named fault that needs
+ * peers excludes a single node.
+ */
 export function clusterSizes(subject: HuntSubject, { nodes = defaultNodes }: HuntSpace = {}) {
   if (subject.nodes !== undefined) return [subject.nodes];
   const isAboutLinks = subject.nemesis?.some(needsPeers) === true;

@@ -27,12 +27,16 @@ const commits = ['apply', 'chosen', 'commit'];
 const eventAmong = (names: readonly string[], { triggers }: FaultSpace): Trigger | undefined =>
   triggers.find(({ event = '' }) => names.includes(event));
 
+/** The trigger for the start of a candidacy, if the system has such an event. */
 export const campaignOf = (space: FaultSpace): Trigger | undefined => eventAmong(campaigns, space);
 
+/** The trigger for a vote, if the system has such an event. */
 export const voteOf = (space: FaultSpace): Trigger | undefined => eventAmong(votes, space);
 
+/** The trigger for a node that becomes the leader. */
 export const elected: Trigger = { event: 'becomeLeader' };
 
+/** Whether faults can be triggered by the election of a leader. */
 export const seesElections = (space: FaultSpace): boolean =>
   !space.isLeaderless && space.triggers.some(({ event }) => event === elected.event);
 

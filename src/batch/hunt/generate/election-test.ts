@@ -152,7 +152,10 @@ function scheduleOf(
   return { schedule, time: endMs / 1000 };
 }
 
-/** Every node needs clients that are not blocked, since any may become an isolated leader. */
+/**
+ * The number of clients per node in an election test. Every node needs clients that are not
+ * blocked, since any may become an isolated leader.
+ */
 export const clientsPerNode = (subject: HuntSubject): number => (hasLightClients(subject) ? 4 : 2);
 
 function loadOf(spec: TestSpec, subject: HuntSubject, t: number, random: Random) {
@@ -197,6 +200,10 @@ function simulationOf(
   };
 }
 
+/**
+ * Returns the fault space of an election test. Its election timeout is shortened if the faults
+ * would not fit into `seconds`.
+ */
 export function electionSpace(
   spec: TestSpec,
   subject: HuntSubject,

@@ -11,6 +11,7 @@ import { type Anchor, afterwards, between, crash, type Generate, type Slot } fro
 /** The victim returns before its peers have discarded the log that it lacks. */
 const downMs = 10;
 
+/** Returns a slot that crashes the anchor's target with this fault. */
 export const crashAt = (anchor: Anchor, fault: FaultSpec): Slot => ({
   ...anchor,
   for: downMs,
@@ -23,12 +24,19 @@ export const crashAt = (anchor: Anchor, fault: FaultSpec): Slot => ({
 export const everyReplica: Generate = (random, { anchor, nodes, fault = crash(random) }) =>
   nodes.map((node) => crashAt({ ...anchor, on: { ...anchor.on, node } }, fault));
 
+/**
+ * The anchor's node crashes, and is then made the likely leader, so that clients see what it has
+ * recovered.
+ */
 export const victimLeads: Generate = (random, { anchor, fault = crash(random), ...space }) => [
   crashAt(anchor, fault),
   ...promote(random, afterwards(anchor, 1.5 * space.t), space),
 ];
 
-/** A recovery that leaves a torn record or a stale file behind does its harm at the next one. */
+/**
+ * The anchor's node crashes, and later all nodes do. A recovery that leaves a torn record or a
+ * stale file behind does its harm at the next one.
+ */
 export const secondRestart: Generate = (random, { anchor, t, fault = crash(random) }) => [
   crashAt(anchor, fault),
   { ...crashAt(afterwards(anchor, between(random, 2 * t, 4 * t)), crash(random)), target: 'all' },

@@ -56,10 +56,14 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
   return spec.world === 'sim' && isFast && !isLeaderless(spec);
 }
 
-/** Its write needs a key of its own, which a node with a single register lacks. */
+/**
+ * Whether a test can have the final check `survivors`. Its write needs a key of its own, which a
+ * node with a single register lacks.
+ */
 export const allowsSurvivors = (spec: TestSpec, kinds: readonly string[]): boolean =>
   !usesOneKey(spec) && !mayLoseVoters(spec) && applies('failover', spec, kinds);
 
+/** The final checks that a test can have with these fault kinds. */
 export const applicableChecks = (spec: TestSpec, kinds: readonly string[]): FinalCheck[] =>
   finalChecks.filter((check) => applies(check, spec, kinds));
 
@@ -67,6 +71,7 @@ export const applicableChecks = (spec: TestSpec, kinds: readonly string[]): Fina
 const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
   schedule.some(({ sequence }) => sequence === 'random-faults' || sequence === 'random-operations');
 
+/** Wraps a generator so that the seed chooses the final checks of each test. */
 export const withFinalChecks =
   (generate: Strategy['generate']): Strategy['generate'] =>
   (subject, seed) => {

@@ -5,7 +5,7 @@ import type { FinalCheck } from '../../../system-kind/tolerance.ts';
 import type { Limits } from './declared.ts';
 import type { SequenceName } from './sequences.ts';
 
-/** Whatever it omits is random. */
+/** The parts of a test that are fixed to reach one situation. Whatever it omits is random. */
 export interface Focus {
   /** The test has this sequence, once, and no other fault. */
   readonly script?: SequenceName;

@@ -14,7 +14,10 @@ const upheavals = ['kill', 'power-loss', 'pause', 'partition', 'transfer'];
 
 const holdsMax = 2;
 
-/** Each hold counts as part of the sequence of its fault. */
+/**
+ * Adds faults that hold messages back around some of a test's timed faults. Each hold counts as
+ * part of the sequence of its fault.
+ */
 export function withHeldMessages(spec: TestSpec, space: FaultSpace): TestSpec {
   const { t, nodes, holdsConnections } = space;
   if (nodes.length < 2) return spec;

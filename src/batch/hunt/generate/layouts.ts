@@ -20,6 +20,7 @@ export interface Span {
   readonly untilMs: number;
 }
 
+/** Consecutive sequences: their slots, the time of each, and the end of the last. */
 export interface Chain {
   readonly slots: readonly Slot[];
   readonly spans: readonly Span[];

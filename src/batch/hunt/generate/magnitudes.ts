@@ -48,6 +48,7 @@ const paddedMin = 6;
 /** Returns the changed fields. */
 type Variation = (spec: TestSpec, random: Random, subject: HuntSubject) => Partial<TestSpec>;
 
+/** The traits of a test's workload; none if that is unknown. */
 export const traitsOf = ({ system, workload }: TestSpec): WorkloadTraits =>
   workloadsOf(system).get(workload)?.traits ?? {};
 const rateOf = ({ closedLoop, rate }: TestSpec): number => (closedLoop ? closedLoopRate : rate);
@@ -83,7 +84,10 @@ const declaredMagnitudes: Variation = (spec, random, subject) => {
   };
 };
 
-/** Otherwise a client is a process, which is costly and keeps its connections. */
+/**
+ * Whether clients run within Dissent. Otherwise a client is a process, which is costly and keeps
+ * its connections.
+ */
 export const hasLightClients = ({ system }: HuntSubject): boolean =>
   adapterOf(system)?.clientProgram === undefined;
 
@@ -179,7 +183,9 @@ const variations: readonly (readonly [SituationName, Variation])[] = [
   ['short-connections', shortConnections],
 ];
 
-/** Keeps whatever the user has fixed. */
+/**
+ * Applies the variations of magnitude that the seed's plan has. Keeps whatever the user has fixed.
+ */
 export function withMagnitudes(test: TestSpec, subject: HuntSubject): TestSpec {
   const lacksStrings = subject.stringWorkloads?.includes(test.workload) === false;
   let spec =

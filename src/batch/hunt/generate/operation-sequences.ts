@@ -63,7 +63,10 @@ const anyOutage = (random: Random, space: FaultSpace): FaultSpec =>
 
 const isChange = ({ fault }: Slot): boolean => fault.kind === 'membership';
 
-/** The sequences `missed-*` need a member that lags. */
+/**
+ * Makes a membership change conditional on the nodes' agreement, unless it is meant to overlap. The
+ * sequences `missed-*` are exempt too, because they need a member that lags.
+ */
 export const awaitingAgreement = (slot: Slot): Slot =>
   isChange(slot) && !slot.fault['overlap'] && !slot.sequence?.startsWith('missed-')
     ? { ...slot, fault: { ...slot.fault, ifAgreed: true } }

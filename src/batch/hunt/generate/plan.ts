@@ -114,6 +114,10 @@ function roundBeside(
 
 const agendas = new WeakMap<HuntSubject, Agenda>();
 
+/**
+ * Returns the situations that a hunt must reach, and why the others are out of reach. The result is
+ * cached for the subject.
+ */
 export function agendaOf(subject: HuntSubject, world: World): Agenda {
   const cached = agendas.get(subject);
   if (cached?.world === world) return cached;
@@ -141,6 +145,7 @@ function isIn(group: Group, name: SituationName): boolean {
   return group === 'all' || !(script || (group === 'long' ? isBrief : isElectionLayout(name)));
 }
 
+/** What the test of one seed aims at. */
 export interface Plan {
   readonly name: SituationName;
   readonly focus: Focus;
@@ -171,6 +176,7 @@ function planInLoop({ loop, loopRound, owed, kinds }: Agenda, seed: number): Pla
   };
 }
 
+/** Returns the plan of a seed. Seeds take the situations of the agenda in turn. */
 export function planOf(subject: HuntSubject, world: World, seed: number): Plan {
   const agenda = agendaOf(subject, world);
   const { round, laterRound, owed, loop } = agenda;

@@ -7,6 +7,7 @@ import type { HuntSubject } from '../subject.ts';
 import type { Focus } from './focus.ts';
 import type { FaultSpace } from './space.ts';
 
+/** The parts of test generation that differ between real and simulated clusters. */
 export interface Profile {
   /** The duration in seconds, unless a test may last as long as its faults need. */
   fixedSeconds(subject: HuntSubject, draft: TestSpec): number | undefined;
@@ -28,6 +29,6 @@ export interface Profile {
   ): Pick<TestSpec, 'schedule'> & Partial<Pick<TestSpec, 'time' | 'rate'>>;
 }
 
-/** Rounds up, so that every node has equally many clients. */
+/** Rounds a number of clients up, so that every node has equally many. */
 export const spreadOver = (nodes: number, clients: number): number =>
   nodes * Math.ceil(clients / nodes);

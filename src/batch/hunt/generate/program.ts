@@ -95,6 +95,7 @@ const statusMs = 1000;
 /** Clients retry slowly, because a refused request costs as much CPU time as a served one. */
 const slowRetries = { retryPauseMs: 400 };
 
+/** Whether the system's adapter has a `go` section. */
 export const isGo = ({ system }: HuntSubject): boolean => adapterOf(system)?.go !== undefined;
 
 const models = ({ system }: HuntSubject, option: SimOptionName): boolean =>
@@ -182,6 +183,7 @@ function generateAny(subject: HuntSubject, seed: number): TestSpec {
   return costMax === undefined || subject.rate !== undefined ? test : withinCost(test, costMax);
 }
 
+/** How hunts generate the tests of simulated programs. */
 export const programStrategy: SimulatedStrategy = {
   faultWorld: 'real',
   defaultKinds,

@@ -112,9 +112,13 @@ const superposed =
 
 const failures = [partitions, resets, restarts, depositions];
 
+/** Draws independent failures of several kinds, which may overlap. */
 export const randomFaults = superposed(failures);
 
-/** Operations need a leader, so each kind of failure is omitted more often. */
+/**
+ * Draws membership changes and leadership transfers among random failures. Operations need a
+ * leader, so each kind of failure is omitted more often.
+ */
 export const randomOperations: Generate = (random, placement) => [
   // With a fourth voter, two can leave at once, and the quorums of their changes can be disjoint.
   ...(placement.nodes.length === 3 && random.below(3) > 0

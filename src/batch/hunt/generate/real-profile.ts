@@ -14,6 +14,7 @@ const lowRate = { min: 3, max: 12 };
 /** In a closed loop the clients are the load, and servers batch only concurrent requests. */
 const clients = { open: [5, 10, 15], closed: [10, 15, 20] };
 
+/** The profile of real clusters, whose tests have a fixed duration. */
 export const realProfile: Profile = {
   fixedSeconds: (_, { time }) => time,
   // Only the fault-injecting file system reports them.

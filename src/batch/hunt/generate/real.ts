@@ -70,6 +70,7 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
     : withScheduleStyle(spec, faultSpace(subject, spec));
 }
 
+/** How hunts generate the tests of real clusters. */
 export const realStrategy: Strategy = {
   faultWorld: 'real',
   defaultKinds: toleratedKinds,

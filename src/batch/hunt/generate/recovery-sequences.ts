@@ -18,7 +18,7 @@ import {
 } from './sequence.ts';
 import { allowedOf, type FaultSpace } from './space.ts';
 
-/** For a sequence that is written from time 0. */
+/** Wraps a sequence that is written from time 0, so that it starts at its anchor's time. */
 export const relative =
   (generate: Generate): Generate =>
   (random, placement) =>
@@ -50,6 +50,7 @@ export function promote(random: Random, anchor: Anchor, { t }: FaultSpace): read
   ];
 }
 
+/** Two to five crashes in a row, each of the leader, one node, a majority or all nodes. */
 export const crashes = relative((random, { t }) => {
   let at = 0;
   // Without replacement, because a test of a slow system has only a dozen crashes.
@@ -62,8 +63,8 @@ export const crashes = relative((random, { t }) => {
 });
 
 /**
- * The others keep serving, so every crash interrupts a node under full load, or while it catches
- * up.
+ * A follower is killed again and again. The others keep serving, so every crash interrupts a node
+ * under full load, or while it catches up.
  */
 export const crashLoop = relative((random, { t }) => {
   const fault = {
@@ -76,8 +77,8 @@ export const crashLoop = relative((random, { t }) => {
 });
 
 /**
- * Only a power loss discards the writes whose sync is pending. Most often no sync completes before
- * it, so that whatever the node acknowledges meanwhile is lost.
+ * A crash while a disk is slow. Only a power loss discards the writes whose sync is pending. Most
+ * often no sync completes before it, so that whatever the node acknowledges meanwhile is lost.
  */
 export const crashOnSlowDisk = relative((random, { t, nodes }) => {
   // Not `leader`: the crash would wait for the status of a node that is blocked on its disk.
@@ -114,8 +115,8 @@ export const maintenanceCrash = relative((random, { t, nodes }) => {
 });
 
 /**
- * The others discard the log that the node lacks, so it installs a snapshot. It keeps running, and
- * its clients stay connected.
+ * A node is unreachable for a long time. The others discard the log that the node lacks, so it
+ * installs a snapshot. It keeps running, and its clients stay connected.
  */
 export const longOutage = relative((random, { t, nodes, endMs = 0 }) => {
   const target = pick(random, nodes);
@@ -183,6 +184,7 @@ export function withInterruptions(random: Random, outage: Slot, { t }: FaultSpac
   return [...slots, { at: backAt, for: endOf(slots) - backAt, fault: slow, target }];
 }
 
+/** A node is down for a few election timeouts, and is then interrupted while it catches up. */
 export const interruptedCatchUp = relative((random, space) => {
   const target = pick(random, space.nodes.slice(1));
   const downMs = between(random, 2.5 * space.t, 4 * space.t);

@@ -18,6 +18,7 @@ const longestScript = 17;
 /** Below the usual limits of a request: 64 KiB and 256 KiB. */
 const valueSizes = [60_000, 250_000, 250_000];
 
+/** Gives a test the one fault sequence that its focus names, and a load to match. */
 export function withScript(
   draft: TestSpec,
   subject: HuntSubject,

@@ -19,18 +19,25 @@ const full = { kind: 'disk', mode: 'error', code: 'ENOSPC', once: false };
 const blackout = { kind: 'power-loss', unsynced: 'lost' };
 const noClients = { kind: 'client-cut' };
 
-/** In the end no replica is left to repair what a shutdown has lost. */
+/**
+ * Shuts down the leader, if there are more than two nodes, and then all nodes. In the end no
+ * replica is left to repair what a shutdown has lost.
+ */
 export const shutdown = relative((_, { t, nodes }) => [
   ...(nodes.length > 2 ? [{ at: 0, for: 10, fault: terminate, target: 'leader' }] : []),
   onAll(3 * t, 10, terminate),
 ]);
 
-/** First one half keeps the leader. After a restart, both halves campaign for the same term. */
+/**
+ * Splits the cluster into halves twice. First one half keeps the leader. After a restart, both
+ * halves campaign for the same term.
+ */
 export const evenSplit = relative((random, { t }) => [
   ...[0, 7 * t].map((at) => onAll(at, 4 * t, { ...isolate, shape: 'halves' })),
   onAll(7.25 * t, 1, crash(random)),
 ]);
 
+/** All nodes crash twice, and get no requests in between. */
 export const doubleRestart = relative((random, { t }) => [
   onAll(3 * t, 10, crash(random)),
   onAll(3 * t, 4 * t, noClients),
@@ -56,14 +63,20 @@ export const tornWrites = relative((_, { t, nodes }) => {
   return [...tears, onAll(at, 10, blackout), onAll(at, t, noClients)];
 });
 
-/** Many servers replace a file when they restart, and others after enough writes. */
+/**
+ * All nodes restart, and later lose power. Many servers replace a file when they restart, and
+ * others after enough writes.
+ */
 export const restartAndBlackout = relative((_, { t }) => [
   onAll(0, 10, { kind: 'kill' }),
   onAll(10 * t, 10, blackout),
   onAll(10 * t, t, noClients),
 ]);
 
-/** The final reads come from a node that has recovered the data as a follower. */
+/**
+ * All nodes crash, and the next leader is isolated. The final reads come from a node that has
+ * recovered the data as a follower.
+ */
 export const restartAndFailover = relative((random, { t }) => [
   onAll(4 * t, 10, crash(random)),
   { at: 8 * t, for: 3 * t, fault: isolate, target: 'leader' },
@@ -78,13 +91,16 @@ export const missedWrites = relative((random, space) => {
   return [{ at: t, for: 5 * t, fault, target }, ...promote(random, { at: 10 * t, target }, space)];
 });
 
-/** A partitioned node would keep its clients waiting. */
+/** A follower is down for most of the test. A partitioned node would keep its clients waiting. */
 export const backlog = relative((_, space) => {
   const fault = allows(space, 'kill') ? { kind: 'kill' } : { ...isolate, style: 'refuse' };
   return [{ at: 0, for: 0.8 * (space.endMs ?? 12 * space.t), fault, target: 'follower' }];
 });
 
-/** A lease on the wall clock outlasts the next election, and timestamps lose their order. */
+/**
+ * Sets back the clock of a node, usually the leader, and isolates it. Then all nodes crash. A lease
+ * on the wall clock outlasts the next election, and timestamps lose their order.
+ */
 export const clockBack = relative((random, { t, nodes, isLeaderless }) => {
   const target = isLeaderless || nodes.length < 3 ? pick(random, nodes) : 'leader';
   const fault = { kind: 'clock', mode: 'jump', offsetMs: Math.round(-12 * t) };
@@ -95,17 +111,22 @@ export const clockBack = relative((random, { t, nodes, isLeaderless }) => {
   ];
 });
 
-/** It resumes with requests in its sockets, and before it can learn of its successor. */
+/**
+ * Isolates and pauses the leader. It resumes with requests in its sockets, and before it can learn
+ * of its successor.
+ */
 export const pausedLeader = relative((_, { t }) => [
   { at: 0, for: 6 * t, fault: isolate, target: 'leader' },
   { at: 1, for: 4 * t, fault: { kind: 'pause' }, target: 'leader' },
 ]);
 
+/** All disks are full for a while, and all nodes crash afterwards. */
 export const fullDisks = relative((random, { t }) => [
   onAll(0, 2 * t, full),
   onAll(between(random, 3 * t, 4 * t), 10, crash(random)),
 ]);
 
+/** The disk of a follower, or of the only node, is full for two election timeouts. */
 export const fullFollower = relative((_, { t, nodes }) => [
   { at: 0, for: 2 * t, fault: full, target: nodes.length > 1 ? 'follower' : 'one' },
 ]);

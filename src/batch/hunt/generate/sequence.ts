@@ -24,9 +24,13 @@ export interface Placement extends FaultSpace {
   readonly fault?: FaultSpec;
 }
 
-/** It may use any fault: the composer replaces or drops those that are not allowed. */
+/**
+ * Draws the slots of one fault sequence. It may use any fault: the composer replaces or drops those
+ * that are not allowed.
+ */
 export type Generate = (random: Random, placement: Placement) => readonly Slot[];
 
+/** A generator of related faults, with the conditions under which hunts choose it. */
 export interface FaultSequence {
   readonly family: 'reaction' | 'election' | 'operation' | 'recovery' | 'exposure' | 'script';
   readonly generate: Generate;
@@ -36,16 +40,20 @@ export interface FaultSequence {
   readonly weight?: number;
 }
 
+/** A kill, and power losses that drop or tear unsynced writes. */
 export const crashKinds: readonly FaultSpec[] = [
   { kind: 'kill' },
   { kind: 'power-loss', unsynced: 'lost' },
   { kind: 'power-loss', unsynced: 'torn' },
 ];
 
+/** Draws one of `crashKinds`. */
 export const crash = (random: Random): FaultSpec => pick(random, crashKinds);
 
+/** Draws a power loss that drops or tears unsynced writes. */
 export const powerLoss = (random: Random): FaultSpec => pick(random, crashKinds.slice(1));
 
+/** A partition that drops all messages between its target and the other nodes. */
 export const isolate: FaultSpec = {
   kind: 'partition',
   shape: 'isolate',
@@ -62,9 +70,11 @@ export const holding = (cuts: readonly (readonly string[])[]): FaultSpec => ({
   cuts,
 });
 
+/** Whether an entry makes disk operations fail, as opposed to delaying them. */
 export const isDiskError = ({ fault }: ScheduleEntry): boolean =>
   fault.kind === 'disk' && fault['mode'] !== 'slow';
 
+/** Whether a fault removes or demotes a member. */
 export const isDeparture = (fault: FaultSpec): boolean =>
   fault.kind === 'membership' && ['remove', 'demote'].includes(String(fault['change']));
 

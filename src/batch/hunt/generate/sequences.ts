@@ -78,11 +78,12 @@ const table = {
 
 export type SequenceName = keyof typeof table;
 
-/** One with the weight 0 is chosen only by name. */
+/** All fault sequences, by name. One with the weight 0 is chosen only by name. */
 export const sequences: Readonly<Record<SequenceName, FaultSequence>> = table;
 
 const names = Object.keys(table) as readonly SequenceName[];
 
+/** Whether the space has the faults, nodes and events that a sequence needs. */
 export function fits(name: SequenceName, space: FaultSpace): boolean {
   const { family, needs = [] } = sequences[name];
   if (family === 'election' && !(allows(space, 'partition') && space.nodes.length > 1))
@@ -90,6 +91,7 @@ export function fits(name: SequenceName, space: FaultSpace): boolean {
   return space.faults.length > 0 && needs.every((isMet) => isMet(space));
 }
 
+/** The sequences of a family, except those that are chosen only by name. */
 export const familyOf = (family: FaultSequence['family']): readonly SequenceName[] =>
   names.filter((name) => sequences[name].family === family && sequences[name].weight !== 0);
 

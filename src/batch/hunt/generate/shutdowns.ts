@@ -12,8 +12,9 @@ const ampleGrace = 3;
 const maxGraceMs = 10_000;
 
 /**
- * Half of the grace periods are so short that the kill falls into the shutdown. A triggered kill
- * stays, because it has to come at once.
+ * Wraps a generator so that some kills become graceful shutdowns. Half of the grace periods are so
+ * short that the kill falls into the shutdown. A triggered kill stays, because it has to come at
+ * once.
  */
 export const withShutdowns =
   (generate: Strategy['generate']): Strategy['generate'] =>

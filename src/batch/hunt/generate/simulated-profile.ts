@@ -31,6 +31,10 @@ const volumeScale = 1;
 
 const paceOf = ({ pace }: Focus) => paces[pace === 'closed' ? 'closed' : 'open'];
 
+/**
+ * The profile of simulated programs, whose tests last as long as their faults need unless the user
+ * fixes the time.
+ */
 export const simulatedProfile: Profile = {
   fixedSeconds: ({ time }) => time,
   seesDisks: () => true,

@@ -33,15 +33,18 @@ export interface FaultSpace {
   readonly cutStyle?: CutStyle | undefined;
 }
 
+/** The triggers for a write, a sync and a rename. */
 export const diskTriggers: readonly Trigger[] = [
   { disk: 'write' },
   { disk: 'fsync' },
   { disk: 'rename' },
 ];
 
+/** A trigger for each protocol event that the test can observe. */
 export const eventTriggers = (spec: TestSpec): readonly Trigger[] =>
   canObserve('event', spec) ? eventNamesOf(spec).map((event) => ({ event })) : [];
 
+/** The election timeout of a test's system, in ms. Throws BadInput for an unknown system. */
 export const electionTimeoutOf = ({
   system,
   systemOptions,
@@ -76,11 +79,14 @@ export function faultSpaceOf(
   };
 }
 
+/** Whether the space has this fault kind. */
 export const allows = ({ faults }: FaultSpace, kind: string): boolean =>
   faults.some((fault) => fault.kind === kind);
 
+/** Keeps the faults whose kind the space has. */
 export const allowedOf = (choices: readonly FaultSpec[], space: FaultSpace): readonly FaultSpec[] =>
   choices.filter(({ kind }) => allows(space, kind));
 
+/** Whether the space has kills or power losses. */
 export const canCrash = (space: FaultSpace): boolean =>
   allows(space, 'kill') || allows(space, 'power-loss');

@@ -7,6 +7,7 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { HuntSubject } from '../subject.ts';
 import type { FaultSpace } from './space.ts';
 
+/** How hunts generate the tests of one kind of system in one world. */
 export interface Strategy {
   /**
    * Selects the faults that can be injected, by `Fault.worlds`. Simulated programs exchange bytes,

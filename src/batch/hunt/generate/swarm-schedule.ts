@@ -127,7 +127,10 @@ function attempt(
   return inTimeOrder([...entries, ...compose(errors, space, endMs)]);
 }
 
-/** Sequences start until `untilMs`, and are cut short at `endMs`. */
+/**
+ * Draws a schedule of one sequence after another, which is empty if several attempts yield no
+ * fault. Sequences start until `untilMs`, and are cut short at `endMs`.
+ */
 export function consecutive(
   random: Random,
   space: FaultSpace,

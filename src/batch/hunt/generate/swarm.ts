@@ -29,6 +29,7 @@ import {
 } from './space.ts';
 import { drawWorkload } from './workload.ts';
 
+/** The declared duration of a test, or else 15 seconds. */
 export const testSeconds = ({ time = 15 }: HuntSpace): number => time;
 
 /** A process needs about this long to restart, however short its election timeout is. */
@@ -45,6 +46,10 @@ const profiles: Readonly<Record<TestSpec['world'], Profile>> = {
   sim: simulatedProfile,
 };
 
+/**
+ * Returns the fault space of an adapter's test. Its time scale is the election timeout, limited to
+ * fit the test's duration.
+ */
 export function adapterFaultSpace(
   subject: HuntSubject,
   spec: TestSpec,
@@ -108,10 +113,14 @@ function withKeyLifetime(
   };
 }
 
+/** The name of the situation that a seed's test aims at. */
 export const focusFor = (subject: HuntSubject, world: TestSpec['world'], seed: number) =>
   planOf(subject, world, seed).name;
 
-/** `settings`: the world, and the parts of the test that only it has. */
+/**
+ * Generates the test of a seed within the space that an adapter declares. `settings`: the world,
+ * and the parts of the test that only it has.
+ */
 export function generateAdapterTest(
   subject: HuntSubject,
   space: HuntSpace,

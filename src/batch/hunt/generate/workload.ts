@@ -90,7 +90,10 @@ export function drawNonIdempotent(subject: ProbedSubject, random: Random): strin
   return usable.length > 0 ? pick(random, usable) : undefined;
 }
 
-/** Throws BadInput for an unknown system. */
+/**
+ * Draws the workload of a test, unless the user or the focus names it. Throws BadInput for an
+ * unknown system.
+ */
 export function drawWorkload(
   subject: HuntSubject,
   random: Random,

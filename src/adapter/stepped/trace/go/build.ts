@@ -72,7 +72,10 @@ async function build(
   return packages.map(({ ImportPath }) => ImportPath);
 }
 
-/** `folder` is the real path of the main package. Returns the variables of the traced run. */
+/**
+ * Builds a Go program with probes into `scratch`. `folder` is the real path of the main package.
+ * Returns the variables of the traced run.
+ */
 export async function buildTracedGo(
   command: Command,
   folder: string,

@@ -10,6 +10,7 @@ import type { GoPackage } from '../../../go/packages.ts';
 import { type GoEnvironment, go, type Invocation, isDownloaded } from '../../../go/toolchain.ts';
 import { packagePath, packageText, sdkFileNames } from '../../../sdk/files.ts';
 
+/** The files of sdk/go that only a traced build has. */
 export const tracerNames: readonly string[] = ['dissent_trace.go', 'dissent_state.go'];
 
 const hooks: Edits = {
@@ -35,6 +36,10 @@ export function tracerFiles({ Dir = '', GoFiles = [] }: GoPackage): Files {
 const consensusLibrary = /raft|paxos|consensus/i;
 const labFramework = /^(labrpc|labgob|tester1)$/;
 
+/**
+ * Whether a package gets probes: it belongs to the project or to a consensus library, and not to
+ * the framework of MIT's lab.
+ */
 export function isTraced(
   { Standard, Dir, Module }: GoPackage,
   environment: GoEnvironment,
@@ -56,7 +61,10 @@ const probes = Object.entries({
   .map(([name, parameters]) => `//go:linkname ${name} main.${name}\nfunc ${name}(${parameters})\n`)
   .join('');
 
-/** By import path and file name. It skips the glue, and the files that are `overlaid` already. */
+/**
+ * Returns the sources of these packages with probes, by import path and file name. It skips the
+ * glue, and the files that are `overlaid` already.
+ */
 export async function instrumentedFiles(
   packages: readonly GoPackage[],
   overlaid: Files,

@@ -8,6 +8,7 @@ import type { Place } from '#reports/source/types';
 /** The global variable that holds the tracer's `Probes`. */
 export const probesName = '__dissent';
 
+/** The functions that instrumented code calls. */
 export interface Probes {
   /** A block begins. */
   block(site: number): void;
@@ -122,7 +123,10 @@ class Insertions {
   }
 }
 
-/** Appends the places of its probes to `sites`. Throws SyntaxError. */
+/**
+ * Returns the code with calls of the `Probes`. Appends the places of its probes to `sites`. Throws
+ * SyntaxError.
+ */
 export function instrument(
   code: string,
   file: string,

@@ -7,6 +7,7 @@ import { types } from 'node:util';
  */
 const limits = { fields: 400, depth: 6, items: 8, characters: 40 };
 
+/** By the name of a field: a function that reads its value. */
 export type Getters = Readonly<Record<string, () => unknown>>;
 
 /** The objects of the tested code's classes, with the getters of their private fields. */
@@ -61,7 +62,10 @@ function childrenOf(object: object, instances: Instances): Child[] {
   ];
 }
 
-/** Breadth first within each root, so that the limit cuts the deepest fields. */
+/**
+ * Returns the values that the roots reach, as text by their path. It reads each root breadth first,
+ * so that the limit cuts the deepest fields.
+ */
 export function stateOf(
   roots: ReadonlyMap<string, () => unknown>,
   instances: Instances,

@@ -39,6 +39,7 @@ export interface LoopSpace {
   readonly loop: StepLoop;
 }
 
+/** What the faults of one test of the step loop are drawn from. */
 export interface Draft extends LoopSpace {
   readonly random: Random;
   readonly nodes: readonly string[];
@@ -53,11 +54,15 @@ export interface Draft extends LoopSpace {
   readonly intensity: number;
 }
 
+/** Draws some of a test's faults, and advances the draft's random stream. */
 export type Draw = (draft: Draft) => ScheduleEntry[];
 
+/** The trigger for a node that becomes the leader. */
 export const elected = { event: 'becomeLeader' };
+/** The trigger for a leader's first acknowledged update. */
 export const served = { event: stepEvents.served };
 
+/** A leadership transfer that is requested once, without waiting for other operations. */
 export const transfer: FaultSpec = { kind: 'transfer', overlap: true, once: true };
 
 /** An entry that starts `steps` after an anchor. */
@@ -93,7 +98,7 @@ export const restart = (draft: Draft, target: string, steps = 0): Relative => ({
   steps,
 });
 
-/** The offset stays after the entry has ended. */
+/** Returns an entry that shifts the target's clock. The offset stays after the entry has ended. */
 export const clockJump = (offsetMs: number, target: string, steps = 0): Relative => ({
   for: 1,
   fault: { kind: 'clock', mode: 'jump', offsetMs },
@@ -101,11 +106,17 @@ export const clockJump = (offsetMs: number, target: string, steps = 0): Relative
   steps,
 });
 
-/** A test has hardly more elections, and each entry costs time even if it never fires. */
+/**
+ * The number of elections for which to plan faults. A test has hardly more elections, and each
+ * entry costs time even if it never fires.
+ */
 export const electionsIn = ({ steps, stepMs, t, kinds }: Draft): number =>
   Math.ceil(kinds.includes('clock') ? steps / 9 : (steps * stepMs) / (1.5 * t));
 
-/** In ms. A kind that is alone in a hunt never has the rate zero. */
+/**
+ * Draws the times of a Poisson process, in ms, at one of these rates per step. A kind that is alone
+ * in a hunt never has the rate zero.
+ */
 export function timesOf(draft: Draft, rates: readonly number[]): number[] {
   const { random, steps, stepMs, kinds, intensity } = draft;
   const rate = intensity * pick(random, kinds.length > 1 ? rates : rates.filter(Boolean));
@@ -117,6 +128,10 @@ export function timesOf(draft: Draft, rates: readonly number[]): number[] {
   return times;
 }
 
+/**
+ * Returns a draw of faults at the times of `timesOf`, each with one of the durations, in steps, and
+ * one of the targets.
+ */
 export const poisson =
   (
     rates: readonly number[],

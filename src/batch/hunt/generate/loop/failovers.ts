@@ -65,6 +65,7 @@ const failuresByKind: Readonly<Record<string, readonly FailureName[]>> = {
   pause: ['pause'],
 };
 
+/** Draws the loss of one leader after another. Empty if the hunt allows no way to lose one. */
 export const failovers: Draw = (draft) => {
   const { random, kinds, stepMs, t, hasOperations, focus } = draft;
   const allowed = kinds.flatMap((kind) => failuresByKind[kind] ?? []);

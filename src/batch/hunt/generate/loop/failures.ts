@@ -41,6 +41,7 @@ const crash: Failure = (draft, absence) => {
 /** A leader whose clock is ahead serves for this many steps. */
 const stepsAhead = 10;
 
+/** By name: the ways to lose a leader. Each returns the entries for one absence. */
 export const failures = {
   partition,
   crash,
@@ -84,7 +85,10 @@ export type FailureName = keyof typeof failures;
 /** While clocks run fast, a timeout lasts this many steps. A round trip takes at least two. */
 const fastTimeoutSteps = 6;
 
-/** Until the next election. */
+/**
+ * Returns an entry that speeds up clocks until the next election, so that timeouts expire within a
+ * few steps.
+ */
 export const fastClocks = ({ t, stepMs }: Draft): Omit<Relative, 'target'> => ({
   for: 4 * t,
   until: elected,

@@ -191,6 +191,7 @@ const ofTheme: Partial<Record<Theme, Draw>> = {
   'scale-down': scaleDown,
 };
 
+/** Draws the fault schedule of a test of the step loop. */
 export function loopFaults(spec: TestSpec, space: LoopSpace, random: Random): ScheduleEntry[] {
   const steps = (1000 * spec.time) / space.stepMs;
   const [nodes, hasLeader] = [nodesOf(spec), !isLeaderless(spec)];

@@ -11,6 +11,7 @@ import type { FailureName } from './failures.ts';
 import type { Load, Tempo } from './pace.ts';
 import type { RareStep } from './rare-steps.ts';
 
+/** The parts of a test of the step loop that are fixed to reach one situation. */
 export interface LoopFocus extends Pick<Focus, 'limits' | 'workloadName' | 'workloadOptions'> {
   /** Its tests in each round. Default: 1. */
   readonly turns?: number;
@@ -73,7 +74,10 @@ const bareQuorum: LoopFocus = {
   load: 'steady',
 };
 
-/** All turns add up to at most 100, so that a hunt of 100 tests from any seed has every focus. */
+/**
+ * The foci of the step loop, by name. All turns add up to at most 100, so that a hunt of 100 tests
+ * from any seed has every focus.
+ */
 export const loopFoci: Readonly<Record<string, LoopFocus>> = {
   elections: { turns: 26 },
   operations: { turns: 30, needs: [need.fault('membership')], hasOperations: true },

@@ -61,6 +61,7 @@ const changesAtElections: Draw = (draft) =>
     return concurrentChanges(draft, i).map((entry) => ({ at: 0, on, ...entry }));
   });
 
+/** Draws membership changes at random times. Empty for a test without administrative operations. */
 export const membershipChanges: Draw = (draft) => {
   const { random, steps, stepMs, hasOperations, hasLeader, hasFailovers, theme } = draft;
   if (!hasOperations) return [];

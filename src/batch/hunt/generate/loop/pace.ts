@@ -14,8 +14,10 @@ import type { LoopFocus } from './foci.ts';
  */
 export type Tempo = 'instant' | 'fast' | 'first-write' | 'slow';
 
+/** How many requests the clients of a test send per step. */
 export type Load = 'light' | 'steady' | 'busy';
 
+/** The timing and the load of a test of the step loop. */
 export interface Pace {
   readonly tempo: Tempo;
   readonly stepMs: number;
@@ -88,6 +90,7 @@ const unhastened = { shortestTest: 4, election: 1.5 };
 /** With fewer, many tests would have no successful write. More would cost as much as five tests. */
 const requests = { min: 10, max: 100 };
 
+/** Draws a pace that fits the theme. What the focus fixes is kept. */
 export function drawPace(
   random: Random,
   focus: LoopFocus,
@@ -123,6 +126,10 @@ export function drawPace(
 /** A short delay reorders the messages of one term, and a long one outlasts elections. */
 const stragglerDelays = [3, 10, 10, 30, 30];
 
+/**
+ * Draws the network conditions of a theme. Only with `mayReorder` can messages be datagrams, which
+ * may be lost.
+ */
 export function drawNetwork(
   random: Random,
   stepMs: number,

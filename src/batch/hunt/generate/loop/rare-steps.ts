@@ -39,6 +39,7 @@ const rareSteps = {
 
 export type RareStep = keyof typeof rareSteps;
 
+/** The first event that marks this step and can trigger faults, if there is one. */
 export const eventOf = (draft: Draft, step: RareStep): string | undefined =>
   rareSteps[step].events.find((one) => draft.events.includes(one));
 
@@ -120,7 +121,10 @@ function faultsAfter(draft: Draft, step: RareStep): ReturnType<Draw> {
   });
 }
 
-/** `planned`: the kinds of the test's other faults. */
+/**
+ * Draws faults that a rare protocol step triggers: that of the focus or, in some other tests, a
+ * random one. `planned`: the kinds of the test's other faults.
+ */
 export function faultsAtRareSteps(draft: Draft, planned: ReadonlySet<string>): ReturnType<Draw> {
   const { random, focus, theme } = draft;
   if (focus.step) return faultsAfter(draft, focus.step);

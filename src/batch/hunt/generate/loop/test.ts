@@ -118,6 +118,7 @@ function finalChecksOf(
   return shuffle(random, weighted).slice(0, 1);
 }
 
+/** Generates the test of a seed for the step loop. */
 export function loopTest(
   subject: HuntSubject,
   space: HuntSpace,
