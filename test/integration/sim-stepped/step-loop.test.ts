@@ -4,6 +4,8 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { executableIn } from '#packages/core/executable';
+import { requireRealLeader } from '#src/run/loop/missing-leader';
+import { loadSystemFile } from '#src/run/spec/system-files';
 import { skip } from '#test/support/skip';
 import { needGo } from '../sim-go/support.ts';
 import { useProjects } from './support.ts';
@@ -224,12 +226,23 @@ describe('the step loop', () => {
     const { dissent, schedule, edit } = project('typescript');
     schedule();
     edit('raft.ts', 'this.io.role(', 'if (false) $&');
-    for (const line of [
-      `${hunt} --seed 1 --runs 1`,
-      `${test} --time 1`,
-      `${test} --time 1 --nodes 1 --world real`,
-    ])
+    for (const line of [`${hunt} --seed 1 --runs 1`, `${test} --time 1`])
       assert.match(await dissent(line, 254), /no node became the leader.*\n.*a `role` effect/);
+  });
+
+  it('rejects real nodes without a leader, unless a failure or a fault explains that', async () => {
+    const system = await loadSystemFile(join(project('typescript').cwd, 'dissent.yaml'));
+    const check = (exitCode, eventCounts = {}, schedule = []) =>
+      requireRealLeader(
+        { system, systemOptions: {}, world: 'real', schedule },
+        { exitCode, checkers: { invariants: { eventCounts } } },
+      );
+    for (const exitCode of [2, 3])
+      assert.throws(() => check(exitCode), /no node became the leader/);
+    check(1);
+    check(2, { becomeLeader: 1 });
+    check(3, { becomeCandidate: 1 });
+    check(3, {}, [{}]);
   });
 
   it('has a repro that is inconclusive once the effect that it needs is gone', async () => {
