@@ -29,6 +29,7 @@ const (
 	dissentStallGroups       = 256 // Each stall draws a group, so that shrinking can omit it.
 	dissentSitesPerGoroutine = 4   // A goroutine stalls at most as often as this many sites.
 	dissentGoroutineMemory   = 10  // In mean stalls. A stall must not make a busy goroutine look quiet.
+	dissentSendRanges        = 64  // The first of this many ranges of sites has the sends and the state machine.
 	dissentUsualSites        = 25  // A larger program stalls less at each site.
 )
 
@@ -177,11 +178,13 @@ func dissentSiteAt(path dissentCallPath) *dissentSite {
 
 func dissentSiteOf(callers []uintptr) *dissentSite {
 	var places, texts []string
+	isSend := false
 	for frames, more := runtime.CallersFrames(callers), true; more && len(places) < 2; {
 		var frame runtime.Frame
 		if frame, more = frames.Next(); frame.Function == "main.(*Async).Applied" && places == nil {
 			return dissentStateMachine
 		} else if dissentPrimitive.MatchString(frame.Function) {
+			isSend = isSend || frame.Function == "runtime.chansend"
 			continue
 		} else if !dissentIsTested(frame) {
 			break
@@ -194,7 +197,11 @@ func dissentSiteOf(callers []uintptr) *dissentSite {
 	if places == nil {
 		return nil
 	}
-	return &dissentSite{strings.Join(texts, " ← "), crc32.ChecksumIEEE([]byte(strings.Join(places, " ")))}
+	hash := crc32.ChecksumIEEE([]byte(strings.Join(places, " ")))
+	if isSend {
+		hash /= dissentSendRanges
+	}
+	return &dissentSite{strings.Join(texts, " ← "), hash}
 }
 
 func dissentIsTested(frame runtime.Frame) bool {

@@ -1,8 +1,26 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { stallsAfterFaultsMs } from '#src/adapter/stepped/loop/stall-period';
 import { removeStalls, withAllStalls } from '#src/batch/hunt/shrink/goroutines';
 
 const test = { sim: { goroutines: { stalls: 0.5 } } };
+
+describe('stalls after the faults', () => {
+  it('leave time to recover, and spare checks that need a stable leader', () => {
+    const spec = { sim: { shortFinalPhase: true }, recoveryTimeoutMs: 6000 };
+    const changes = [
+      {},
+      { finalChecks: ['survivors'] },
+      { recoveryTimeoutMs: 600 },
+      { finalChecks: ['idle'] },
+      { sim: {} },
+    ];
+    assert.deepEqual(
+      changes.map((change) => stallsAfterFaultsMs({ ...spec, ...change }, 100)),
+      [800, 800, 100, 0, 0],
+    );
+  });
+});
 
 describe('shrinking the stalls of an async node', () => {
   it('leaves exactly those that a failure needs, in few runs', () =>

@@ -69,9 +69,12 @@ describe('stalls of an async node in Go', () => {
     });
   }
 
-  it('delay the state machine, whose site is in the first range', () => {
-    const { sites } = handle('apply', { ...always, sites: { from: 0, to: 1e-9 } });
-    assert.deepEqual(sites, ['the state machine']);
+  it('delay the state machine and sends, whose sites are in the first range', () => {
+    const first = { ...always, sites: { from: 0, to: 1 / 64 } };
+    assert.deepEqual(handle('apply', first).sites, ['the state machine']);
+    assert.deepEqual(handle('channel', first).sites, [
+      `node.Handle (main.go:${linesMarked('channel')[0]})`,
+    ]);
   });
 
   it('become yields under a lock, which reveal a wrong order of locks', () => {
@@ -91,7 +94,7 @@ describe('stalls of an async node in Go', () => {
       assert.deepEqual(handle('lock', { ...always, ...limit }), spared);
   });
 
-  it('end with the faults', () => {
+  it('end with a new schedule', () => {
     assert.equal(handle('lock', always, { type: 'tick', now: 1 }).doneIn, -1);
     assert.equal(handle('lock', always, { type: 'schedule', now: 1, body: {} }).doneIn, 1);
   });

@@ -38,6 +38,7 @@ import { LoopClients } from './clients.ts';
 import { LoopNode } from './node.ts';
 import { Pace } from './pace.ts';
 import { RoundTrips } from './round-trips.ts';
+import { stallsAfterFaultsMs } from './stall-period.ts';
 import { Steps } from './steps.ts';
 
 /**
@@ -84,6 +85,8 @@ export class StepLoopCluster implements LoopCluster {
   readonly #hasLeader: boolean;
   readonly #roundTrips: RoundTrips;
   readonly #pace: Pace;
+  /** Goroutines may stall until this time. */
+  #stallsUntilNs = 0;
 
   constructor(stepped: SteppedSystem, context: LoopContext) {
     const { spec, nodes, spares = [], timeline } = context;
@@ -123,7 +126,9 @@ export class StepLoopCluster implements LoopCluster {
     [this.#roundTrips, this.#pace] = [roundTrips, pace];
     const conditions = (): SimOptions =>
       pace.phase === 'faults' && !pace.isConfirmingStall ? options : defaultSimOptions;
-    const stalls = stepped.stalls?.(() => conditions().goroutines);
+    const stalls = stepped.stalls?.(() =>
+      nowNs() < this.#stallsUntilNs && !pace.isConfirmingStall ? options.goroutines : undefined,
+    );
     const shared = { program, context, options, network: this.#network, roundTrips, stalls };
     this.#nodes = all.map((id, index) => {
       const key = mixName(spec.seed, `node/${id}`);
@@ -168,6 +173,7 @@ export class StepLoopCluster implements LoopCluster {
 
   beginFaults(): void {
     this.#enter('faults');
+    this.#stallsUntilNs = Infinity;
   }
 
   abandonRequests(): void {
@@ -214,6 +220,13 @@ export class StepLoopCluster implements LoopCluster {
     // Hunts draw the latency in steps, so it must shrink with them.
     if (this.#pace.isConfirmingStall)
       this.#conditions.latencyMs = defaultSimOptions.network.latencyMs;
+  }
+
+  #endFaults(): void {
+    const { spec, timeline } = this.#context;
+    const untilNs = timeline.nowNs() + 1e6 * stallsAfterFaultsMs(spec, this.#electionTimeoutMs);
+    this.#stallsUntilNs = Math.min(this.#stallsUntilNs, untilNs);
+    this.#enter('fault-free');
   }
 
   #shortenSteps(): void {
@@ -345,7 +358,7 @@ export class StepLoopCluster implements LoopCluster {
       usage: async () => ({
         nodes: Object.fromEntries(this.#nodes.map(({ id, disk }) => [id, { fsyncs: disk.fsyncs }])),
       }),
-      calm: () => this.#enter('fault-free'),
+      calm: () => this.#endFaults(),
       protocolEvents: () => {
         recorder.endMessages();
         return this.#events.all;

@@ -20,8 +20,8 @@ const profiles: readonly Profile[] = [
   // These two outlast an election.
   { stalls: 0.05, steps: 20, parts: 1 },
   { stalls: 0.5, steps: 12, parts: 8 },
-  // A slow state machine, whose site has the hash 0.
-  { stalls: 0.6, steps: 6, parts: 4096, part: 0 },
+  // The glue puts the state machine and the sends on channels into this range.
+  { stalls: 0.6, steps: 10, parts: 64, part: 0 },
 ];
 
 const yields = 0.2;
