@@ -53,7 +53,9 @@ function worldOf(system: System, stepped: SteppedCluster, context: SimulatedCont
   });
 }
 
-/** A crash ends the wait too, and then fails the test. */
+/**
+ * Waits for the first leader, a crash, or nodes that await a request. Else rejects with BadInput.
+ */
 async function untilLeading(
   { system, file }: SteppedSystem,
   { cluster, program, events }: SteppedCluster,

@@ -8,7 +8,10 @@ import type { Frame } from './frame.ts';
 
 const idField = /^(request|req|rpc|call|channel|correlation)_?id$/i;
 
-/** JSON-RPC's `id` needs its `method`, since it could also identify the sender. */
+/**
+ * Returns the name of a request's ID field. A plain `id` counts only beside JSON-RPC's `method`,
+ * since it could also identify the sender.
+ */
 function idFieldOf(request: unknown): string | undefined {
   if (!isRecord(request)) return undefined;
   return 'method' in request && 'id' in request

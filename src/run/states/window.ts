@@ -21,6 +21,7 @@ function fitting(changes: readonly StateChange[], limit: number): number {
 
 const byTime = (a: StateChange, b: StateChange): number => a.timeMs - b.timeMs;
 
+/** A JSON replacer that shortens strings, and makes them safe for a terminal. */
 const printable = (_: string, value: unknown): unknown =>
   typeof value === 'string' ? shorten(plain(value), 300) : value;
 

@@ -46,8 +46,9 @@ function stepsOf(random: Random, space: FaultSpace, focus: Focus, endMs: number)
 }
 
 /**
- * Begins with the first step, because a small test has no other. `gap`: the longest pause between
- * two steps, in election timeouts.
+ * Schedules steps one after another until `untilMs`, in shuffled rounds. It begins with the first
+ * step, because a small test has no other. `gap`: the longest pause between two steps, in election
+ * timeouts.
  */
 function concatenate(
   random: Random,

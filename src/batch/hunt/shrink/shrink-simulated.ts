@@ -44,7 +44,9 @@ const candidateCheckMs = 5_000;
 const hasFinalPhase = ({ history }: SimulatedOutcome): boolean =>
   phaseStartNs(history, 'final') !== undefined;
 
-/** A candidate may have another seed, with which its cluster does not start. */
+/**
+ * Counts a candidate as inconclusive if its cluster does not start, as may happen with a new seed.
+ */
 function skipSeedFailure(error: unknown): SimulatedOutcome {
   if (error instanceof SeedFailure) return inconclusive(new Undecided(error.message));
   throw error;
