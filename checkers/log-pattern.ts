@@ -6,7 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { type Excuse, excuse, excused, sumOfExcuses } from '#packages/core/excuse';
 import { forEachLine } from '#packages/core/history/index';
-import { logFileMark } from '#packages/core/log-marks';
+import { isStallLine, logFileMark } from '#packages/core/log-marks';
 import { missed } from '#packages/core/observation';
 import { stableText } from '#packages/core/stable-text';
 import type { CheckContext, CheckResult, NodeLog, ShippedChecker } from './checker.ts';
@@ -44,18 +44,6 @@ export interface LogPatternOptions {
   /** Default `log-pattern`. */
   readonly name?: string;
 }
-
-/**
- * Begins the line that the simulator adds to a Go server's log where a goroutine stalls. Its
- * function names are not the server's output.
- */
-export const stallMarker = 'dissent: a goroutine stalls at';
-export const threadStallMarker = 'dissent: a thread stalls at';
-
-/** The log of an async node has this line for each stall. */
-export const timedStallLine = (site: string, ms: number): string =>
-  `${stallMarker} ${site} for ${ms} ms`;
-export const timedStall = new RegExp(`${stallMarker} (.*) for (\\d+) ms$`);
 
 const limits = {
   /**
@@ -187,7 +175,7 @@ async function searchFile(
 ): Promise<void> {
   await log((text, number, timeMs) => {
     if (text.startsWith(logFileMark)) found.hasFile = true;
-    else if (!text.startsWith(stallMarker) && !text.startsWith(threadStallMarker)) {
+    else if (!isStallLine(text)) {
       found.lines += 1;
       reader.line(text, number, timeMs);
     }

@@ -4,6 +4,7 @@
  */
 
 import { nothingDiscarded } from '#nemesis/world/discarded';
+import { isStallLine } from '#packages/core/log-marks';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import { isStackFrame } from '#packages/core/panic';
 import { onsetMs } from '../kit/fault-name.ts';
@@ -228,6 +229,8 @@ function chosen(
 /** The unusual events; for divergent replicas, the log lines are those of the nodes that differ. */
 function isCandidate({ kind, node, text, isNotable }: RunEvent, harm: Harm): boolean {
   const { replicas, observed } = harm;
+  // The evidence lists stalls separately.
+  if (isStallLine(text)) return false;
   // That a power loss discarded nothing shows that a missing write had not even reached the file.
   if (kind === 'disk' && text === nothingDiscarded)
     return harm.kind !== 'unavailability' && observed !== undefined;

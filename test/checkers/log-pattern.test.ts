@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { logPattern, stallMarker } from '#checkers/log-pattern';
+import { logPattern } from '#checkers/log-pattern';
 import { fatalKindOf } from '#packages/core/fatal-lines';
-import { whileStopping } from '#packages/core/log-marks';
+import { stallMarker, whileStopping } from '#packages/core/log-marks';
 import { upgradeExits } from '#src/run/folder/former-exits';
 
 describe('log-pattern', () => {
@@ -44,7 +44,8 @@ describe('log-pattern', () => {
 
   it('ignores the stack frames of a stall site, which the simulator logs', async () => {
     log('n1', `${stallMarker} main.guard kv/panic.go:7\n`);
-    assert.equal((await check()).valid, true);
+    log('n2', `1970-01-01T00:00:00.259Z ${stallMarker} guard (panic.go:7) for 5 ms\n`);
+    assert.equal((await check(logPattern(/panic/))).valid, true);
   });
 
   it('detects a FATAL line', async () => {

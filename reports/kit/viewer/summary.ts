@@ -1,5 +1,6 @@
 /** The top of the page: verdict, reasons, headline metrics and run details. */
 
+import { stallsLabel } from '#packages/core/log-marks';
 import { hadEffect } from '#packages/core/metrics/coverage';
 import type { ReportData, VerdictKind } from '../../run/types.ts';
 import { downtimeText, loadText, readsAndWrites, runThresholdText } from '../availability-text.ts';
@@ -20,11 +21,12 @@ const signs: Readonly<Record<VerdictKind, string>> = {
 
 /** The symptom, the evidence, the circumstances and the replay command. */
 export function causeList(
-  { verdict: { kind, why }, cause, test: { command } }: ReportData,
+  { verdict: { kind, why }, cause, test: { command, more } }: ReportData,
   steps?: HTMLElement,
 ): HTMLElement {
   if (cause === undefined) return h('ul', { class: 'why' }, ...why.map((one) => h('li', {}, one)));
   const { seen, under, also } = cause;
+  const stalls = more?.[stallsLabel];
   const line = (name: string, ...words: readonly Child[]): HTMLElement =>
     h('div', {}, h('dt', {}, name), h('dd', {}, ...words));
   return h(
@@ -32,6 +34,7 @@ export function causeList(
     { class: 'cause' },
     line(kind === 'violation' ? 'Seen' : 'Why', seen),
     steps ? h('dd', {}, steps) : null,
+    stalls === undefined ? null : line('Stalls', stalls),
     under === '' ? null : line('Meanwhile', under),
     command === undefined ? null : line('Next', 'Run it again: ', copyable(command)),
     also.length === 0 ? null : line('Also', ...also.map((one) => h('p', {}, one))),

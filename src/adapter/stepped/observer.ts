@@ -3,8 +3,8 @@
  * that those of any simulated program have.
  */
 
-import { timedStallLine } from '#checkers/log-pattern';
 import { nothingDiscarded } from '#nemesis/world/discarded';
+import { timedStallLine } from '#packages/core/log-marks';
 import { shorten } from '#reports/kit/text';
 import type { NodeThreads } from '#reports/threads/types';
 import { namedMessage } from '#reports/trace/message-text';

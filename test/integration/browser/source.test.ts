@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { stallsLabel } from '#packages/core/log-marks';
 import { copyOf, withNeeded } from '#src/adapter/sdk/files';
 import { explain, pageFrom } from '#src/batch/hunt/repro/explain';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -59,13 +60,18 @@ describe('the report of a traced node', () => {
       operations: 3,
       origin: { seed: 1, faults: 0, operations: 3, tried: 0 },
     };
-    const { html, evidence } = pageFrom(await explain(repro, '', true));
+    const data = await explain(repro, '', true);
+    const { html, evidence } = pageFrom({
+      ...data,
+      test: { ...data.test, more: { [stallsLabel]: markup } },
+    });
     return { printed: evidence.join('\n'), page: await open(html) };
   }
 
   it('shows the code and the changed fields at the cursor, as text', async () => {
     const { printed, page } = await report('traced', 'command: python3 node.py');
     assert.match(printed, /entry None → .* at node\.py:10\n/);
+    assert.equal(await page.innerText('dt:text-is("Stalls") + dd'), markup);
     await page.click('#evidence .step-change');
     assert.equal((await page.innerText('#source mark code')).trim(), faulty);
     assert.ok((await page.innerText('#changed-fields .changed ins')).includes(markup));

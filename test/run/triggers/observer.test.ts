@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
-import { stallMarker, threadStallMarker } from '#checkers/log-pattern';
-import { logFileMark, stoppingMark } from '#packages/core/log-marks';
+import {
+  logFileMark,
+  stallMarker,
+  stoppingMark,
+  threadStallMarker,
+} from '#packages/core/log-marks';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { PointObserver } from '#src/run/triggers/observer';
 

@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { logsInFolder } from '#checkers/log-pattern';
+import { stallsLabel } from '#packages/core/log-marks';
 import { renderHtml } from '#reports/kit/html';
 import type { Results } from '#reports/run/results';
 import type { ReportData } from '#reports/run/types';
@@ -37,8 +38,6 @@ export interface FailurePage {
   /** Only for a failure that needs stalls of goroutines or threads. */
   readonly stallSites?: string;
 }
-
-const stallsLabel = 'the scheduler stalls at';
 
 /** The evidence in a hunt's result. The headline of a crash already quotes its cause. */
 export function briefOf({ evidence }: Pick<Results, 'evidence'>): Omit<FailurePage, 'html'> {
