@@ -48,4 +48,9 @@ describe('a generated real-cluster test', () => {
     assert.throws(() => realStrategy.generate({ ...subject, nemesis: ['meteor'] }, 1), /meteor/);
     assert.throws(() => realStrategy.generate({ ...subject, system: 'zab' }, 1), /zab/);
   });
+
+  it('has fewer kinds of fault if the time is too short for all', () => {
+    for (let seed = 1; seed <= 20; seed += 1)
+      assert.ok(realStrategy.generate({ system: 'raft', time: 2 }, seed).schedule.length > 0);
+  });
 });

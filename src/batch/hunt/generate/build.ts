@@ -1,5 +1,6 @@
 /** Combines what a seed generates with what the user has fixed. */
 
+import { intensities, paceOf, shortestMs } from '#nemesis/schedule/slots';
 import { timeoutAcross } from '#packages/core/regions';
 import { oddValueSizeMax } from '#workloads/odd-values';
 import {
@@ -13,6 +14,15 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { adapterOf, algorithmOf, systems } from '../../../systems/index.ts';
 import { fixedPartsOf, type HuntSubject } from '../subject.ts';
 import { declaredSpace } from './declared.ts';
+
+/** The user's `--time` may be too short for one fault of each kind that the seed has chosen. */
+function withFittingKinds(request: TestRequest): TestRequest {
+  const { nemesis, schedule, time = Infinity } = request;
+  if (nemesis === undefined || schedule !== undefined) return request;
+  const pace = paceOf(intensities.find((one) => one === request.intensity) ?? 'normal');
+  const fits = (count: number): boolean => count === 1 || shortestMs(pace, count) <= time * 1000;
+  return { ...request, nemesis: nemesis.filter((_, i) => fits(i + 1)) };
+}
 
 /**
  * Fixed parts win. Options of the workload and the simulator are merged by name. Throws BadInput.
@@ -33,7 +43,7 @@ export function buildTest(
     workloadOptions: { ...generated.workloadOptions, ...workloadOptions },
     ...(sim !== undefined && { sim: mergedSimOptions(generated.sim, sim) }),
   };
-  const spec = buildGeneratedSpec(request, seed);
+  const spec = buildGeneratedSpec(withFittingKinds(request), seed);
   warnOfIgnoredOptions(sim, spec);
   // The faults and final checks are added later.
   const isProgram = algorithmOf(system) === undefined;
