@@ -4,9 +4,9 @@
  */
 
 import { nothingDiscarded } from '#nemesis/world/discarded';
-import { isStallLine } from '#packages/core/log-marks';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import { isStackFrame } from '#packages/core/panic';
+import { isStallLine } from '#packages/core/stall-marks';
 import { onsetMs } from '../kit/fault-name.ts';
 import { firingInWords } from '../kit/fault-sentence.ts';
 import { leadershipText } from '../kit/leaders.ts';

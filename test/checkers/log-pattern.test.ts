@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { logPattern } from '#checkers/log-pattern';
 import { fatalKindOf } from '#packages/core/fatal-lines';
-import { stallMarker, whileStopping } from '#packages/core/log-marks';
+import { whileStopping } from '#packages/core/log-marks';
+import { stallMarker } from '#packages/core/stall-marks';
 import { upgradeExits } from '#src/run/folder/former-exits';
 
 describe('log-pattern', () => {

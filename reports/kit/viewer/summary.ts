@@ -1,7 +1,7 @@
 /** The top of the page: verdict, reasons, headline metrics and run details. */
 
-import { stallsLabel } from '#packages/core/log-marks';
 import { hadEffect } from '#packages/core/metrics/coverage';
+import { stallsLabel } from '#packages/core/stall-marks';
 import type { ReportData, VerdictKind } from '../../run/types.ts';
 import { downtimeText, loadText, readsAndWrites, runThresholdText } from '../availability-text.ts';
 import { hasLeaders } from '../leaders.ts';

@@ -4,7 +4,7 @@
  */
 
 import { nothingDiscarded } from '#nemesis/world/discarded';
-import { timedStallLine } from '#packages/core/log-marks';
+import { timedStallLine } from '#packages/core/stall-marks';
 import { shorten } from '#reports/kit/text';
 import type { NodeThreads } from '#reports/threads/types';
 import { namedMessage } from '#reports/trace/message-text';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { stallsLabel } from '#packages/core/log-marks';
+import { stallsLabel } from '#packages/core/stall-marks';
 import { copyOf, withNeeded } from '#src/adapter/sdk/files';
 import { explain, pageFrom } from '#src/batch/hunt/repro/explain';
 import { buildSpec } from '#src/run/spec/build-spec';

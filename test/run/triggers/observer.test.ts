@@ -1,10 +1,6 @@
 import assert from 'node:assert/strict';
-import {
-  logFileMark,
-  stallMarker,
-  stoppingMark,
-  threadStallMarker,
-} from '#packages/core/log-marks';
+import { logFileMark, stoppingMark } from '#packages/core/log-marks';
+import { stallMarker, threadStallMarker } from '#packages/core/stall-marks';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { PointObserver } from '#src/run/triggers/observer';
 

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
-import { stallMarker } from '#packages/core/log-marks';
+import { stallMarker } from '#packages/core/stall-marks';
 import { huntSummary } from '#reports/hunt/console';
 import { goSourceOf } from '#src/adapter/go/source';
 import { checkedSystem } from '#src/adapter/problems';

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { logsInFolder } from '#checkers/log-pattern';
-import { stallsLabel } from '#packages/core/log-marks';
+import { stallsLabel } from '#packages/core/stall-marks';
 import { renderHtml } from '#reports/kit/html';
 import type { Results } from '#reports/run/results';
 import type { ReportData } from '#reports/run/types';

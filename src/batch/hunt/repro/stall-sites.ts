@@ -4,7 +4,7 @@
  */
 
 import type { NodeLog } from '#checkers/checker';
-import { stallMarker, threadStallMarker, timedStall } from '#packages/core/log-marks';
+import { stallMarker, threadStallMarker, timedStall } from '#packages/core/stall-marks';
 import { type Frame, programFrames } from '../../../sim/runtime/go/traces.ts';
 
 const sitesShown = 3;

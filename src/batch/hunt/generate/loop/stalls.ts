@@ -26,10 +26,13 @@ const profiles: readonly Profile[] = [
 
 const yields = 0.2;
 
-/** Undefined for half of the tests, because stalls leave fewer commits. */
-export function drawStalls(random: Random, stepMs: number): Goroutines | undefined {
-  if (random.below(2) === 0) return undefined;
+/**
+ * Draws the option `goroutines`. Half of the tests have none, because stalls leave fewer commits.
+ */
+export function drawStalls(random: Random, stepMs: number): { readonly goroutines?: Goroutines } {
+  if (random.below(2) === 0) return {};
   const { stalls, steps, parts, part = random.below(parts) } = pick(random, profiles);
   const stallMs = { min: 0, mean: Math.min(60_000, steps * stepMs) };
-  return { yields, stalls, stallMs, sites: { from: part / parts, to: (part + 1) / parts } };
+  const sites = { from: part / parts, to: (part + 1) / parts };
+  return { goroutines: { yields, stalls, stallMs, sites } };
 }

@@ -134,13 +134,11 @@ export function loopTest(
   const t = electionTimeoutOf({ system: subject.system, systemOptions });
   const hasOperations = plan.name === 'operations' && nodes > 2;
   const { theme = pick(random, themes[hasOperations ? 'operations' : 'elections']) } = focus;
-  const hasClockFaults = kinds.includes('clock');
   const { tempo, stepMs, steps, requestsPerStep, clientsPerNode } = drawPace(random, focus, {
     theme,
     t,
-    hasClockFaults,
+    hasClockFaults: kinds.includes('clock'),
   });
-  const goroutines = loop.canStall && drawStalls(independentStream(seed, 'goroutines'), stepMs);
   const draft = buildTest(subject, seed, {
     name: `hunt-${subject.system}`,
     world: 'sim',
@@ -158,7 +156,7 @@ export function loopTest(
     sim: {
       stepLoop: {},
       stepMs,
-      ...(goroutines && { goroutines }),
+      ...(loop.canStall && drawStalls(independentStream(seed, 'goroutines'), stepMs)),
       network: drawNetwork(random, stepMs, theme, kinds.includes('partition') && !loop.needsFifo),
       disk: { fsyncMs: { min: 0, mean: stepMs * pick(random, fsyncTimes) } },
       clients: { retryPauseMs: Math.min(60_000, timeouts.retry * t) },

@@ -1,6 +1,6 @@
 /** Files added to Go's packages `runtime` and `sync`. `../scheduler.ts` is the host's side. */
 
-import { stallMarker } from '#packages/core/log-marks';
+import { stallMarker } from '#packages/core/stall-marks';
 
 export const runtimeSource = `package runtime
 

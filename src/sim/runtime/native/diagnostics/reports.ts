@@ -1,7 +1,7 @@
 /** Describes crashes, deadlocks, stalls and refusals, with the thread and its functions. */
 
 import { Undecided } from '#packages/core/errors';
-import { threadStallMarker } from '#packages/core/log-marks';
+import { threadStallMarker } from '#packages/core/stall-marks';
 import { command } from '#packages/syscall-shim/protocol';
 import { useRealWorld } from '../../kernel/escapes.ts';
 import { failure } from '../../kernel/process.ts';
