@@ -7,6 +7,7 @@ import { plain } from '#reports/kit/text';
 import { huntSpaceOf } from '../../adapter/hunt-space.ts';
 import { earlySnapshots } from '../../adapter/snapshot-options.ts';
 import type { Options } from '../../adapter/system.ts';
+import type { NodeEnd } from '../../sim/process.ts';
 import type { Mapped } from '../../system-kind/messages/mapping.ts';
 import type { SystemKind } from '../../system-kind/system.ts';
 import { adapterOf, programSimulatorOf } from '../../systems/index.ts';
@@ -168,42 +169,48 @@ async function bugCheck(
   return { name: 'the nodes pass a short test', problem: plain(verdict.signature ?? verdict.name) };
 }
 
+type SpecifiedRun = SimulatedRun & { readonly spec: TestSpec };
+type Findings = Omit<SimulationChecks, 'workloads'>;
+
+const crashIn = ({ ends }: SimulatedRun): NodeEnd | undefined =>
+  ends.find(({ cause }) => cause === 'system');
+
 /** A crash ends a run for the proposal early, so the mapping may lack later messages. */
-function crashRemarks({ ends }: SimulatedRun): AdapterCheck[] {
-  const crash = ends.find(({ cause }) => cause === 'system');
-  if (crash === undefined) return [];
-  return [
-    {
-      name: `${crash.node} crashed in the run with faults from which the mapping is proposed`,
-      isOpen: true,
-      details: ['next: hunt for that crash; --out keeps the logs of this run'],
-    },
-  ];
+async function crashFindings(kind: SystemKind, run: SpecifiedRun): Promise<Findings> {
+  const crash = crashIn(run);
+  if (crash === undefined) return { checks: [] };
+  const name = `${crash.node} crashed in the run with faults from which the mapping is proposed`;
+  const bug = await bugCheck(kind, run.spec, run);
+  if (bug) return { checks: [{ ...bug, name }], failed: run.spec };
+  const details = ['next: hunt for that crash; --out keeps the logs of this run'];
+  return { checks: [{ name, isOpen: true, details }] };
 }
 
 /** Only `deposing` is sure to have an election, and one in which the logs are not empty. */
 async function proposedMappings(
-  { simulation, file }: SystemKind,
+  kind: SystemKind,
   run: SimulatedRun,
-  deposing: (planOf: typeof failoversOf) => Promise<SimulatedRun>,
-): Promise<AdapterCheck[]> {
-  if (file === undefined || simulation?.runs !== 'in-worker') return [];
+  deposing: (planOf: typeof failoversOf) => Promise<SpecifiedRun>,
+): Promise<Findings> {
+  const { simulation, file } = kind;
+  if (file === undefined || simulation?.runs !== 'in-worker') return { checks: [] };
   const { proposalFor } = await import('../messages/propose/propose.ts');
   // An adapter in code may have a `proto` that cannot be loaded, and then gRPC stays undecoded.
   const format = await liveFormatOf(simulation).catch(() => ({}));
   const propose = ({ captured }: SimulatedRun) => proposalFor(captured?.writes ?? [], format);
   const first = propose(run);
   const sizeOf = ({ mappings }: typeof first): number => Object.keys(mappings).length;
-  if (sizeOf(first) === 0) return proposalChecks(first);
+  if (sizeOf(first) === 0) return { checks: proposalChecks(first) };
   const better = (earlier: typeof first, later: typeof first): typeof first =>
     sizeOf(later) >= sizeOf(earlier) ? later : earlier;
   const failovers = await deposing(failoversOf);
   const second = better(first, propose(failovers));
-  const crashes = crashRemarks(failovers);
   // The duels begin with the same failovers, and would end in the same crash.
-  if (!second.assumesTieOrder || crashes.length > 0) return [...crashes, ...proposalChecks(second)];
-  const dueling = await deposing(duelsOf);
-  return [...crashRemarks(dueling), ...proposalChecks(better(second, propose(dueling)))];
+  const dueling =
+    second.assumesTieOrder && !crashIn(failovers) ? await deposing(duelsOf) : undefined;
+  const best = dueling ? better(second, propose(dueling)) : second;
+  const found = await crashFindings(kind, dueling ?? failovers);
+  return { ...found, checks: [...found.checks, ...proposalChecks(best)] };
 }
 
 async function provenMappings(
@@ -246,11 +253,11 @@ export async function checkSimulation(
   const offer = kind.events?.(options, 'sim');
   const deposes = Boolean(offer?.declared.length);
   const spec = buildSpec({ ...base, nodes, ...faultsFor(kind, options, restarts, deposes) }, 1);
-  const deposing = (planOf: typeof failoversOf): Promise<SimulatedRun> => {
+  const deposing = async (planOf: typeof failoversOf): Promise<SpecifiedRun> => {
     const files = { folder: join(folder, planOf === duelsOf ? 'duels' : 'election') };
     mkdirSync(files.folder, { recursive: true });
     const failovers = failoverSpec(kind, { ...base, nodes }, Object(options), planOf);
-    return runInMemory(failovers, { by: [], files, signal });
+    return { ...(await runInMemory(failovers, { by: [], files, signal })), spec: failovers };
   };
   const { isNative, supported } = await simulatedTrial(spec, signal);
   const workloads = supported?.workloads ?? declared;
@@ -283,10 +290,15 @@ export async function checkSimulation(
           ...invariantChecks(run.invariants),
         ]),
     ...(writes ? powerLossChecks(kind) : []),
-    ...(offer?.readsMessages
-      ? await provenMappings(kind, offer.mapped ?? [], run)
-      : await proposedMappings(kind, run, deposing)),
   ];
+  const ofMapping = offer?.readsMessages
+    ? { checks: await provenMappings(kind, offer.mapped ?? [], run) }
+    : await proposedMappings(kind, run, deposing);
   signal.throwIfAborted();
-  return { checks, workloads, ...(bug && { failed: spec }) };
+  return {
+    ...ofMapping,
+    checks: [...checks, ...ofMapping.checks],
+    workloads,
+    ...(bug && { failed: spec }),
+  };
 }

@@ -20,7 +20,7 @@ describe('a Maelstrom node with an adapter', () => {
     assert.match(await dissent('adapter'), /these rules catch a violation/);
   });
 
-  it('is told of a crash in the run from which its mapping is proposed', async () => {
+  it('gets a repro for a crash in the run from which its mapping is proposed', async () => {
     const { dissent, edit } = create('../maelstrom');
     edit('dissent.yaml', / {2}messages:.*/s, '');
     // Only an isolated node campaigns three times in a row.
@@ -30,8 +30,8 @@ describe('a Maelstrom node with an adapter', () => {
       'role = name;',
       "node.tries = name === 'candidate' ? (node.tries ?? 0) + 1 : 0; if (node.tries > 2) throw new Error('lost'); $&",
     );
-    const output = await dissent('adapter');
-    assert.match(output, /\? n\d crashed in the run with faults.*look like Raft/s);
+    const output = await dissent('adapter', 1);
+    assert.match(output, /✗ n\d crashed in the run with faults.*look like Raft.*\.repro\.json/s);
     assert.doesNotMatch(output, /checks its client/);
   });
 
