@@ -3,6 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Bug, Project, Variant } from './bug.ts';
+import { asyncGoBugs } from './bugs/async-go.ts';
 import { chunkedRaftBugs } from './bugs/chunked-raft.ts';
 import { serverMutants, steppedMutants } from './bugs/mutants.ts';
 import { paxosBugs } from './bugs/paxos.ts';
@@ -19,6 +20,7 @@ export const catalogue: readonly Bug[] = [
   ...chunkedRaftBugs,
   ...paxosBugs,
   ...singleDecreeBugs,
+  ...asyncGoBugs,
   ...steppedMutants,
   ...replicaBugs,
   ...storeBugs,

@@ -1,4 +1,4 @@
-/** Bugs that are source edits of a JavaScript or TypeScript program. */
+/** Bugs that are source edits of a program. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';

@@ -82,7 +82,7 @@ export interface SimulatedSystem extends Omit<RunningSystem, 'proxy'> {
   readonly sourceSteps?: readonly SourceStep[] | undefined;
   /** Of nodes that report their stacks themselves. */
   threads?(): readonly NodeThreads[];
-  /** Counts the stalls that the glue of async nodes has reported. */
+  /** Counts the stalls of async nodes outside `main.go` and the state machine. */
   stalls?(): number;
   /** What a process of several nodes has printed, where the node is unknown. */
   sharedLog?(): SimulatedNode['log'] | undefined;

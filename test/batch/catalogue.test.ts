@@ -6,8 +6,10 @@ import { transformSync } from 'esbuild';
 import { situations } from '#src/batch/hunt/situations/table';
 import { catalogue, writeProject } from '../../bench/catalogue/all.ts';
 import type { Variant } from '../../bench/catalogue/bug.ts';
+import { asyncGoBugs } from '../../bench/catalogue/bugs/async-go.ts';
 import { chunkedRaftBugs } from '../../bench/catalogue/bugs/chunked-raft.ts';
 import { paxosBugs } from '../../bench/catalogue/bugs/paxos.ts';
+import { singleDecreeBugs } from '../../bench/catalogue/bugs/single-decree.ts';
 import { smallRaft, smallRaftBugs } from '../../bench/catalogue/bugs/small-raft.ts';
 import { situationBugs } from '../../bench/catalogue/bugs/small-raft-situations.ts';
 import { storeBugs } from '../../bench/catalogue/bugs/stores.ts';
@@ -49,7 +51,15 @@ describe('the catalogue of bugs', () => {
   });
 
   it('has edits that apply, parse, and make each bug differ from its twin', () => {
-    const edited = [smallRaftBugs, situationBugs, chunkedRaftBugs, paxosBugs, storeBugs].flat();
+    const edited = [
+      smallRaftBugs,
+      situationBugs,
+      chunkedRaftBugs,
+      paxosBugs,
+      singleDecreeBugs,
+      asyncGoBugs,
+      storeBugs,
+    ].flat();
     const sources = edited.flatMap(({ name }) => {
       const [bug, twin] = [filesOf(name, 'bug'), filesOf(name, 'twin')];
       assert.notDeepEqual(bug, twin, name);

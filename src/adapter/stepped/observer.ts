@@ -26,6 +26,9 @@ import { StepDetector } from './step-detector.ts';
 const loggedCharacters = 2000;
 const noLine = { timeNs: 0, text: '' };
 
+/** `main.go` and the state machine stall even if the library behind them cannot. */
+const isInAlgorithm = (site: string): boolean => /\((?!main\.go:)[^()]+:\d+\)/.test(site);
+
 export interface ObserverParts {
   readonly recorder: EventRecorder;
   readonly sink: MessageSink | undefined;
@@ -43,7 +46,7 @@ export interface ObserverParts {
 export class NodeObserver {
   /** The nodes that have written a record. */
   readonly writers = new Set<string>();
-  /** The stalls of goroutines so far. */
+  /** The stalls of the algorithm's goroutines so far. */
   stalls = 0;
   readonly #parts: ObserverParts;
   readonly #logs = new Map<string, SimLog>();
@@ -106,7 +109,7 @@ export class NodeObserver {
       onReplace: () => onActivity?.(node, 'the effect "write" with `replace`'),
       onStacks: (stacks) => this.#stacks.set(node, stacks),
       onStall: (site, ms) => {
-        this.stalls += 1;
+        if (isInAlgorithm(site)) this.stalls += 1;
         this.#print(node, timedStallLine(site, ms));
       },
       onSend: (to, body) => this.#onSend(node, to, body),

@@ -55,12 +55,15 @@ function crashedBeforeServing(history: History): (fault: FaultWindow) => boolean
 }
 
 const noStall = missed({
-  cause: 'races inside a node, because no goroutine stalled',
+  cause: 'races inside the algorithm, because no goroutine stalled outside main.go',
   remedy: 'run more tests, and see docs/async-go.md#stalls',
   isOptional: true,
 });
 
-/** Says whether a goroutine stalled, for a node whose glue can stall them. */
+/**
+ * Says whether a goroutine stalled, for a node whose glue can stall them. Its bug in the catalogue
+ * is `update-after-unlock`.
+ */
 function stallClaims({ spec, outcome }: Run): Claim[] {
   if (!stallsItself(spec)) return [];
   const stalls = 'lineDelays' in outcome ? Number(outcome.lineDelays) : 0;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { needGo } from '../sim-go/support.ts';
 import { useProjects } from './support.ts';
@@ -20,14 +20,15 @@ describe('stalls of an async node in Go', () => {
     needGo(this);
     ({ cwd, dissent } = project());
     await dissent('init --stepped go-async');
-    writeFileSync(join(cwd, 'dissent-node/main.go'), source);
+    rmSync(join(cwd, 'dissent-node/main.go'));
+    writeFileSync(join(cwd, 'dissent-node/races.go'), source);
     unstalled = await dissent(
       `${hunt} --json --sim-options {"goroutines":{"stalls":0,"yields":0}}`,
     );
   });
 
-  /** Sends a message, and then the input `next`. Returns the effects of both steps. */
-  function handle(type, schedule, next = { type: 'tick', now: 100_000 }) {
+  /** Sends a message, and then the input `next`. Returns the effects of each step. */
+  function stepsOf(type, schedule, next = { type: 'tick', now: 100_000 }) {
     const input = [
       { type: 'start', version: 1, seed: 1 },
       { type: 'schedule', body: schedule },
@@ -35,10 +36,14 @@ describe('stalls of an async node in Go', () => {
       next,
     ].map((one) => `${JSON.stringify([{ node: 'n1', now: 0, ...one }])}\n`);
     const output = execFileSync(join(cwd, 'dissent-node/node'), { input: input.join('') });
-    const steps = String(output)
+    return String(output)
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line));
+  }
+
+  function handle(...inputs) {
+    const steps = stepsOf(...inputs);
     return {
       sites: steps.flat().flatMap(({ site }) => site ?? []),
       doneIn: steps.slice(2).findIndex((effects) => effects.some(({ text }) => text === 'done')),
@@ -48,9 +53,9 @@ describe('stalls of an async node in Go', () => {
   it('reveal a race that passes without them, and name its line', async () => {
     assert.match(unstalled, /no goroutine stalled/);
     const output = await dissent(`${hunt} --skip-build`, 1);
-    const site = `node\\.Request \\(main\\.go:(${linesMarked('race').join('|')})\\)`;
+    const site = `node\\.Request \\(races\\.go:(${linesMarked('race').join('|')})\\)`;
     assert.match(output, new RegExp(`stalls at ${site} on n1 for up to \\d+ ms$`, 'm'));
-    assert.match(output, /n1: .* at main\.go:\d+/);
+    assert.match(output, /n1: .* at races\.go:\d+/);
     const { claims } = JSON.parse(
       readFileSync(join(cwd, 'store/hunt/latest/results.json'), 'utf8'),
     );
@@ -64,7 +69,7 @@ describe('stalls of an async node in Go', () => {
 
   for (const kind of ['lock', 'channel', 'spawn']) {
     it(`delay a goroutine at a ${kind}, unless it holds a lock`, () => {
-      const sites = linesMarked(kind).map((line) => `node.Handle (main.go:${line})`);
+      const sites = linesMarked(kind).map((line) => `node.Handle (races.go:${line})`);
       assert.deepEqual(handle(kind, always), { sites, doneIn: 1 });
     });
   }
@@ -73,7 +78,7 @@ describe('stalls of an async node in Go', () => {
     const first = { ...always, sites: { from: 0, to: 1 / 64 } };
     assert.deepEqual(handle('apply', first).sites, ['the state machine']);
     assert.deepEqual(handle('channel', first).sites, [
-      `node.Handle (main.go:${linesMarked('channel')[0]})`,
+      `node.Handle (races.go:${linesMarked('channel')[0]})`,
     ]);
   });
 
@@ -92,6 +97,20 @@ describe('stalls of an async node in Go', () => {
     assert.deepEqual(handle('library', always), spared);
     for (const limit of [{ fifo: true }, { groups: [] }, { sites: { from: 0, to: 1e-9 } }])
       assert.deepEqual(handle('lock', { ...always, ...limit }), spared);
+  });
+
+  it("defer a leader's report of a higher term, since it may be stepping down", () => {
+    const reportedIn = (schedule) =>
+      stepsOf('term', schedule).findIndex((effects) => effects.some(({ term }) => term === 2));
+    assert.deepEqual([reportedIn({}), reportedIn(always)], [2, 3]);
+  });
+
+  it('are no evidence if only main.go has them', async () => {
+    const other = project();
+    await other.dissent('init --stepped go-async');
+    other.edit('dissent-node/main.go', /.*delete this line.*/, '');
+    const options = `--runs 4 --json --sim-options ${JSON.stringify({ goroutines: always })}`;
+    assert.match(await other.dissent(`${hunt} ${options}`), /no goroutine stalled outside main/);
   });
 
   it('end with a new schedule', () => {
