@@ -19,6 +19,10 @@ import type { Stall } from './stall.ts';
 /** The step with which a stall is confirmed: the mean latency of the default network. */
 export const shortStepMs = 1;
 
+/** Whether a test of the step loop checks only eventual progress after its faults. */
+export const hasMinimalFinalPhase = ({ sim, finalChecks = [] }: TestSpec): boolean =>
+  sim?.shortFinalPhase === true && finalChecks.every((check) => check === 'survivors');
+
 export interface LoopContext {
   readonly spec: TestSpec;
   readonly nodes: readonly string[];

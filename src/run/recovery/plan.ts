@@ -3,6 +3,7 @@
 import { isOnlyEventual } from '#checkers/consistency';
 import type { Invocation } from '#packages/core/history/operation';
 import type { StallLimits } from '../../system-kind/stall.ts';
+import { hasMinimalFinalPhase } from '../../system-kind/step-loop.ts';
 import type { Session } from '../../system-kind/system.ts';
 import { systems } from '../../systems/index.ts';
 import type { RunningTest } from '../execute/running-test.ts';
@@ -84,10 +85,9 @@ type Test = Pick<RunningTest, 'spec' | 'workload' | 'stage'>;
  */
 type Extent = 'full' | 'reduced' | 'minimal';
 
-function extentOf({ spec: { sim, finalChecks = [] }, stage }: Test): Extent {
-  if (sim?.shortFinalPhase !== true) return 'full';
-  const hasLateChecks = finalChecks.some((check) => check !== 'survivors');
-  return stage.environment === 'step-loop' && !hasLateChecks ? 'minimal' : 'reduced';
+function extentOf({ spec, stage }: Test): Extent {
+  if (spec.sim?.shortFinalPhase !== true) return 'full';
+  return stage.environment === 'step-loop' && hasMinimalFinalPhase(spec) ? 'minimal' : 'reduced';
 }
 
 function readsOf({ spec, workload, stage }: Test, extent: Extent): Reads {
