@@ -119,7 +119,6 @@ class FailureShrinker<O extends Outcome> {
   #candidateRate: Rate = notRepeated;
   #runs = 0;
   #patience: number;
-  #isRemovingStalls = false;
   /** The durations of the latest run and of the smallest failing one. */
   #lastMs = 0;
   #smallestMs = 0;
@@ -220,13 +219,17 @@ class FailureShrinker<O extends Outcome> {
 
   /** Runs last, because any other change to the test would move its stalls. */
   async #removeStalls(): Promise<void> {
-    [this.#patience, this.#isRemovingStalls] = [Infinity, true];
-    await removeStalls(this.#smallest.spec, (candidate) => this.#fails(candidate));
+    const isOver = (): boolean => this.#isOutOfTime(0);
+    await removeStalls(this.#smallest.spec, (test) => this.#fails(test, undefined, isOver));
   }
 
-  async #fails(spec: TestSpec, upcoming?: readonly TestSpec[]): Promise<boolean> {
+  async #fails(
+    spec: TestSpec,
+    upcoming?: readonly TestSpec[],
+    isOver = (): boolean => this.#isSearchOver(),
+  ): Promise<boolean> {
     let runs = 0;
-    for await (const run of this.#runsOf(spec, () => this.#isSearchOver(), upcoming)) {
+    for await (const run of this.#runsOf(spec, isOver, upcoming)) {
       runs += 1;
       if (!run.isSame || !isSmaller(spec, this.#smallest.spec)) this.#losePatience();
       this.#keepIf(run.isSame, run);
@@ -297,20 +300,22 @@ class FailureShrinker<O extends Outcome> {
     return expectedMs < this.#leftMs();
   }
 
-  /**
-   * Up to half of the budget is reserved for the final runs. A rare failure needs all of that half,
-   * to be amplified.
-   */
   #isSearchOver(): boolean {
-    const { record, runsPerCandidate } = this.#candidates;
     const { spec } = this.#smallest;
-    const willRemoveStalls =
-      !this.#isRemovingStalls && stallsItself(spec) && spec.sim?.goroutines?.stalls;
-    const finalRuns =
-      (record ? runsPerRecord : runsPerCandidate) + (willRemoveStalls ? runsToRemoveStalls : 0);
+    const hasStalls = stallsItself(spec) && spec.sim?.goroutines?.stalls;
+    return this.#patience <= 0 || this.#isOutOfTime(hasStalls ? runsToRemoveStalls : 0);
+  }
+
+  /**
+   * Up to half of the budget is reserved for `laterRuns` and the final runs. A rare failure needs
+   * all of that half, to be amplified.
+   */
+  #isOutOfTime(laterRuns: number): boolean {
+    const { record, runsPerCandidate } = this.#candidates;
+    const finalRuns = (record ? runsPerRecord : runsPerCandidate) + laterRuns;
     const finalMs = this.#smallestMs * (1 + finalRuns);
     const neededMs = record || this.#isReliable === true ? finalMs : Infinity;
-    return this.#patience <= 0 || this.#leftMs() <= Math.min(neededMs, this.#limits.budgetMs / 2);
+    return this.#leftMs() <= Math.min(neededMs, this.#limits.budgetMs / 2);
   }
 
   #keepIf(isKept: boolean, run: Run<O>): void {
