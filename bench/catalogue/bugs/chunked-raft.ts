@@ -79,6 +79,11 @@ export const chunkedRaftBugs = bugsIn(chunkedRaft, [
     edits: [['else this.partial = undefined;', '']],
   },
   {
+    name: 'concurrent-changes',
+    defect: 'a leader accepts a membership change while another is uncommitted',
+    edits: [['index > this.commit || !this.hasCommittedInTerm()', '!this.hasCommittedInTerm()']],
+  },
+  {
     name: 'install-skips-state',
     defect: 'an installed snapshot is stored, but does not reach the state machine',
     edits: [['this.machine.restore(base.state);', '']],

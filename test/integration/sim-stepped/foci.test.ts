@@ -30,6 +30,7 @@ describe('a focus of the step loop', () => {
     ['second-vote', 'vote-not-stored'],
     ['truncation', 'stale-written'],
     ['unsynced-send', 'ack-before-sync'],
+    ['removed-majority', 'concurrent-changes'],
     ['scale-down', 'forgets-config'],
   ]) {
     it(`${focus} finds ${bug}`, async () => {

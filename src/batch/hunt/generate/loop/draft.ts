@@ -24,6 +24,8 @@ export type Theme =
   | 'bare-quorum'
   /** The target of a transfer is isolated as it campaigns. */
   | 'lost-successor'
+  /** Concurrent changes remove a majority, which is cut off before it learns of them. */
+  | 'removed-majority'
   /** Nodes are decommissioned, and the others restart. */
   | 'scale-down';
 

@@ -26,7 +26,7 @@ import {
 } from './draft.ts';
 import { failovers, failureOfAnyNode } from './failovers.ts';
 import { fastClocks } from './failures.ts';
-import { membershipChanges, scaleDown } from './membership.ts';
+import { membershipChanges, removedMajority, scaleDown } from './membership.ts';
 import { faultsAtRareSteps } from './rare-steps.ts';
 
 function cutsOf({ random, nodes }: Draft): string[][] {
@@ -188,6 +188,7 @@ const ofTheme: Partial<Record<Theme, Draw>> = {
   'bare-quorum': bareQuorum,
   contention,
   'lost-successor': lostSuccessor,
+  'removed-majority': removedMajority,
   'scale-down': scaleDown,
 };
 

@@ -80,7 +80,7 @@ const bareQuorum: LoopFocus = {
  */
 export const loopFoci: Readonly<Record<string, LoopFocus>> = {
   elections: { turns: 26 },
-  operations: { turns: 30, needs: [need.fault('membership')], hasOperations: true },
+  operations: { turns: 28, needs: [need.fault('membership')], hasOperations: true },
   'deposed-leader': staleReads('elections', 'partition'),
   'paused-leader': { ...staleReads('paused-leader', 'isolated-pause'), turns: 2 },
   'clock-back': { ...staleReads('clock-back', 'clock-back'), turns: 2 },
@@ -157,6 +157,18 @@ export const loopFoci: Readonly<Record<string, LoopFocus>> = {
     joinedBy: ['large-values', 'bursts'],
     workloadName: 'register',
     workloadOptions: { readShare: 0.2, operationsPerKey: 4 },
+  },
+  'removed-majority': {
+    turns: 2,
+    needs: [
+      need.isolation,
+      need.leader,
+      need.fault('membership'),
+      ({ sizes }) => Math.max(...sizes) >= 5,
+    ],
+    theme: 'removed-majority',
+    size: 'largest',
+    load: 'steady',
   },
   'scale-down': { turns: 2, needs: [need.fault('membership')], theme: 'scale-down', size: 'even' },
 };

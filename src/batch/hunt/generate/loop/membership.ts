@@ -1,9 +1,22 @@
 /** The membership changes of a test in the step loop. */
 
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
-import { fraction, pick } from '#packages/core/random/random';
+import { fraction, pick, shuffle } from '#packages/core/random/random';
+import { stepEvents } from '../../../../system-kind/events/step-events.ts';
 import { upTo } from '../deal.ts';
-import { anchored, type Draft, type Draw, elected, electionsIn, poisson } from './draft.ts';
+import { holding } from '../sequence.ts';
+import {
+  anchored,
+  clockJump,
+  type Draft,
+  type Draw,
+  elected,
+  electionsIn,
+  poisson,
+  type Relative,
+  served,
+} from './draft.ts';
+import { earlyTimeouts } from './failures.ts';
 
 const transferOneIn = 5;
 
@@ -74,6 +87,41 @@ export const membershipChanges: Draw = (draft) => {
     ...poisson(rates, [1], () => change(draft, pick(random, namesIn(draft))))(draft),
     // A chain of failovers has its own, just before each leader is lost.
     ...(hasLeader && !hasFailovers ? changesAtElections(draft) : []),
+  ];
+};
+
+/**
+ * Removes a majority at once, and cuts it off as soon as any node adopts a change. If the leader
+ * has accepted all of them, each side is a quorum of its own configuration.
+ */
+export const removedMajority: Draw = (draft) => {
+  const { random, nodes, stepMs, t, hasLeader } = draft;
+  const kept = shuffle(random, nodes).slice(0, Math.floor((nodes.length - 1) / 2));
+  const [first] = kept;
+  if (!hasLeader || first === undefined || kept.length < 2) return [];
+  const removed = nodes.filter((node) => !kept.includes(node));
+  const fault = change(draft, pick(random, namesIn(draft).filter(shrinks)), true);
+  const cut = (isCut: (from: string, to: string) => boolean): Omit<Relative, 'for'> => {
+    const cuts = nodes.flatMap((from) =>
+      nodes.filter((to) => isCut(from, to)).map((to) => [from, to]),
+    );
+    return { fault: { ...holding(cuts), style: 'drop' }, target: 'all' };
+  };
+  return [
+    // The election with which a test begins fails, so that a node that stays wins the next one.
+    ...anchored(draft, { at: 0 }, [
+      { for: 2 * stepMs, ...cut((from, to) => from !== to) },
+      ...[0.5, 2.5].map((steps) => clockJump(2 * t, first, steps)),
+    ]),
+    ...anchored(
+      draft,
+      { at: 0, on: served },
+      removed.map((target) => ({ for: stepMs, fault, target })),
+    ),
+    ...anchored(draft, { at: 0, on: { event: stepEvents.votersChanged } }, [
+      { for: 8 * t, ...cut((from, to) => kept.includes(from) !== kept.includes(to)) },
+      ...earlyTimeouts(draft, 2, { target: removed.join() }, { target: pick(random, removed) }),
+    ]),
   ];
 };
 

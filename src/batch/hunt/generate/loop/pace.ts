@@ -75,6 +75,7 @@ const byTheme: Readonly<Record<Theme, typeof usual>> = {
   lag: { ...usual, stepCounts: [30, 60], requestRates: [0.15, 0.4] },
   'bare-quorum': { ...usual, ...goodLinks, stepsPerTimeout: [15], stepCounts: [45] },
   'lost-successor': { ...usual, ...goodLinks, stepCounts: [20] },
+  'removed-majority': { ...usual, ...goodLinks, stepsPerTimeout: [20], stepCounts: [35] },
   'scale-down': { ...usual, ...goodLinks, stepsPerTimeout: [20], stepCounts: [40] },
 };
 
