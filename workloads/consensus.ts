@@ -14,11 +14,11 @@ import { completing } from './keyed.ts';
 import type { Marker } from './native.ts';
 import type { Workload, WorkloadKind } from './workload.ts';
 
-const optionsSchema = z.strictObject({
+export const consensusOptions = z.strictObject({
   activeKeys: activeKeysOption(3),
   proposalsPerKey: integerOption(12, 1, 1_000_000, 'proposals for a key before it is retired'),
 });
-type Options = z.infer<typeof optionsSchema>;
+type Options = z.infer<typeof consensusOptions>;
 
 /**
  * The `n`th proposal of the run proposes n + 1, so that a decided value identifies its proposal.
@@ -51,14 +51,14 @@ function finalOperations(history: History, count: number): readonly Invocation[]
 }
 
 /** A request for a key that no test reaches. It has the form of the workload's own keys. */
-const reserved = (n: number, value: number): Call => ({
+const reserved = (n: number, value: number): Call & Invocation => ({
   f: 'decide',
   key: `d${9_000_000 + n}`,
   value,
 });
 
 /** Decides each value on a key of its own, and reads it by proposing another value. */
-export const decisionMarker: Marker<Call> = {
+export const decisionMarker: Required<Marker<Call & Invocation>> = {
   write: (value) => reserved(value, value),
   read: reserved(1, lateValue),
   readOf: (value) => reserved(value, lateValue),
@@ -68,7 +68,7 @@ export const decisionMarker: Marker<Call> = {
 export const consensus: WorkloadKind<Options> = {
   name: 'consensus',
   summary: 'several clients propose a value for each key; all must learn the same proposed value',
-  options: optionsSchema,
+  options: consensusOptions,
   magnitudes: {
     activeKeys: { min: 1, max: 300, scales: 'keys' },
     proposalsPerKey: { min: 10, max: 1000, scales: 'lifetime' },

@@ -8,6 +8,12 @@ import type { Body } from './protocol.ts';
 
 const retriable = new WeakSet<Body>();
 
+/** Marks a request that a client may send to the other nodes after a refusal. */
+export function asRetriable(request: Body): Body {
+  retriable.add(request);
+  return request;
+}
+
 /**
  * For a workload whose requests any node may serve. With `availability`, each node must serve its
  * own.
@@ -18,14 +24,7 @@ export function withRetries(
   { workloadVersion }: WorkloadSettings,
 ): Workload<Body> {
   if (availability > 0 || workloadVersion === undefined) return workload;
-  return {
-    ...workload,
-    call(op) {
-      const request = workload.call(op);
-      retriable.add(request);
-      return request;
-    },
-  };
+  return { ...workload, call: (op) => asRetriable(workload.call(op)) };
 }
 
 const refusalIn = (outcome: Outcome): string | undefined =>

@@ -19,6 +19,7 @@ import type { Message } from './protocol.ts';
 import { writeRunFiles } from './run-files.ts';
 import type { Timers } from './timers.ts';
 import { simulatedTransport } from './transport/simulated.ts';
+import { decisionProbes } from './workloads/consensus.ts';
 
 const timersOf = ({ timeline }: Simulation): Timers => ({
   nowNs: () => timeline.nowNs(),
@@ -163,6 +164,7 @@ export async function startMaelstrom(context: SimulatedContext): Promise<Simulat
     nodes: [...nodes.values()],
     world: cluster.world,
     connect: (node) => cluster.connect(node),
+    ...decisionProbes,
     protocolEvents: () => events.finish(),
     ...(options.adapter && observationsOf(events.recorder)),
     statuses: async () => [],

@@ -44,6 +44,7 @@ export interface Stage {
     | 'requests'
     | 'marker'
     | 'mayBeWriteOnce'
+    | 'decisionMarker'
     | 'hasLog'
     | 'loggedProgress'
     | 'appliedIndices'

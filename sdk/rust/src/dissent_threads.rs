@@ -1,6 +1,6 @@
 //! The glue for a library with threads and channels: see docs/sdk-rust.md. It needs no edits.
-//! The process is one durable Maelstrom node for the workload lin-kv. Any thread may call these
-//! functions, and whatever the library prints goes to the node's log.
+//! The process is one durable Maelstrom node for the workload lin-kv or consensus. Any thread may
+//! call these functions, and whatever the library prints goes to the node's log.
 #![allow(dead_code)]
 
 use crate::dissent::{
@@ -154,14 +154,18 @@ fn respond_to(message: &Value, mut body: Value) {
     print_line(json!({"src": message["dest"], "dest": message["src"], "body": body}));
 }
 
+/// Nodes store each value as a string of JSON. Anything else is left for the checker to find.
+fn value_in(response: &Value) -> Value {
+    let parsed = response.as_str().and_then(|json| json.parse().ok());
+    parsed.unwrap_or_else(|| response.clone())
+}
+
 fn response_of(f: &str, effect: &Value) -> Value {
     let error = |code: u32| json!({"type": "error", "code": code});
     match (f, &effect["value"]) {
         _ if effect["type"] == "refuse" => error(11),
         ("read", Value::Null) => error(20),
-        ("read", value) => {
-            json!({"type": "read_ok", "value": parse::<Value>(decode::<String>(value))})
-        }
+        ("read" | "decide", value) => json!({"type": format!("{f}_ok"), "value": value_in(value)}),
         ("cas", Value::Bool(false)) => error(22),
         _ => json!({"type": format!("{f}_ok")}),
     }
@@ -231,8 +235,8 @@ impl Context {
             return self.calls.receive(from, body);
         };
         let (client, f): (u64, String) = (client.parse().ok()?, decode(&body["type"]));
-        if !["read", "write", "cas"].contains(&f.as_str()) || body.get("key").is_none() {
-            refuse("call", "it needs the workload lin-kv");
+        if !["read", "write", "cas", "decide"].contains(&f.as_str()) || body.get("key").is_none() {
+            refuse("call", "it needs the workload lin-kv or consensus");
         }
         let id = client << 32 | decode::<u64>(&body["msg_id"]);
         let [key, value, to, from] =

@@ -1,6 +1,7 @@
 /** Maelstrom's workloads, a line each. */
 
 export { broadcast } from './broadcast.ts';
+export { consensus } from './consensus.ts';
 export { gCounter, pnCounter } from './counters.ts';
 export { echo } from './echo.ts';
 export { gSet } from './g-set.ts';

@@ -1,6 +1,6 @@
-/** Keys are numbers in Maelstrom, and `k7` in workloads of all systems. */
+/** Keys are numbers in Maelstrom, and `k7` or `d7` in workloads of all systems. */
 
-export const numberOf = (key: unknown): number => Number(String(key).replace(/^k/, ''));
+export const numberOf = (key: unknown): number => Number(String(key).replace(/^[kd]/, ''));
 
 export const keyOf = (number: unknown): unknown =>
   typeof number === 'number' ? `k${number}` : number;

@@ -21,8 +21,6 @@ import type { ExpectedRead } from './sentinel.ts';
 type Reads = RecordOf<'sentinel'>;
 type Read = Reads['reads'][number];
 
-/** In other workloads, the guarantee may not cover a plain read. */
-
 /** Where reads must be fresh, a short wait only tells a stale read from a lost write. */
 const freshWaitMs = 1000;
 
@@ -77,6 +75,7 @@ async function readEverywhere(
 ): Promise<readonly Read[]> {
   const { clock, nodes } = recovery.core;
   const fromNs = clock.nowNs();
+  // In other workloads, the guarantee may not cover a plain read.
   const isCovered =
     recovery.plan.isWriteOnce || registerWorkloads.includes(recovery.run.spec.workload);
   const isFresh = !about.mayBeStale && isCovered;

@@ -3,12 +3,12 @@
 import { inspect } from 'node:util';
 import { isOnlyEventual } from '#checkers/consistency';
 import type { Invocation } from '#packages/core/history/operation';
-import { decisionMarker } from '#workloads/consensus';
 import type { Marker } from '#workloads/native';
 import { alwaysWrites } from '../rules/activity.ts';
 import { requestsOf } from '../rules/probes.ts';
 import { fewestInvisibleWrites } from '../rules/service.ts';
 import type { Recovery } from './recovery.ts';
+import { decisionMarkerOf } from './requests/write-once.ts';
 import { backoffNs, type Probe, plainProbe, send } from './retry.ts';
 
 /** The value that the other probes write. */
@@ -80,7 +80,7 @@ export async function probeReadBack(recovery: Recovery): Promise<boolean> {
   );
   const isReadable = served.some(({ isRead }) => isRead);
   const readable = isReadable ? stage.system.marker : undefined;
-  const offered = plan.isWriteOnce ? decisionMarker : readable;
+  const offered = plan.isWriteOnce ? decisionMarkerOf(stage.system) : readable;
   const reserved = writers.length > 0 ? offered : undefined;
   // Under last-writer-wins, a write from a clock that is behind loses to an earlier one.
   const mayLose = isOnlyEventual(spec.consistencyModels);

@@ -30,6 +30,7 @@ import {
 import { resultsEdn } from '../../maelstrom/results-edn.ts';
 import { writeRunFiles } from '../../maelstrom/run-files.ts';
 import { proxiedTransport } from '../../maelstrom/transport/proxied.ts';
+import { decisionProbes } from '../../maelstrom/workloads/consensus.ts';
 import { maelstromWorkloads } from '../../maelstrom/workloads/index.ts';
 import { modelledOptions } from '../../sim/modelled.ts';
 import type { RunningSystem, StartContext, SystemKind } from '../../system-kind/system.ts';
@@ -121,6 +122,7 @@ async function start(context: StartContext<Settings>): Promise<RunningSystem> {
     ...observations,
     world: cluster.world,
     connect: (node) => cluster.connect(node),
+    ...decisionProbes,
     // They say nothing of themselves.
     statuses: async () => [],
     usage: cluster.usage,

@@ -61,3 +61,42 @@ describe('a Maelstrom node with an adapter', () => {
     assert.equal((await failover(request, { store: cwd })).exitCode, 0);
   });
 });
+
+describe('a single-decree Paxos as a Maelstrom node', () => {
+  useWarmWorker();
+  const create = useProjects();
+  const failover =
+    'test --seed 1 --nodes 3 --time 1 --rate 15 --nemesis none --final-checks failover';
+  function project() {
+    const made = create('../maelstrom');
+    made.edit(
+      'dissent.yaml',
+      /maelstrom:.*/s,
+      'maelstrom: { command: node consensus.js, workload: consensus }\ntolerates: minority\n',
+    );
+    return made;
+  }
+
+  it('passes its final checks, and fails if it ignores accepted values', async () => {
+    const { dissent, edit } = project();
+    await dissent(failover);
+    edit('consensus.js', 'one.accepted ?? []', '[]');
+    assert.match(await dissent(failover, 1), /agreement/);
+  });
+
+  it('must decide new keys during an outage, and not only repeat decisions', async () => {
+    const { dissent, edit } = project();
+    edit('consensus.js', /2 \* (responses.push.*) > nodes/, '$1 === nodes');
+    edit(
+      'consensus.js',
+      /on\('decide'.*/,
+      `const chosen = new Map(); $& if (chosen.has(key)) return chosen.get(key);`,
+    );
+    edit(
+      'consensus.js',
+      /return (\{ type: 'decide_ok', value \})/,
+      'return chosen.set(key, $1).get(key)',
+    );
+    assert.match(await dissent(failover, 3), /outage that it should tolerate/);
+  });
+});

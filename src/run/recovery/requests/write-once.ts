@@ -5,6 +5,7 @@
 
 import type { Invocation } from '#packages/core/history/operation';
 import { consensus, decisionMarker } from '#workloads/consensus';
+import type { Marker } from '#workloads/native';
 import type { Session } from '../../../system-kind/system.ts';
 import type { TestSpec } from '../../spec/spec.ts';
 
@@ -16,6 +17,12 @@ export const isWriteOnce = (
   { mayBeWriteOnce }: Pick<Session, 'mayBeWriteOnce'>,
 ): boolean => workload === consensus.name && mayBeWriteOnce === true;
 
+type Deciding = Pick<Session, 'decisionMarker'>;
+
+/** The marker that decides new keys, in the form of the system's requests. */
+export const decisionMarkerOf = (system: Deciding): Marker<unknown> =>
+  system.decisionMarker ?? decisionMarker;
+
 /** A probe that gets a new key each time that it is sent, from `withNewKeys`. */
 export const newDecision: Invocation = { f: 'decide' };
 
@@ -26,16 +33,14 @@ const firstValue = 100_000;
  * Wraps the connections of a test's probes, so that each `newDecision` gets an unused key. They all
  * need the same wrapper, or keys would recur.
  */
-export function withNewKeys(system: Pick<Session, 'connect'>): Session['connect'] {
+export function withNewKeys(system: Deciding & Pick<Session, 'connect'>): Session['connect'] {
+  const marker = decisionMarkerOf(system);
   let value = firstValue;
   return (node) => {
     const connection = system.connect(node);
     return {
       call: (request, timeoutMs) =>
-        connection.call(
-          request === newDecision ? decisionMarker.write(value++) : request,
-          timeoutMs,
-        ),
+        connection.call(request === newDecision ? marker.write(value++) : request, timeoutMs),
       close: () => connection.close(),
     };
   };

@@ -28,7 +28,6 @@ const trace: Variant['trace'] = {
 };
 
 const realClock = 'it has the clocks and random numbers of its process';
-const onlyLinKv = "Maelstrom's lin-kv has only read, write and cas";
 
 describe('the SDK for Rust', () => {
   const create = useProjects();
@@ -124,8 +123,7 @@ describe('the SDK for Rust', () => {
             'idioms',
           ].map((key) => [key, realClock]),
         ),
-        updates: onlyLinKv,
-        decide: onlyLinKv,
+        updates: "Maelstrom's lin-kv has only read, write and cas",
         crash: 'a crash ends its process',
         events: 'its events are log lines',
         refuse: "Maelstrom's errors name no leader",

@@ -18,7 +18,8 @@ function effectOf({ dest, body }: Fields): Fields {
   if (dest !== 'c1') return { node: 'n1', type: 'send', to: dest, body };
   const id = body.in_reply_to;
   if (body.code === 11) return { type: 'refuse', id };
-  const values = { 20: null, 22: false, cas_ok: true, read_ok: String(body.value) };
+  const value = String(body.value);
+  const values = { 20: null, 22: false, cas_ok: true, read_ok: value, decide_ok: value };
   return { type: 'respond', id, value: values[body.code ?? body.type] };
 }
 
