@@ -60,6 +60,23 @@ describe('a proposal for Paxos', () => {
     );
   });
 
+  for (const [field, slotOf, expected] of [
+    ['a transport sequence number', ({ id }) => id + 100, undefined],
+    ['a slot with another name', ({ slot }) => slot, 'seq'],
+  ] as const) {
+    it(`tells ${field} in an acceptance by its values`, () => {
+      const { accept, accepted } = propose(
+        duellingPaxos((phase, facts) => ({
+          type: facts.ok || phase === 0 ? phases[phase] : 'Reject',
+          ballot: numberOf(facts.ballot),
+          ...(phase === 3 && { seq: slotOf(facts) }),
+          ...([2, 4].includes(phase) && { slot: facts.slot, value: facts.value }),
+        })),
+      );
+      assert.deepEqual([accept.slot, accepted.slot], ['slot', expected]);
+    });
+  }
+
   it('reads a prepare whose whole body is its ballot', () => {
     const { prepare, accept } = proposePaxos((phase, { from, ok, ballot, slot, value, log }) => {
       const held = log.map((one) => [one.slot, one.ballot, one.value]);

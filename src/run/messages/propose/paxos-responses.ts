@@ -1,4 +1,6 @@
-/** Tells a promise or an acceptance from a refusal. */
+/**
+ * Tells a promise or an acceptance from a refusal, and which fields repeat those of its request.
+ */
 
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { usualFlagIn } from './behaviour.ts';
@@ -6,6 +8,7 @@ import { fractionOf, textAt, valuesAt } from './columns.ts';
 import {
   consentIn,
   isScalar,
+  lastNameOf,
   type MessageType,
   pathsIn,
   type Sample,
@@ -91,3 +94,21 @@ export const echoesBallot = (responses: Placed, requests: Placed, phases: Phases
       textAt(one, responses.place.ballot) ===
       textAt(one.message.request as Sample, requests.place.ballot),
   ) > 0.5;
+
+/**
+ * Whether responses repeat the slot of their request. A field with another name than the request's
+ * may be a transport's sequence number, so most of its values must come from earlier requests.
+ */
+export function echoesSlot(responses: Placed, requests: Placed): boolean {
+  const [own, asked] = [responses.place.slot, requests.place.slot];
+  if (own === undefined || asked === undefined || lastNameOf(own) === lastNameOf(asked))
+    return true;
+  const isRequest = new Set(requests.type.samples);
+  const seen = new Set<string>();
+  const echoes = samplesOf([requests.type, responses.type]).filter((one) => {
+    if (!isRequest.has(one)) return seen.has(`${one.message.from} ${textAt(one, own)}`);
+    seen.add(`${one.message.to} ${textAt(one, asked)}`);
+    return false;
+  });
+  return 2 * echoes.length > responses.type.samples.length;
+}

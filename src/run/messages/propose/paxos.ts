@@ -8,14 +8,14 @@ import { matchesOf, type NoteField } from './matches.ts';
 import { ballotAt, ballotFieldOf, names, overlaps, partsOfBallot } from './paxos-fields.ts';
 import { withLayouts } from './paxos-layout.ts';
 import { checkedReports } from './paxos-reports.ts';
-import { echoesBallot, type Placed, successIn } from './paxos-responses.ts';
+import { echoesBallot, echoesSlot, type Placed, successIn } from './paxos-responses.ts';
 import {
   commandIn,
   fieldNamed,
   groupIn,
   isScalar,
+  lastNameOf,
   type MessageType,
-  normalized,
   pairedWith,
   pathsIn,
   refusalWord,
@@ -43,7 +43,6 @@ interface Instances {
  */
 function slotByBehaviour(prepare: MessageType, accept: MessageType): RegExp[] {
   const ballot = ballotFieldOf(prepare);
-  const lastName = (path: string): string => normalized(path.split('.').at(-1) ?? '');
   const valuesOf = ({ samples }: MessageType, path?: string): Set<string> =>
     new Set(
       samples.map(
@@ -53,7 +52,7 @@ function slotByBehaviour(prepare: MessageType, accept: MessageType): RegExp[] {
   const isCount = (value: unknown): boolean =>
     (integerOf(value) ?? Infinity) <= accept.samples.length;
   const patterns = pathsIn(prepare.fields, isCount).flatMap((path) => {
-    const pattern = new RegExp(`^${lastName(path)}$`);
+    const pattern = new RegExp(`^${lastNameOf(path)}$`);
     const prepared = valuesOf(prepare, path);
     const proposed = valuesOf(accept, fieldNamed(accept.fields, [pattern]));
     const varies = proposed.size > 2 * valuesOf(accept).size;
@@ -115,8 +114,11 @@ function responseTo(
       ballotFieldOf(one) &&
       one.samples.some(({ message }) => !message.request),
   );
-  if (separate)
-    return { ...selected(separate, conditionOf(separate)), ...placeIn(separate, instances) };
+  if (separate) {
+    const { place } = placed(separate);
+    const slot = echoesSlot(placed(separate), placed(request)) ? place.slot : undefined;
+    return { ...selected(separate, conditionOf(separate)), ...place, slot };
+  }
   for (const paired of pairedWith(request, types)) {
     const when = conditionOf(paired);
     if (when) return selected(paired, when);

@@ -40,6 +40,8 @@ export const sampleOf = (message: SentMessage, order: number): Sample => ({
 
 /** Converts a name to lower case, and keeps only its letters and digits. */
 export const normalized = (name: string): string => name.toLowerCase().replace(/[^a-z\d]/g, '');
+/** Returns the `normalized` last name of a dotted path. */
+export const lastNameOf = (path: string): string => normalized(path.split('.').at(-1) ?? '');
 /** Removes the last name from a dotted path. */
 export const parentOf = (path: string): string => path.replace(/\.?[^.]*$/, '');
 export const isScalar = (value: unknown): boolean => scalarText(value) !== undefined;
