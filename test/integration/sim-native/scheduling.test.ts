@@ -47,6 +47,7 @@ describe('a simulated native program', () => {
     file = await compile(
       'fixtures/scheduling.c',
       directory.path,
+      '-g',
       '-rdynamic',
       '-fomit-frame-pointer',
     );
@@ -119,6 +120,7 @@ describe('a simulated native program', () => {
       refusal,
       /^Undecided: n1 is in a busy loop: it has spun.*\n.*"scheduling".*\n +at spin_for_ever/,
     );
+    assert.match(refusal, /next: make the loop \(scheduling\.c:9[45]\) block/);
   });
 
   // In a process of its own, because the other cases must not race against so low a limit.

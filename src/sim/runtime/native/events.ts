@@ -30,7 +30,7 @@ function countSpin(thread: Thread, isEndless: boolean): void {
   spins.count = window === spins.window ? spins.count + 1 : 1;
   spins.window = window;
   if (!isEndless && spins.count <= spinsMax) return;
-  const extent = isEndless ? 'for' : `${spinsMax} times in`;
+  const extent = isEndless ? 'for' : `${spinsMax} times within`;
   reportBusyLoop(thread, `it has spun on unchanged memory ${extent} 10 virtual seconds`);
 }
 

@@ -8,11 +8,13 @@ import { failure } from '../../kernel/process.ts';
 import { perProcess } from '../../kernel/running.ts';
 import { endlessLoop } from '../../kernel/turns.ts';
 import type { UnsupportedCode } from '../../kernel/unsupported-call.ts';
+import { ElfFile } from '../elf/file.ts';
 import { errno, hex, type NotSimulated } from '../errors.ts';
 import { callNames, callNumber } from '../numbers.ts';
 import { signalName } from '../processes/signals.ts';
 import type { Thread } from '../thread.ts';
 import type { ProcessTree } from '../tree.ts';
+import { sourceLineOf, statementsIn } from './source-line.ts';
 import { isRuntime, type NativeFrame, stackTrace } from './stack-trace.ts';
 
 const framesShown = 12;
@@ -44,10 +46,12 @@ const describeThread = (thread: Thread): string =>
   ].join('\n  ');
 
 /** `problem` continues a sentence whose subject is the node. */
-export const cannotSimulateThread = (thread: Thread, problem: string): Undecided =>
-  new Undecided(
-    `${thread.process.machine.name} ${problem}\n${describeThread(thread)}\n${useRealWorld}`,
-  );
+export const cannotSimulateThread = (
+  thread: Thread,
+  problem: string,
+  next = useRealWorld,
+): Undecided =>
+  new Undecided(`${thread.process.machine.name} ${problem}\n${describeThread(thread)}\n${next}`);
 
 /** Returns the result of the thread's call, or ends the run if it has none. */
 export function reportUnsupported(thread: Thread, { message: detail, code }: NotSimulated): number {
@@ -67,9 +71,22 @@ export function refuseCall(thread: Thread, call: string, code: UnsupportedCode):
   return errno[code];
 }
 
+/**
+ * Names the loop's source line, because the compiler may have inlined all of the program's frames.
+ */
+function busyLoopAdvice(thread: Thread): string {
+  const line = stackTrace(thread)
+    .values()
+    .map((frame) => sourceLineOf(frame, statementsIn(new ElfFile(frame.path))))
+    .find((one) => one !== undefined);
+  const loop = line === undefined ? 'the loop' : `the loop (${line})`;
+  return `next: make ${loop} block instead of polling, for example on a channel\n${useRealWorld}`;
+}
+
 export function reportBusyLoop(thread: Thread, problem: string): void {
   const { process } = thread;
-  if (!process.failsInBusyLoop) throw cannotSimulateThread(thread, `is in a busy loop: ${problem}`);
+  if (!process.failsInBusyLoop)
+    throw cannotSimulateThread(thread, `is in a busy loop: ${problem}`, busyLoopAdvice(thread));
   process.write('stderr', `dissent: ${problem}\n${describeThread(thread)}\n`);
   process.exit({ code: deadlockCode, error: failure(endlessLoop) });
 }
