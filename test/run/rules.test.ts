@@ -420,8 +420,11 @@ describe('the advice to declare `tolerates`', () => {
     return JSON.stringify(rules.find(({ name }) => name === 'majority-serves').check(evidence));
   };
 
-  it('is not given to a system that holds elections', () => {
+  it('is not given to a system that holds elections, which is told of the inference', () => {
     assert.match(reasonWith(undefined), /declare `tolerates`/);
-    assert.doesNotMatch(reasonWith({ value: 'minority', isDeclared: false }), /tolerates/);
+    const inferred = reasonWith({ value: 'minority', isDeclared: false });
+    assert.match(inferred, /`tolerates: minority` is inferred/);
+    assert.doesNotMatch(inferred, /declare/);
+    assert.doesNotMatch(reasonWith({ value: 'minority', isDeclared: true }), /tolerates/);
   });
 });

@@ -40,7 +40,7 @@ export const maelstromText = (
     ...headOf('maelstrom.md', name, build),
     fields({ maelstrom: { command, workload } }),
     `  durable: ${isDurable}     # whether it keeps its state in $DISSENT_DATA_DIR, and may be restarted`,
-    `${events ? '' : '# '}tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down`,
+    `${events ? '' : '# '}tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down; without failover: backups or none`,
     "# electionTimeoutMs: 300     # the nodes' shortest election timeout",
     ...(isDurable ? faultLines : []),
     events,

@@ -103,12 +103,15 @@ export class Traits {
 
   /**
    * For the end of a message that blames the system for an outage. A system that holds elections is
-   * designed for failover, so there the declaration would only hide a bug.
+   * designed for failover, so it is only told why that is required: a declaration could hide a bug.
    */
   get toleranceAdvice(): string {
     const { spec } = this.#records;
-    const canDeclare = spec.systemFile !== undefined && !(this.tolerance ?? toleranceOf(spec));
-    return canDeclare ? '; if it is not designed for that, declare `tolerates` in the adapter' : '';
+    const tolerance = this.tolerance ?? toleranceOf(spec);
+    if (spec.systemFile === undefined || tolerance?.isDeclared) return '';
+    return tolerance
+      ? '; `tolerates: minority` is inferred, because the adapter has the events of an election'
+      : '; if it is not designed for that, declare `tolerates` in the adapter';
   }
 
   /**
