@@ -42,6 +42,12 @@ const paragraph = (text: string): string[] => wrap(plain(text), lineWidth);
 const excerpt = (text: string): string[] =>
   paragraph(shorten(printableLines(text)[0] ?? '', 1.5 * lineWidth));
 
+/** Why a run is not valid, on at most three lines. The cause often follows a list of rules. */
+const reasonLines = (why: string): string[] =>
+  wrap(plain(shorten(printableLines(why)[0] ?? '', 2.5 * lineWidth)), lineWidth - 4).map(
+    (line, i) => `  ${i === 0 ? '·' : ' '} ${line}`,
+  );
+
 /** The parts of the summary that are dropped if it is too long. */
 interface Optional {
   readonly findings: string[];
@@ -68,7 +74,7 @@ function verdictLines(comparison: CompareSummary): string[] {
   const { notValid = [], harnessFailure } = comparison;
   return [
     ...paragraph(consistencyInWords(comparison)),
-    ...notValid.slice(0, notValidMax).map((why) => `  · ${printableLines(why)[0]}`),
+    ...notValid.slice(0, notValidMax).flatMap(reasonLines),
     ...(notValid.length > notValidMax ? [`  · and ${notValid.length - notValidMax} more`] : []),
     ...(harnessFailure === undefined
       ? []

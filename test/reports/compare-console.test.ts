@@ -99,6 +99,15 @@ describe('reports: a comparison in the terminal', () => {
     assert.match(text.replace(/\s+/g, ' '), /The report has 11 more differences and \d+ more rows/);
   });
 
+  it('keeps the cause at the end of a long reason, and still fits one screen', () => {
+    const why = `round 1, a: ${'some-rule, '.repeat(16)}were never checked: the mapping is wrong`;
+    const faults = Array.from({ length: 14 }, (_, at) => `fault ${at}`);
+    const notValid = [why, 'x '.repeat(900), why];
+    const text = compareSummary({ ...comparisonOf(['a', 'b'], faults), notValid });
+    assert.match(text.replace(/\s+/g, ' '), /never checked: the mapping is wrong/);
+    assert.ok(text.split('\n').length <= 28, text);
+  });
+
   it('labels systems by what distinguishes them', () => {
     const long = 'x'.repeat(30);
     for (const [names, labels] of [

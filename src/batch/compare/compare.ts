@@ -40,6 +40,7 @@ import { type Batch, Stopwatch } from '../run-batch.ts';
 import { systemsGiven } from '../system-argument.ts';
 import { hasUnknownLeader } from '../unknown-leader.ts';
 import { type CompareRequest, type Comparison, conclude, type Run, runOf } from './comparison.ts';
+import { withEffectivePartition } from './effective-partition.ts';
 import { prepareFolder } from './folder.ts';
 import { budgetSeconds, look, nextLook } from './looks.ts';
 import { withFixedMix } from './same-mix.ts';
@@ -289,7 +290,13 @@ function specsOf(request: CompareRequest): TestSpec[][] {
         buildSpec({ ...test, workload: first.workload, ...subject, schedule: [] }, seed),
       ),
     );
-  const schedule = isBlind ? first.schedule.map(withoutRoles) : first.schedule;
+  // Only programs must prove that a partition has cut links with traffic.
+  const hasProgram = subjects.some(({ system }) => systems.get(system)?.algorithm === undefined);
+  const planned =
+    asked.schedule === undefined && hasProgram
+      ? withEffectivePartition(first.schedule)
+      : first.schedule;
+  const schedule = isBlind ? planned.map(withoutRoles) : planned;
   const load = withFixedMix(first, test.workloadOptions);
   return Array.from({ length: rounds }, (_, i) => {
     const specs = subjects.map((subject) =>

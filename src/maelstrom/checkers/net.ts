@@ -13,7 +13,8 @@ function verdict(history: History, { betweenNodes, dropped }: Traffic): CheckRes
   if (betweenNodes === 0) {
     return { valid: true, partitions: 'without effect: the nodes sent each other no messages' };
   }
-  const reason = 'no partition took effect: no message was sent over a link while it was cut';
+  const reason =
+    'no partition took effect: no message was sent over a link while it was cut; test for longer, or with another seed';
   return { valid: 'unknown', reason };
 }
 
