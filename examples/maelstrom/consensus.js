@@ -1,5 +1,7 @@
 #!/usr/bin/env node
-/** Workload consensus: a single-decree Paxos for each key. It stores nothing, so it cannot restart. */
+/**
+ * Workload consensus: a single-decree Paxos for each key. It stores nothing, so it cannot restart.
+ */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ask, node, on, Refused } from './node.js';

@@ -55,7 +55,8 @@ function offerIn(system: System, world?: string): EventOffer {
   return { ...offer, pollsLeaders: hasLeads(system) && !offer.logsLeaders };
 }
 
-const applicable = (offer: EventOffer, { leaderless }: System): EventOffer => ({
+/** Omits the advice to map the events of elections, if the system is leaderless. */
+export const applicableOffer = (offer: EventOffer, leaderless = false): EventOffer => ({
   ...offer,
   missing: offer.missing.filter(
     ({ key }) => !leaderless || !['leader', 'candidate', 'vote'].includes(key),
@@ -67,7 +68,7 @@ const offers = new WeakMap<System, Map<string | undefined, EventOffer>>();
 
 export function eventOfferOf(system: System, world?: string): EventOffer {
   const byWorld = offers.get(system) ?? new Map<string | undefined, EventOffer>();
-  const offer = byWorld.get(world) ?? applicable(offerIn(system, world), system);
+  const offer = byWorld.get(world) ?? applicableOffer(offerIn(system, world), system.leaderless);
   offers.set(system, byWorld.set(world, offer));
   return offer;
 }

@@ -6,15 +6,15 @@ import { declaredSpace, toleratedKinds } from '#src/batch/hunt/generate/declared
 import { owedClaims } from '#src/batch/hunt/situations/claims';
 import { hasUnknownLeader } from '#src/batch/unknown-leader';
 import { buildSpec } from '#src/run/spec/build-spec';
-import { addMaelstrom } from '#src/systems/index';
+import { addMaelstrom, systems } from '#src/systems/index';
 
 function add(fields: object = {}, node: object = {}): string {
   const maelstrom = { command: 'node raft.js', durable: true, ...node };
   return addMaelstrom({ name: 'mine', maelstrom, ...fields }, 'mine.yaml', 'mine.yaml').name;
 }
 
-const planOf = (...systems: string[]) =>
-  planRounds({ systems, rounds: 1, seed: 1, world: 'sim', nemesis: ['all'], time: 200 });
+const planOf = (...names: string[]) =>
+  planRounds({ systems: names, rounds: 1, seed: 1, world: 'sim', nemesis: ['all'], time: 200 });
 
 describe('the adapter of a Maelstrom node', () => {
   it('is refused with the field that is wrong', () => {
@@ -63,8 +63,32 @@ describe('the adapter of a Maelstrom node', () => {
     }
   });
 
+  it('is compared under at least one partition that cuts links with traffic', () => {
+    add({ events: { leader: 'leads (?<term>\\d+)' } });
+    const request = { rounds: 1, world: 'sim', nemesis: ['partition', 'pause'], time: 5 };
+    const shapesFor = (names) =>
+      Array.from(
+        { length: 40 },
+        (_, seed) => planRounds({ ...request, systems: names, seed }).first,
+      )
+        .map(({ schedule }) => schedule.flatMap(({ fault }) => fault.shape ?? []))
+        .filter((shapes) => shapes.every((one) => /bridge|graph|ring/.test(one)));
+    assert.ok(shapesFor(['raft', 'paxos']).length > 0);
+    assert.deepEqual(shapesFor(['paxos', 'mine']), []);
+  });
+
+  it('is not advised to log the leaders of a single-decree Paxos', () => {
+    const missingFor = (workload) =>
+      systems
+        .get(add({}, { workload }))
+        .events({})
+        .missing.map(({ key }) => key);
+    assert.ok(missingFor('lin-kv').includes('leader'));
+    assert.ok(!missingFor('consensus').includes('leader'));
+  });
+
   it('is not needed for a short name in a comparison', () => {
-    const systems = ['maelstrom:bin=a.js', 'maelstrom:bin=a.js,latency=5'];
-    assert.deepEqual(planOf(...systems).names, systems);
+    const names = ['maelstrom:bin=a.js', 'maelstrom:bin=a.js,latency=5'];
+    assert.deepEqual(planOf(...names).names, names);
   });
 });

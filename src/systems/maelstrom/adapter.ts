@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { shippedKinds } from '#nemesis/index';
 import { pickFields } from '#packages/core/fields';
 import { problemsIn, shown, wrongShape } from '#packages/core/shape';
-import { electionTimeoutOf } from '../../adapter/events.ts';
+import { applicableOffer, electionTimeoutOf } from '../../adapter/events.ts';
 import { adapterKind } from '../../adapter/kind.ts';
 import { conflicts } from '../../adapter/problems.ts';
 import { starterProblem } from '../../adapter/stepped/starter.ts';
@@ -69,7 +69,7 @@ function systemOf(adapter: MaelstromAdapter): System {
 }
 
 function kindOf(adapter: MaelstromAdapter, system: System, file: string): SystemKind<Options> {
-  const { command, durable = false } = adapter.maelstrom;
+  const { command, workload, durable = false } = adapter.maelstrom;
   const [bin = '', ...args] = commandWords(command);
   const [cwd, events] = [
     dirname(resolve(file)),
@@ -82,7 +82,11 @@ function kindOf(adapter: MaelstromAdapter, system: System, file: string): System
     events,
     adapter: { file, cwd, nodeOptions: adapter.options && ownOptions(options) },
   });
-  const offer = eventOfferIn(events);
+  // Any node of a single-decree Paxos may propose.
+  const offer = applicableOffer(
+    eventOfferIn(events),
+    system.leaderless ?? workload === 'consensus',
+  );
   // A node has no address, and serves only the requests of its workload.
   const {
     networks: _,
