@@ -65,7 +65,11 @@ export interface RunOptions {
   readonly summary?: boolean;
 }
 
-type CheckedRunOptions = RunOptions & Pick<CheckOptions, 'allowsStalls'>;
+/** With the options that only Dissent's own batches use. */
+export interface CheckedRunOptions extends RunOptions, Pick<CheckOptions, 'allowsStalls'> {
+  /** Called with the new run folder, which remains even if the run rejects. */
+  readonly onFolder?: (folder: string) => void;
+}
 
 /**
  * Runs a test and analyzes it. Whatever the system under test does is in the results, never an
@@ -77,6 +81,7 @@ type CheckedRunOptions = RunOptions & Pick<CheckOptions, 'allowsStalls'>;
 export async function runTest(given: TestSpec, options: CheckedRunOptions): Promise<CheckedFolder> {
   const spec = await prepare(given, options);
   const folder = newFolder(spec, options);
+  options.onFolder?.(folder);
   await record(spec, folder, options);
   const checked = await finishTest(folder, options);
   if (spec.world === 'real' && !options.signal?.aborted) requireRealLeader(spec, checked.results);

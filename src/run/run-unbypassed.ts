@@ -7,7 +7,7 @@ import { perCommand } from '#packages/core/command-scope';
 import { BadInput, exitCodes, HarnessFailure } from '#packages/core/errors';
 import { plain } from '#reports/kit/text';
 import type { CheckedFolder } from './analyze/analyze.ts';
-import { type RunOptions, runTest } from './run-test.ts';
+import { type CheckedRunOptions, runTest } from './run-test.ts';
 import type { TestSpec } from './spec/spec.ts';
 import { warnOnce } from './warn-once.ts';
 
@@ -25,7 +25,7 @@ const isBypassed = ({ results }: CheckedFolder): boolean =>
 /** Runs the test there without faults. */
 async function whyNotInNamespaces(
   spec: TestSpec,
-  options: RunOptions,
+  options: CheckedRunOptions,
 ): Promise<string | undefined> {
   const time = Math.min(spec.time, controlSeconds);
   const control = {
@@ -53,7 +53,10 @@ async function whyNotInNamespaces(
  * Runs a test like `runTest`, and again in network namespaces if its traffic bypassed the proxies
  * and no network was requested. Not for measurements, which must stay on one network.
  */
-export async function runUnbypassed(spec: TestSpec, options: RunOptions): Promise<CheckedFolder> {
+export async function runUnbypassed(
+  spec: TestSpec,
+  options: CheckedRunOptions,
+): Promise<CheckedFolder> {
   if (options.network !== undefined || spec.world !== 'real') return runTest(spec, options);
   const key = JSON.stringify([spec.systemFile, spec.systemOptions]);
   const moved = { ...options, network: 'namespaces' } as const;

@@ -2,7 +2,9 @@
 
 import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 
-/** These shapes may cut only links between followers, which carry no traffic under a stable leader. */
+/**
+ * These shapes may cut only links between followers, which carry no traffic under a stable leader.
+ */
 const partialShapes: readonly unknown[] = ['bridge', 'graph', 'majorities-ring'];
 
 const isPartition = ({ fault }: ScheduleEntry): boolean => fault.kind === 'partition';

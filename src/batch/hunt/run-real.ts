@@ -9,7 +9,7 @@ import { catchingUncaught } from '../../adapter/driver-errors.ts';
 import type { CheckedFolder } from '../../run/analyze/analyze.ts';
 import { readRecorded } from '../../run/folder/recorded.ts';
 import type { Evidence, Outcome } from '../../run/outcome.ts';
-import type { RunOptions } from '../../run/run-test.ts';
+import type { CheckedRunOptions, RunOptions } from '../../run/run-test.ts';
 import { runUnbypassed } from '../../run/run-unbypassed.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Sighting } from '../../run/triggers/observer.ts';
@@ -37,9 +37,9 @@ export interface RealOptions
 }
 
 /**
- * Starts a cluster, runs the test and stops the cluster. Resolves with undefined if it was
- * interrupted before there was anything to check. Rejects with BadInput for a test that cannot be
- * run, and with HarnessFailure if the harness fails.
+ * Starts a cluster, runs the test and stops the cluster. Resolves with undefined, and leaves no run
+ * folder, if it was interrupted before there was anything to check. Rejects with BadInput for a
+ * test that cannot be run, and with HarnessFailure if the harness fails.
  */
 export async function runReal(
   spec: TestSpec,
@@ -49,12 +49,14 @@ export async function runReal(
   const { knownFailures, findsPoints } = options;
   budgetClock().onRun?.();
   if (signal?.aborted === true) return undefined;
+  const folders: string[] = [];
   try {
     const sightings: Sighting[] = [];
     const onSightings = findsPoints
       ? (all: readonly Sighting[]) => void sightings.push(...all)
       : undefined;
     const running = withoutUndefined({
+      onFolder: (folder: string) => void folders.push(folder),
       onSightings,
       store,
       toxiproxy,
@@ -67,13 +69,17 @@ export async function runReal(
     const checked = await runContained(spec, running);
     return { ...(await outcomeIn(checked, knownFailures)), sightings };
   } catch (error) {
-    if (error instanceof Interrupted) return undefined;
-    throw error;
+    if (!(error instanceof Interrupted)) throw error;
+    for (const folder of folders) discard({ folder });
+    return undefined;
   }
 }
 
 /** An uncaught exception stops this test and its cluster, instead of the process. */
-async function runContained(spec: TestSpec, options: RunOptions): ReturnType<typeof runUnbypassed> {
+async function runContained(
+  spec: TestSpec,
+  options: CheckedRunOptions,
+): ReturnType<typeof runUnbypassed> {
   const failed = new AbortController();
   const signal = AbortSignal.any([failed.signal, ...(options.signal ? [options.signal] : [])]);
   let isOver = false;
@@ -115,7 +121,7 @@ function crashIn({ failure, evidence }: Results): Evidence | undefined {
 }
 
 /** Deletes the folder of a run. */
-export const discard = ({ folder }: RealOutcome): void =>
+export const discard = ({ folder }: Pick<RealOutcome, 'folder'>): void =>
   rmSync(folder, { recursive: true, force: true });
 
 /**
