@@ -33,6 +33,8 @@ export interface Rule {
   explain(earlier: LogEvent, later: LogEvent): string;
 }
 
+const valueText = ({ value }: LogEvent): string => (value === '' ? 'an empty value' : `${value}`);
+
 const agreement = (invariant: InvariantId, verb: string, place: string): Rule => ({
   invariant,
   form: 'unique',
@@ -41,7 +43,7 @@ const agreement = (invariant: InvariantId, verb: string, place: string): Rule =>
   value: 'value',
   needs: ['index', 'value'],
   explain: (a, b) =>
-    `${a.node} ${verb} ${a.value} ${place} ${a.index}, and ${b.node} ${verb} ${b.value}`,
+    `${a.node} ${verb} ${valueText(a)} ${place} ${a.index}, and ${b.node} ${verb} ${valueText(b)}`,
 });
 
 const ballotsGrow = { form: 'monotonic', per: 'node', value: 'ballot', needs: ['ballot'] } as const;

@@ -132,6 +132,12 @@ describe('observations of declared invariants', () => {
     assert.deepEqual(diverged.violated, ['I5 state-machine-safety']);
   });
 
+  it('names an empty entry on which two nodes disagree', () => {
+    const quoted = { apply: 'applied (?<index>\\d+) "(?<value>.*)"' };
+    const { explanation } = check(quoted, ['applied 1 "x"'], ['applied 1 ""']);
+    assert.match(explanation, /n1 applied x at index 1, and n2 applied an empty value/);
+  });
+
   it('allows one vote and one leader per term only in the standard mode of openraft', () => {
     const votes = (...all: string[]) => all.map((to) => `vote is changing from <T0-N0:-> to ${to}`);
     for (const [logs, expected] of [
