@@ -16,10 +16,21 @@ const sizeOf = ({ kind }: Way): string =>
 /** An emulated workload could hide a bug of writes. */
 const workloadOf = ({ kind }: Way): string => (kind === 'machine' ? '' : ' --workload register');
 
-function hunt({ way }: Cell, world: World, { dissent, words }: Subject, isFaulty: boolean) {
+/** Without a replica that lags, a real stale read depends on the machine's load. */
+const faultsOf = ({ kind }: Way, world: World): string | undefined =>
+  kind === 'shipped' && world === 'real' ? 'slow-link' : undefined;
+
+function hunt(
+  { way }: Cell,
+  world: World,
+  { dissent, words }: Subject,
+  isFaulty: boolean,
+  faults?: string,
+) {
+  const nemesis = faultsOf(way, world) ?? faults;
   const limits = `--runs ${isFaulty ? 10 : 2} --time 4 --workers 1 --shrink-budget 0`;
   const line = `hunt${words} --world ${world} ${sizeOf(way)}${workloadOf(way)} ${limits}`;
-  return dissent(line, Number(isFaulty));
+  return dissent(nemesis ? `${line} --nemesis ${nemesis}` : line, Number(isFaulty));
 }
 
 const forBoth =
@@ -74,8 +85,7 @@ const tests: Record<Use, (cell: Cell, world: World) => Promise<void>> = {
   async replay(cell, world) {
     const twin = await subjectOf(cell, true);
     // Under faults, one short real attempt may serve too few operations to pass after the fix.
-    const words = twin.words + (world === 'real' ? ' --nemesis none' : '');
-    await hunt(cell, world, { ...twin, words }, true);
+    await hunt(cell, world, twin, true, world === 'real' ? 'none' : undefined);
     const [repro] = globSync('store/hunt/*.repro.json', { cwd: twin.cwd });
     await twin.dissent(`replay ${repro}`, 1);
     const limit = world === 'sim' ? '--variations 2' : '--attempts 1';

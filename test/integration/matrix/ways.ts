@@ -32,9 +32,18 @@ export interface Way {
   readonly gate: readonly `${Use} ${World}`[];
 }
 
+/**
+ * The example server waits 400 ms for a peer, so on a busy machine it cannot replicate megabytes.
+ */
+const smallValues: readonly Edit[] = [
+  ['kv.yaml', /^name: kv\n/m, '$&maxValueSize: 1000\n'],
+  ['kv.ts', "name: 'kv',", '$& maxValueSize: 1000,'],
+];
+
 const server = {
   kind: 'server',
   sources: ['examples/systems', 'test/integration/matrix/client.js'],
+  edits: smallValues,
   system: 'kv.yaml',
   bug: ['kv-server.js', '(value) => () => value', '(value) => (old) => old ?? value'],
 } as const;
@@ -86,7 +95,10 @@ export const ways: readonly Way[] = [
     ...server,
     name: 'client program',
     page: 'client-programs.md',
-    edits: [['kv.yaml', /^client:.*/ms, "client: { program: 'node client.js {host}:{port}' }"]],
+    edits: [
+      ...smallValues,
+      ['kv.yaml', /^client:.*/ms, "client: { program: 'node client.js {host}:{port}' }"],
+    ],
     gate: ['compare sim'],
   },
   {
