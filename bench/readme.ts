@@ -12,7 +12,7 @@ const commands = [
   ['transactions', '--only', '(rw-register|list-append).* strict-serializable'],
   ['porcupine', '--only', 'warm', '--rounds', '3'],
   ['stepped-rate', '--seconds', '120'],
-  ['catalogue', '--cpu', '20', '--seeds', '2640011,2750123,2860237'],
+  ['catalogue', '--seeds', '4110007,4220009,4330013'],
 ] as const;
 
 for (const [name, ...args] of commands) {
