@@ -1,6 +1,6 @@
 /** Keeps a comparison's generated schedule from having only partitions of idle links. */
 
-import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 
 /**
  * These shapes may cut only links between followers, which carry no traffic under a stable leader.
@@ -13,7 +13,7 @@ const isPartition = ({ fault }: ScheduleEntry): boolean => fault.kind === 'parti
  * Turns the first partition into the isolation of a node, if all of them are partial. Every round
  * has the same schedule, so otherwise the comparison could be inconclusive in all of them.
  */
-export function withEffectivePartition(schedule: Schedule): Schedule {
+export function withEffectivePartition(schedule: ScheduleEntry[]): ScheduleEntry[] {
   const partitions = schedule.filter(isPartition);
   if (!partitions.every(({ fault }) => partialShapes.includes(fault['shape']))) return schedule;
   return schedule.map((entry) => {

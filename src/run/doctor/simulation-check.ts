@@ -227,6 +227,10 @@ async function provenMappings(
   return proofChecks(summary, unprovenRules(mapped, messages));
 }
 
+/** Whether a node has written a file in its data directory, whose paths are relative. */
+const writesData = ({ events = [] }: SimulatedRun): boolean =>
+  events.some(({ kind, text }) => kind === 'disk' && /^write to [^/]/.test(text));
+
 interface SimulationChecks {
   readonly checks: readonly AdapterCheck[];
   readonly workloads: readonly string[];
@@ -269,9 +273,6 @@ export async function checkSimulation(
     signal,
   });
   signal.throwIfAborted();
-  const writes = run.events?.some(
-    ({ kind, text }) => kind === 'disk' && /^write to [^/]/.test(text),
-  );
   const logs = unstampedLogs(folder);
   const bug = await bugCheck(kind, spec, run);
   const checks = [
@@ -289,7 +290,7 @@ export async function checkSimulation(
           ...mappingChecks(offer, run.invariants),
           ...invariantChecks(run.invariants),
         ]),
-    ...(writes ? powerLossChecks(kind) : []),
+    ...(writesData(run) ? powerLossChecks(kind) : []),
   ];
   const ofMapping = offer?.readsMessages
     ? { checks: await provenMappings(kind, offer.mapped ?? [], run) }

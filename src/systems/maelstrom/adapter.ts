@@ -71,10 +71,8 @@ function systemOf(adapter: MaelstromAdapter): System {
 function kindOf(adapter: MaelstromAdapter, system: System, file: string): SystemKind<Options> {
   const { command, workload, durable = false } = adapter.maelstrom;
   const [bin = '', ...args] = commandWords(command);
-  const [cwd, events] = [
-    dirname(resolve(file)),
-    { ...pickFields(adapter, ['events', 'logs']), file },
-  ];
+  const cwd = dirname(resolve(file));
+  const events = { ...pickFields(adapter, ['events', 'logs']), file };
   const settingsOf = (options: Options): Settings => ({
     ...optionsSchema.parse({ ...routerSchema.parse(options), bin, args, durable }),
     ...pickFields(system, ['tolerates']),

@@ -101,7 +101,7 @@ export const echoesBallot = (responses: Placed, requests: Placed, phases: Phases
  */
 export function echoesSlot(responses: Placed, requests: Placed): boolean {
   const [own, asked] = [responses.place.slot, requests.place.slot];
-  if (own === undefined || asked === undefined || lastNameOf(own) === lastNameOf(asked))
+  if (typeof own !== 'string' || typeof asked !== 'string' || lastNameOf(own) === lastNameOf(asked))
     return true;
   const isRequest = new Set(requests.type.samples);
   const seen = new Set<string>();
