@@ -12,7 +12,6 @@ import {
 import { resolve } from 'node:path';
 import { plainLines } from 'porcupine-ts/plain';
 import { BadInput } from '#packages/core/errors';
-import { writeEdn } from '#packages/core/history/write-edn';
 import { invocation } from '#packages/core/invocation';
 import { shellWord } from '#packages/core/shell-word';
 import { startGuardian } from '../../cluster/guardian.ts';
@@ -20,6 +19,7 @@ import { exists } from '../../cluster/launch.ts';
 import { startCluster } from '../../maelstrom/cluster.ts';
 import { eventOfferIn, followEvents, logRulesIn } from '../../maelstrom/events.ts';
 import { figuresOf } from '../../maelstrom/figures.ts';
+import { historyEdn } from '../../maelstrom/history-edn.ts';
 import { realRuntime } from '../../maelstrom/node-process.ts';
 import {
   clusterOptions,
@@ -205,7 +205,7 @@ export const maelstrom: SystemKind<Settings> = {
   figures: figuresOf,
   files: (results, history) => ({
     'results.edn': resultsEdn(results),
-    'history.edn': writeEdn(history),
+    'history.edn': historyEdn(history),
   }),
   controls: ({ latency, latencyDistribution }) => ({ latency, latencyDistribution }),
   start,
