@@ -92,6 +92,22 @@ describe('a traced module', () => {
     assert.deepEqual(values, ['100000', ...Array(8).fill(`"${'x'.repeat(40)}…"`)]);
   });
 
+  it('locates changes that keep the size of a collection or an object', async () => {
+    const { changes } = await traceOf(`function start() {
+      const s = { map: new Map([['a', 1]]), set: new Set([1]), log: Array(20).fill(0), old: NaN }
+      return { tick() { s.map.set('a', 2)
+        s.set.delete(1), s.set.add(2)
+        s.log[10] = 1
+        s.log[19] = 1
+        delete s.old, s.new = NaN } } }`);
+    assert.deepEqual(changes, [
+      [{ 's.map[a]': '2' }, 3],
+      [{ 's.set[0]': '2' }, 4],
+      [{ 's.log[19]': '1' }, 6],
+      [{ 's.new': 'NaN', 's.old': null }, 7],
+    ]);
+  });
+
   it('behaves as without the trace', async () => {
     const code = `function start() { return { tick() { 'use strict'
       const out = [], named = () => out.push(1); class A {} class B extends A { constructor() { super() } }

@@ -13,7 +13,20 @@ export type Getters = Readonly<Record<string, () => unknown>>;
 /** The objects of the tested code's classes, with the getters of their private fields. */
 export type Instances = WeakMap<object, Getters>;
 
-type Child = readonly [path: string, value: unknown];
+/** The variables from which the state is reached. */
+export type Roots = ReadonlyMap<string, () => unknown>;
+
+/** An object's children: the key of each, followed by its value. A collection's size comes first. */
+type Contents = readonly unknown[];
+
+/** A node's state at one moment. */
+export interface Reading {
+  /** The values as text, by their path. */
+  readonly state: ReadonlyMap<string, string>;
+  /** The values of the roots. */
+  readonly roots: readonly unknown[];
+  readonly objects: readonly (readonly [object, Contents])[];
+}
 
 function read(getter: () => unknown): unknown {
   try {
@@ -31,57 +44,81 @@ function textOf(value: unknown): string {
   );
 }
 
-function itemsOf(size: number, itemAt: (index: number) => Child): Child[] {
-  const length = Math.min(size, limits.items);
-  return Array.from({ length }, (_, i) => itemAt(i < length / 2 ? i : size - length + i));
+const isKeyed = (object: object): object is Map<unknown, unknown> | Set<unknown> =>
+  types.isMap(object) || types.isSet(object);
+
+const isRead = (index: number, size: number): boolean =>
+  index < limits.items / 2 || index >= size - limits.items / 2;
+
+function contentsOf(object: object, instances: Instances): Contents {
+  const contents: unknown[] = [];
+  if (Array.isArray(object)) {
+    const { length } = object;
+    contents.push('length', length);
+    for (let i = 0; i < length; i = isRead(i + 1, length) ? i + 1 : length - limits.items / 2)
+      contents.push(i, object[i]);
+  } else if (isKeyed(object)) {
+    const { size } = object;
+    contents.push('size', size);
+    let i = 0;
+    for (const [key, value] of object.entries()) {
+      if (isRead(i, size))
+        contents.push(types.isSet(object) || Object(key) === key ? i : key, value);
+      i += 1;
+    }
+  } else {
+    for (const key of Object.keys(object).slice(0, limits.fields))
+      contents.push(key, Object.getOwnPropertyDescriptor(object, key)?.value);
+    const getters = instances.get(object) ?? {};
+    for (const key in getters) contents.push(key, read(getters[key] as () => unknown));
+  }
+  return contents;
 }
 
-function childrenOf(object: object, instances: Instances): Child[] {
-  if (types.isProxy(object)) return [];
-  if (Array.isArray(object))
-    return [['.length', object.length], ...itemsOf(object.length, (i) => [`[${i}]`, object[i]])];
-  if (types.isMap(object) || types.isSet(object)) {
-    const entries = [...object.entries()];
-    const items = itemsOf(entries.length, (i) => {
-      const [key, value] = entries[i] ?? [];
-      return [
-        `[${types.isSet(object) || Object(key) === key ? i : String(key).slice(0, limits.characters)}]`,
-        value,
-      ];
-    });
-    return [['.size', entries.length], ...items];
-  }
-  const privateFields = instances.get(object);
-  const isPlain = Object.getPrototypeOf(Object.getPrototypeOf(object) ?? Object.prototype) === null;
-  if (privateFields === undefined && !isPlain) return [];
-  return [
-    ...Object.keys(object)
-      .slice(0, limits.fields)
-      .map((key): Child => [`.${key}`, Object.getOwnPropertyDescriptor(object, key)?.value]),
-    ...Object.entries(privateFields ?? {}).map(([key, getter]): Child => [`.${key}`, read(getter)]),
-  ];
+/** Collections, plain objects and instances of the tested code's classes. */
+function hasState(object: object, instances: Instances): boolean {
+  if (types.isProxy(object)) return false;
+  if (Array.isArray(object) || isKeyed(object) || instances.has(object)) return true;
+  return Object.getPrototypeOf(Object.getPrototypeOf(object) ?? Object.prototype) === null;
 }
 
 /**
- * Returns the values that the roots reach, as text by their path. It reads each root breadth first,
- * so that the limit cuts the deepest fields.
+ * Reads the values that the roots reach. It reads each root breadth first, so that the limit cuts
+ * the deepest fields.
  */
-export function stateOf(
-  roots: ReadonlyMap<string, () => unknown>,
-  instances: Instances,
-): Map<string, string> {
+export function readState(roots: Roots, instances: Instances): Reading {
   const [state, seen] = [new Map<string, string>(), new Set<object>()];
-  for (const [name, getter] of roots) {
-    const queue = [{ path: name, value: read(getter), depth: 0 }];
+  const objects: [object, Contents][] = [];
+  const reading = { state, objects, roots: [...roots.values()].map(read) };
+  for (const [n, name] of [...roots.keys()].entries()) {
+    const queue = [{ path: name, value: reading.roots[n], depth: 0 }];
     for (const { path, value, depth } of queue) {
-      if (state.size >= limits.fields) return state;
+      if (state.size >= limits.fields) return reading;
       if (Object(value) !== value) state.set(path, textOf(value));
       if (typeof value !== 'object' || value === null || seen.has(value) || depth >= limits.depth)
         continue;
       seen.add(value);
-      for (const [suffix, child] of childrenOf(value, instances))
-        queue.push({ path: path + suffix, value: child, depth: depth + 1 });
+      if (!hasState(value, instances)) continue;
+      const contents = contentsOf(value, instances);
+      const isCollection = Array.isArray(value) || isKeyed(value);
+      objects.push([value, contents]);
+      for (let i = 0; i < contents.length; i += 2) {
+        const key = String(contents[i]);
+        const suffix = isCollection && i > 0 ? `[${key.slice(0, limits.characters)}]` : `.${key}`;
+        queue.push({ path: path + suffix, value: contents[i + 1], depth: depth + 1 });
+      }
     }
   }
-  return state;
+  return reading;
 }
+
+const areSame = (a: readonly unknown[], b: readonly unknown[]): boolean =>
+  a.length === b.length && a.every((value, i) => Object.is(value, b[i]));
+
+/**
+ * Whether a new reading would have the same state. Most statements change nothing, and this check
+ * builds no paths or texts.
+ */
+export const isCurrent = (reading: Reading, roots: Roots, instances: Instances): boolean =>
+  areSame(reading.roots, [...roots.values()].map(read)) &&
+  reading.objects.every(([object, contents]) => areSame(contents, contentsOf(object, instances)));

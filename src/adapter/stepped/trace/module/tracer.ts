@@ -8,13 +8,13 @@ import { fileURLToPath } from 'node:url';
 import type { Place, StateChanges } from '#reports/source/types';
 import type { Step } from '../../module.ts';
 import { instrument, type Probes, probesName } from './instrument.ts';
-import { type Getters, type Instances, stateOf } from './state.ts';
+import { type Getters, type Instances, isCurrent, type Reading, readState } from './state.ts';
 
 const limits = { roots: 100, frames: 6 };
 
 interface TracedNode {
   readonly roots: Map<string, () => unknown>;
-  state: ReadonlyMap<string, string>;
+  reading?: Reading;
 }
 
 /** One node's batch of inputs. */
@@ -31,8 +31,8 @@ interface Turn {
 }
 
 function changesBetween(
-  before: TracedNode['state'],
-  after: TracedNode['state'],
+  before: Reading['state'],
+  after: Reading['state'],
 ): StateChanges | undefined {
   const changes: [string, string | null][] = [];
   for (const [path, value] of after) if (before.get(path) !== value) changes.push([path, value]);
@@ -90,7 +90,7 @@ export class ModuleTracer implements Probes {
     return async (inputs) => {
       const { node: name = '', type } = inputs[0] ?? {};
       const isStart = type === 'start';
-      const node = (!isStart && this.#nodes.get(name)) || { roots: new Map(), state: new Map() };
+      const node = (!isStart && this.#nodes.get(name)) || { roots: new Map() };
       const turn: Turn = { node, isStart, blocks: new Set(), changes: [], located: new Map() };
       this.#nodes.set(name, node);
       this.#turn = turn;
@@ -135,10 +135,11 @@ export class ModuleTracer implements Probes {
   #compare(place: Place | undefined): void {
     if (!this.#readsState || this.#turn === undefined) return;
     const { node, isStart, isServing } = this.#turn;
-    const state = stateOf(node.roots, this.#instances);
-    const changes = changesBetween(node.state, state);
+    const before = node.reading;
+    if (before && isCurrent(before, node.roots, this.#instances)) return;
+    node.reading = readState(node.roots, this.#instances);
+    const changes = changesBetween(before?.state ?? new Map(), node.reading.state);
     if (changes === undefined) return;
-    node.state = state;
     this.#turn.changes.push({
       type: 'state',
       changes,
