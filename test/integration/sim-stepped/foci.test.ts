@@ -31,6 +31,7 @@ describe('a focus of the step loop', () => {
     ['truncation', 'stale-written'],
     ['unsynced-send', 'ack-before-sync'],
     ['removed-majority', 'concurrent-changes'],
+    ['scale-up', 'fixed-quorum'],
     ['scale-down', 'forgets-config'],
   ]) {
     it(`${focus} finds ${bug}`, async () => {

@@ -16,7 +16,9 @@ export type Instances = WeakMap<object, Getters>;
 /** The variables from which the state is reached. */
 export type Roots = ReadonlyMap<string, () => unknown>;
 
-/** An object's children: the key of each, followed by its value. A collection's size comes first. */
+/**
+ * An object's children: the key of each, followed by its value. A collection's size comes first.
+ */
 type Contents = readonly unknown[];
 
 /** A node's state at one moment. */

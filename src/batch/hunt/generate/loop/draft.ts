@@ -26,6 +26,8 @@ export type Theme =
   | 'lost-successor'
   /** Concurrent changes remove a majority, which is cut off before it learns of them. */
   | 'removed-majority'
+  /** Nodes join, and the cluster is then split. */
+  | 'scale-up'
   /** Nodes are decommissioned, and the others restart. */
   | 'scale-down';
 

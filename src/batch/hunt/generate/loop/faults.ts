@@ -26,7 +26,7 @@ import {
 } from './draft.ts';
 import { failovers, failureOfAnyNode } from './failovers.ts';
 import { fastClocks } from './failures.ts';
-import { membershipChanges, removedMajority, scaleDown } from './membership.ts';
+import { membershipChanges, removedMajority, scaleDown, scaleUp } from './membership.ts';
 import { faultsAtRareSteps } from './rare-steps.ts';
 
 function cutsOf({ random, nodes }: Draft): string[][] {
@@ -189,6 +189,7 @@ const ofTheme: Partial<Record<Theme, Draw>> = {
   contention,
   'lost-successor': lostSuccessor,
   'removed-majority': removedMajority,
+  'scale-up': scaleUp,
   'scale-down': scaleDown,
 };
 

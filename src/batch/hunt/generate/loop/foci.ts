@@ -80,7 +80,7 @@ const bareQuorum: LoopFocus = {
  */
 export const loopFoci: Readonly<Record<string, LoopFocus>> = {
   elections: { turns: 26 },
-  operations: { turns: 28, needs: [need.fault('membership')], hasOperations: true },
+  operations: { turns: 24, needs: [need.fault('membership')], hasOperations: true },
   'deposed-leader': staleReads('elections', 'partition'),
   'paused-leader': { ...staleReads('paused-leader', 'isolated-pause'), turns: 2 },
   'clock-back': { ...staleReads('clock-back', 'clock-back'), turns: 2 },
@@ -171,6 +171,13 @@ export const loopFoci: Readonly<Record<string, LoopFocus>> = {
     load: 'steady',
   },
   'scale-down': { turns: 2, needs: [need.fault('membership')], theme: 'scale-down', size: 'even' },
+  'scale-up': {
+    turns: 4,
+    needs: [need.isolation, need.leader, need.fault('membership')],
+    theme: 'scale-up',
+    size: 'smallest',
+    load: 'steady',
+  },
 };
 
 /** For a single-decree Paxos, these replace the foci that aim at a leader's log. */

@@ -4,7 +4,7 @@ import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { fraction, pick, shuffle } from '#packages/core/random/random';
 import { stepEvents } from '../../../../system-kind/events/step-events.ts';
 import { upTo } from '../deal.ts';
-import { holding } from '../sequence.ts';
+import { holding, isolate } from '../sequence.ts';
 import {
   anchored,
   clockJump,
@@ -125,8 +125,35 @@ export const removedMajority: Draw = (draft) => {
   ];
 };
 
-/** A removal takes about this many steps until every member has confirmed it. */
-const removalSteps = 10;
+/** A change takes about this many steps until every member has confirmed it. */
+const changeSteps = 10;
+
+/**
+ * Adds nodes one by one, and then splits the cluster in halves. The smaller half would have been a
+ * quorum before, so it must neither commit nor elect a leader. No node restarts, because that would
+ * recompute its quorum.
+ */
+export const scaleUp: Draw = (draft) => {
+  const { random, stepMs, t } = draft;
+  const count = pick(random, [1, 2, 2]);
+  const split = changeSteps * count;
+  const additions = upTo(count).map((i) => ({
+    for: stepMs,
+    fault: { kind: 'membership', change: 'add' },
+    target: 'one',
+    steps: changeSteps * i,
+  }));
+  return anchored(draft, { at: 0, on: served }, [
+    ...additions,
+    {
+      for: 8 * t,
+      fault: { ...isolate, shape: 'halves', style: 'drop' },
+      target: pick(random, ['trigger', 'trigger', 'follower']),
+      steps: split,
+    },
+    ...earlyTimeouts(draft, split + 3, { target: 'all', except: 'trigger' }),
+  ]);
+};
 
 /**
  * Decommissions nodes one by one, and then restarts the others. A removed node that kept running
@@ -144,7 +171,7 @@ export const scaleDown: Draw = (draft) => {
     target: 'one',
     // A leader that removes itself may never announce that the change is committed.
     ...(hasLeader && { withLeader: later === 0 && random.below(4) > 0 }),
-    steps: -removalSteps * (later + 1),
+    steps: -changeSteps * (later + 1),
   }));
   // A power loss could discard a change that a node has reported, but not yet synced.
   const restart = { for: t, fault: { kind: 'kill' }, target: 'all' };

@@ -76,6 +76,7 @@ const byTheme: Readonly<Record<Theme, typeof usual>> = {
   'bare-quorum': { ...usual, ...goodLinks, stepsPerTimeout: [15], stepCounts: [45] },
   'lost-successor': { ...usual, ...goodLinks, stepCounts: [20] },
   'removed-majority': { ...usual, ...goodLinks, stepsPerTimeout: [20], stepCounts: [35] },
+  'scale-up': { ...usual, ...goodLinks, stepsPerTimeout: [20], stepCounts: [45] },
   'scale-down': { ...usual, ...goodLinks, stepsPerTimeout: [20], stepCounts: [40] },
 };
 
