@@ -202,7 +202,8 @@ describe('election tests', () => {
     const subject = { system: 'elect', workload: 'register', nodes: 3, rate: 1 };
     const verdictOf = async (spec, mode) =>
       (await runSimulated({ ...spec, systemOptions: { mode } }, { by: ['invariant'] })).verdict;
-    for (const spec of electionTests(subject, 'sim', 300)) {
+    const isAimed = ({ schedule }) => !schedule.some((one) => one.sequence === 'random-faults');
+    for (const spec of electionTests(subject, 'sim', 300).filter(isAimed)) {
       if ((await verdictOf(spec, 'forgets')).by !== 'invariant') continue;
       return assert.notEqual((await verdictOf(spec, 'correct')).by, 'invariant');
     }

@@ -8,6 +8,7 @@ import { readAdapterYaml } from '#src/adapter/yaml/read';
 import { runInMemory } from '#src/run/run-in-memory';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { useWarmWorker } from '#test/support/warm-worker';
 
 const fixture = (name: string): string => join(import.meta.dirname, '../fixtures/verdicts', name);
 
@@ -22,6 +23,8 @@ async function invariantsOf(file: string, edits: string, request: object) {
 }
 
 describe('plain designs', () => {
+  useWarmWorker();
+
   it('a leader fails only if it forgets its term', async () => {
     const schedule = JSON.parse(readFileSync(fixture('restart.json'), 'utf8'));
     const forgetful = await invariantsOf('raft.yaml', 'lazy-term', { schedule });
