@@ -3,6 +3,7 @@
  */
 
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { checkEvents } from '#checkers/invariants/check-events';
 import { logMonitor } from '#checkers/invariants/log-monitor';
 import { logPattern } from '#checkers/log-pattern';
@@ -692,5 +693,22 @@ describe('an even cluster that served nothing', () => {
       const outcome = { verdict: { kind: 'failed', by, name: by, explanation: by }, history: [] };
       assert.equal(refusalIn(1, Object(spec), { system: 'raft' }, Object(outcome)), undefined);
     }
+  });
+});
+
+describe('a confirmed stall', () => {
+  it('is not confirmed again by its traced replay, but by any other execution', async () => {
+    const spec = Object({ ...buildSpec({ system: 'raft' }, 2), sim: { stepLoop: {} } });
+    const stalled = { ...(await probedVoters({ n1: 5, n2: 5, n3: 4 }, {})), originNs: 0 };
+    async function runsOf(env: object, traceHash: string): Promise<number> {
+      const run = mock.fn(async () => Object({ ...stalled, endNs: 1e12, traceHash }));
+      await runConfirmingStalls({ spec: { ...spec, env }, stopsAtCrash: true }, run);
+      return run.mock.callCount();
+    }
+    const traced = { DISSENT_TRACE: 'all' };
+    assert.deepEqual(
+      [await runsOf({}, 'a'), await runsOf(traced, 'a'), await runsOf(traced, 'b')],
+      [2, 1, 2],
+    );
   });
 });

@@ -64,9 +64,12 @@ function runInstead(job: ProgramJob, run: RunJob): Promise<ProgramRun> {
 /** The last execution whose stall persisted. A hunt repeats each new failure several times. */
 const persisted = perCommand(() => ({ execution: '' }));
 
-/** The same for every mode of the loop, as long as the mode does not change the run. */
+/**
+ * The same for every mode of the loop, and for the environment of a traced replay, as long as they
+ * do not change the run.
+ */
 const executionOf = ({ spec }: ProgramJob, { traceHash }: ProgramRun): string =>
-  JSON.stringify({ ...spec, sim: { ...spec.sim, stepLoop: undefined }, traceHash });
+  JSON.stringify({ ...spec, env: undefined, sim: { ...spec.sim, stepLoop: undefined }, traceHash });
 
 async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promise<ProgramRun> {
   const { spec, files } = job;
