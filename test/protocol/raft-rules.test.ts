@@ -392,6 +392,20 @@ describe('the rule acknowledged-durable', () => {
     n1('n2', '1111', 3)(!isBug);
   });
 
+  for (const [title, log, prev] of [
+    ['the same entries', '111', 2],
+    ['further entries', '1111', 2],
+    ['earlier entries too', '111', 1],
+  ]) {
+    contrast(`allows a later append of ${title} to be compacted first`, ({ n1 }, isBug) => {
+      n1('n2', '11', 1)();
+      const respond = n1('n2', '111', 2);
+      n1('n3', '111', 1)();
+      n1('n2', ...(isBug ? ['1111', 3] : [log, prev]), 3);
+      respond(false);
+    });
+  }
+
   it('cites the stale append that may have truncated the log', () => {
     const { n1, result } = raft();
     n1('n2', '111', 1)();

@@ -104,8 +104,13 @@ function checkRejection(step: Step, state: RaftState): Finding {
   // A follower may reject an append that overlaps an earlier one, or its compacted log.
   const overlapping = progress.received.firstReaching(prevIndex + 1) ?? append;
   if (prevIndex < held.index || overlapping !== append) return undefined;
-  const isCompactable = prevIndex < leadership.inherited || prevIndex < progress.acknowledged.index;
-  if (isCompactable && state.mayBeCommitted(prevIndex + 1)) return undefined;
+  // Another thread may have handled a later append of the same entries first.
+  const compactable = Math.max(
+    leadership.inherited,
+    progress.acknowledged.index,
+    progress.repeated,
+  );
+  if (prevIndex < compactable && state.mayBeCommitted(prevIndex + 1)) return undefined;
   if (lastIndex !== undefined)
     return lastIndex < held.index ? lost(`, with a log that ends at index ${lastIndex}`) : 'holds';
   // It may also reject everything while it loads a snapshot.

@@ -51,6 +51,8 @@ export class Progress {
   readonly stale = new Map<string, Arrival>();
   /** The appends and snapshots that it may have accepted. */
   readonly received = new HighWater();
+  /** The highest index that more than one of those appends has carried. */
+  repeated = 0;
   /** At least this much was acknowledged. */
   readonly acknowledged = new HighWater();
   /** At most this much was acknowledged. */

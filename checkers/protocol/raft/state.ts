@@ -378,7 +378,10 @@ export class RaftState {
       replica.add(index, entry?.term);
       if (entry === undefined) break;
     }
-    this.#progress(leadership, to).received.raise(lastIndex, step);
+    const progress = this.#progress(leadership, to);
+    const repeated = Math.min(lastIndex, progress.received.index);
+    if (repeated > prevIndex) progress.repeated = Math.max(progress.repeated, repeated);
+    progress.received.raise(lastIndex, step);
   }
 
   #acknowledge(step: Step): void {
