@@ -221,13 +221,15 @@ export const partition: ShippedFault<Partition> = {
   isUsual: true,
   texture: 'diagonal',
   sentence(subject, parameters) {
-    const { type, style } = parameters;
+    const { type, style, shape } = parameters;
     if (type !== undefined)
       return `${type} messages ${linksInWords(subject, parameters)} are ${style === 'drop' ? 'dropped' : 'held'}`;
     if (parameters.connections !== undefined) return holdInWords(subject, parameters);
-    return subject.isCutOff === true
-      ? `${subject.who} ${isOrAre(subject)} isolated`
-      : `${cutInWords(subject, parameters)}${inStyle(parameters.style)}`;
+    if (subject.isCutOff !== true) return `${cutInWords(subject, parameters)}${inStyle(style)}`;
+    // After an even split, these are all nodes.
+    return !subject.isOne && (shape === 'halves' || shape === 'random-halves')
+      ? `the network is split, and ${subject.who} reach no majority`
+      : `${subject.who} ${isOrAre(subject)} isolated`;
   },
   plans,
   names: ({ cuts = [] }) => cuts.flat(),

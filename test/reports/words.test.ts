@@ -4,6 +4,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { excuse, excused } from '#packages/core/excuse';
 import { observed } from '#packages/core/observation';
 import { parametersOf, rangesOf } from '#reports/kit/fault-name';
+import { firingInWords } from '#reports/kit/fault-sentence';
 import { latencyTable } from '#reports/kit/latency-table';
 import { statusLine } from '#reports/kit/status-line';
 import { consoleSummary } from '#reports/run/console';
@@ -163,6 +164,16 @@ describe('reports: metrics', () => {
     const cut = { ...fault, kind: 'partition', target: 'majority', resolved: ['n1', 'n2', 'n3'] };
     const text = consoleSummary({ ...resultsOf('valid'), faults: [{ ...cut, strikes }] });
     assert.match(text, /n4 and n5 are isolated /);
+  });
+
+  it('name no node as isolated if the halves of a split are equal', () => {
+    const [fault] = resultsOf('valid').faults;
+    const strikes = ['n1', 'n2', 'n3', 'n4'].map((node) => ({ kind: 'cut', node }));
+    for (const shape of ['halves', 'random-halves']) {
+      const parameters = { kind: 'partition', shape };
+      const words = firingInWords({ ...fault, kind: 'partition', parameters, strikes });
+      assert.equal(words, 'the network is split, and n1–n4 reach no majority');
+    }
   });
 });
 
