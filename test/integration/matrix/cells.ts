@@ -9,9 +9,14 @@ import { useProjects } from '../sim-stepped/support.ts';
 import { type Cell, type Subject, subjectOf } from './subject.ts';
 import { type Use, usesOf, type Way, type World, ways, worldsOf } from './ways.ts';
 
-/** The stale reads of a shipped system need a read that closely follows a write. */
-const sizeOf = ({ kind }: Way): string =>
-  `--seed 1 --nodes ${kind === 'running' ? 1 : 3} --clients 3 --rate ${kind === 'shipped' ? 300 : 15}`;
+/**
+ * The stale reads of a shipped system need a read that closely follows a write. Real elections
+ * decide which node lags, so there every node needs a client that reads.
+ */
+function sizeOf({ kind }: Way, world: World): string {
+  const clients = kind === 'shipped' && world === 'real' ? 9 : 3;
+  return `--seed 1 --nodes ${kind === 'running' ? 1 : 3} --clients ${clients} --rate ${kind === 'shipped' ? 300 : 15}`;
+}
 
 /** An emulated workload could hide a bug of writes. */
 const workloadOf = ({ kind }: Way): string => (kind === 'machine' ? '' : ' --workload register');
@@ -29,7 +34,7 @@ function hunt(
 ) {
   const nemesis = faultsOf(way, world) ?? faults;
   const limits = `--runs ${isFaulty ? 10 : 2} --time 4 --workers 1 --shrink-budget 0`;
-  const line = `hunt${words} --world ${world} ${sizeOf(way)}${workloadOf(way)} ${limits}`;
+  const line = `hunt${words} --world ${world} ${sizeOf(way, world)}${workloadOf(way)} ${limits}`;
   return dissent(nemesis ? `${line} --nemesis ${nemesis}` : line, Number(isFaulty));
 }
 
@@ -51,7 +56,7 @@ async function compare(cell: Cell, world: World): Promise<void> {
   const isRouted = cell.way.kind === 'maelstrom';
   const entry = comparedUnder[cell.way.kind];
   if (entry) correct.schedule(entry);
-  const size = `${sizeOf(cell.way)} --rounds 1 --time 3${entry ? ' --schedule s.json' : ''}`;
+  const size = `${sizeOf(cell.way, world)} --rounds 1 --time 3${entry ? ' --schedule s.json' : ''}`;
   const line = `compare ${correct.compared} ${twin.compared} --world ${world} ${size}`;
   const output = await correct.dissent(line, 1);
   const runs = globSync(join(correct.cwd, 'store/compare-*/2*/runs/round-*/2*/results.json')).map(
