@@ -17,20 +17,7 @@ import { apiReferenceOf, openProject } from '../../tools/docs/api.ts';
 import { regenerated } from '../../tools/docs/pages.ts';
 
 /** The page of each field that is new since `surface.txt`. */
-const documented: Readonly<Record<string, string>> = {
-  bootClocks: 'formats.md',
-  decide: 'clients.md',
-  files: 'histories.md',
-  filter: 'write-a-fault.md',
-  hasStored: 'write-a-fault.md',
-  longerCommand: 'nightly.md',
-  dependsOn: 'compare.md',
-  spareClients: 'compare.md',
-  toxiproxy: 'compare.md',
-  outsideLoop: 'stepped-nodes.md',
-  unrepeatable: 'stepped-nodes.md',
-  lengthened: 'stepped-nodes.md',
-};
+const documented: Readonly<Record<string, string>> = {};
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));
 
