@@ -13,6 +13,7 @@ import { singleDecreeBugs } from './bugs/single-decree.ts';
 import { smallRaftBugs } from './bugs/small-raft.ts';
 import { situationBugs } from './bugs/small-raft-situations.ts';
 import { storeBugs } from './bugs/stores.ts';
+import { heldOutBugs } from './held-out/bugs.ts';
 
 export const catalogue: readonly Bug[] = [
   ...smallRaftBugs,
@@ -22,6 +23,7 @@ export const catalogue: readonly Bug[] = [
   ...singleDecreeBugs,
   ...asyncGoBugs,
   ...steppedMutants,
+  ...heldOutBugs,
   ...replicaBugs,
   ...storeBugs,
   ...plantedServerBugs,

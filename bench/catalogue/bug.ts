@@ -1,12 +1,16 @@
 /** A bug of the catalogue, and the project that contains it. */
 
-/** `extra` has the stepped bugs for which the default part has no time. */
-export const parts = ['stepped', 'extra', 'servers'] as const;
+/**
+ * `extra` has the stepped bugs for which the default part has no time, and `held-out` those on
+ * which no search is tuned.
+ */
+export const parts = ['stepped', 'extra', 'held-out', 'servers'] as const;
 export type Part = (typeof parts)[number];
 
 export const usualCpuSeconds: Readonly<Record<Part, number>> = {
   stepped: 20,
   extra: 20,
+  'held-out': 20,
   servers: 90,
 };
 

@@ -29,7 +29,8 @@ const root = join(import.meta.dirname, '..', '..');
 /** Projects get a copy of `dissent/node`, because a checkout of 0.9.0 does not provide it. */
 const glue = ['node.ts', 'io.ts', 'store.ts', 'values.ts'];
 
-const read = (path: string): string =>
+/** A file as a project gets it. Its lines do not move. */
+export const read = (path: string): string =>
   readFileSync(join(root, path), 'utf8').replace("'dissent/node'", "'./node.ts'");
 
 function apply(files: Map<string, string>, [anchor, text]: Edit): void {
@@ -50,7 +51,7 @@ export const bugsIn = (program: Program, bugs: readonly EditedBug[]): Bug[] =>
       files.set('dissent.yaml', read(program.adapter));
       for (const edit of [...design, ...(variant === 'bug' ? edits : twinEdits)])
         apply(files, edit);
-      if (program.part === 'stepped')
+      if (program.part === 'stepped' || program.part === 'held-out')
         for (const name of glue) files.set(name, read(`sdk/typescript/${name}`));
       files.set('package.json', '{ "type": "module" }\n');
       for (const [name, source] of files) writeFileSync(join(folder, name), source);

@@ -2,7 +2,7 @@
 
 import { bugsIn, type Edit, type Program } from '../edited.ts';
 
-const chunkedRaft: Program = {
+export const chunkedRaft: Program = {
   title: 'a Raft with chunked snapshots',
   part: 'stepped',
   adapter: 'bench/catalogue/nodes/chunked.yaml',

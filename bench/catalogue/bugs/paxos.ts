@@ -2,14 +2,14 @@
 
 import { bugsIn, type Program } from '../edited.ts';
 
-const paxos: Program = {
+export const sequencePaxos: Program = {
   title: 'a Sequence Paxos',
   part: 'stepped',
   adapter: 'bench/catalogue/nodes/paxos.yaml',
   sources: ['paxos', 'machine'].map((name) => `bench/catalogue/nodes/${name}.ts`),
 };
 
-export const paxosBugs = bugsIn(paxos, [
+export const paxosBugs = bugsIn(sequencePaxos, [
   {
     name: 'late-promise',
     defect: 'a follower that promises late keeps a suffix that was not adopted',

@@ -4,14 +4,14 @@
 
 import { bugsIn, type Program } from '../edited.ts';
 
-const paxos: Program = {
+export const singleDecree: Program = {
   title: 'a single-decree Paxos',
   part: 'stepped',
   adapter: 'examples/libraries/single-decree/dissent.yaml',
   sources: ['examples/libraries/single-decree/paxos.ts'],
 };
 
-export const singleDecreeBugs = bugsIn(paxos, [
+export const singleDecreeBugs = bugsIn(singleDecree, [
   {
     name: 'ignores-accepted',
     defect: 'a proposer ignores the accepted value in a promise',

@@ -7,7 +7,7 @@ export const onRequest = (text: string): Edit => [
   'request(request: Request): void {',
   `$&\n    ${text}`,
 ];
-const onMessage = (text: string): Edit => [
+export const onMessage = (text: string): Edit => [
   'receive(from: string, m: Message): void {',
   `$&\n    ${text}`,
 ];
