@@ -80,12 +80,12 @@ function repeatable<T>(options: RequestOptions | undefined, send: () => Promise<
   return options?.once ? () => (sent ??= send()) : send;
 }
 
-class UserOperator implements Operator {
+export class UserOperator implements Operator {
   readonly maintenance: Operator['maintenance'];
   readonly #system: System;
   readonly #nodes: OperatorHooks;
   readonly #cluster: Cluster;
-  readonly #spares: Node[];
+  #spares: Node[];
   /** The initial members and all spares, unless they were decommissioned. */
   readonly #all: Set<Node>;
   readonly #serialize = serial();
@@ -130,6 +130,14 @@ class UserOperator implements Operator {
     if (node === undefined) throw new Unavailable('no new node is left that could join');
     await this.#nodes.prepareSpare(node);
     return node;
+  }
+
+  /** Takes account of membership changes that were requested in another way, with any outcome. */
+  continueAfter(earlier: Record<'started' | 'leaving' | 'decommissioned', readonly Node[]>): void {
+    this.#spares = this.#spares.filter((node) => !earlier.started.includes(node));
+    for (const node of earlier.leaving) this.#mayHaveLeft.add(node);
+    for (const node of earlier.decommissioned) this.#all.delete(node);
+    [this.#hasChanged, this.#mayHaveStaleMembers] = [true, true];
   }
 
   changeMembers(change: Change, options?: RequestOptions): Promise<Said> {

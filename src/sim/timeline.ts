@@ -141,6 +141,11 @@ export class SimTimeline {
     return this.#nowNs;
   }
 
+  /** Sets the time, for a caller that has a clock of its own. No event may be waiting. */
+  jumpTo(ns: number): void {
+    this.#nowNs = ns;
+  }
+
   /** Events so far. */
   get events(): number {
     return this.#events;

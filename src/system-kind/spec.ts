@@ -10,6 +10,7 @@ import { regionsSchema } from '#packages/core/regions-schema';
 import { diskProfiles } from '#packages/faulty-folder/model/profile';
 import { networkKinds } from '../cluster/network/network.ts';
 import { simOptionsSchema } from '../sim/test-options.ts';
+import { episodeSchema } from './episode.ts';
 import { finalChecks } from './tolerance.ts';
 
 /** With more nodes or clients on one host, a test measures the host. */
@@ -184,6 +185,11 @@ export const specSchema = z.strictObject({
    * final operations.
    */
   operations: z.array(scriptedOperationSchema).optional(),
+  /**
+   * For stepped nodes in the step loop: the main phase, as the explorer runs it. `schedule` and
+   * `operations` then only describe it.
+   */
+  episode: episodeSchema.optional(),
 });
 export type TestSpec = z.infer<typeof specSchema>;
 

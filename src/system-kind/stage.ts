@@ -1,6 +1,7 @@
 /** What `execute` and an environment, real or simulated, know of each other. */
 
 import type { Clock, MovableSleeps } from '#nemesis/schedule/clock';
+import type { FaultRecord } from '#nemesis/schedule/player';
 import type { WatchEvents } from '#nemesis/schedule/trigger';
 import type { Operation } from '#packages/core/history/operation';
 import type { ThrottledProcess } from '#packages/core/metrics/node-cpu';
@@ -30,6 +31,21 @@ interface LivenessHooks {
   readonly inspect?: (core: Core) => Promise<Stall | undefined>;
   /** What each node is waiting for, one sentence per node. */
   readonly describeWaiting?: () => readonly string[];
+}
+
+/** A main phase that has ended before the test's clients and nemesis would start. */
+export interface PlayedEpisode {
+  /** The test that repeats it. */
+  readonly spec: TestSpec;
+  readonly history: readonly Omit<Operation, 'index'>[];
+  readonly faults: readonly FaultRecord[];
+  /** The nodes that stay down in the final check `survivors`. */
+  readonly absent: readonly string[];
+  /** By client thread: the process as which it continues. */
+  readonly processes: readonly number[];
+  readonly inputs: number;
+  /** Restarts the nodes that its faults have left down. */
+  heal(): Promise<void>;
 }
 
 /** A running cluster and its time. */
@@ -76,6 +92,7 @@ export interface Stage {
   readonly throttle?:
     | { readonly cores: number; begin(): void; end(): readonly ThrottledProcess[] }
     | undefined;
+  readonly episode?: PlayedEpisode | undefined;
   /** The events that can trigger faults. */
   readonly watchEvents?: WatchEvents;
   /**

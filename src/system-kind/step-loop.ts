@@ -12,8 +12,10 @@ import type { MessageCapture } from '../sim/runtime/net/capture.ts';
 import type { SimLog } from '../sim/runtime/node-log.ts';
 import type { SimTimeline } from '../sim/timeline.ts';
 import type { TraceHash } from '../sim/trace-hash.ts';
+import type { Action, Episode, Explored } from './episode.ts';
 import type { SimulatedSystem } from './simulated-system.ts';
 import type { TestSpec } from './spec.ts';
+import type { PlayedEpisode } from './stage.ts';
 import type { Stall } from './stall.ts';
 
 /** The step with which a stall is confirmed: the mean latency of the default network. */
@@ -23,10 +25,14 @@ export const shortStepMs = 1;
 export const hasMinimalFinalPhase = ({ sim, finalChecks = [] }: TestSpec): boolean =>
   sim?.shortFinalPhase === true && finalChecks.every((check) => check === 'survivors');
 
-export interface LoopContext {
+/** A test with the names of its nodes. */
+export interface Named {
   readonly spec: TestSpec;
   readonly nodes: readonly string[];
   readonly spares: readonly string[] | undefined;
+}
+
+export interface LoopContext extends Named {
   readonly timeline: SimTimeline;
   /** Gets the effects of the nodes. */
   readonly hash: TraceHash;
@@ -49,11 +55,15 @@ export interface LoopContext {
   /** The test cannot go on. */
   readonly onStall: (stall: Stall) => void;
   readonly onBadInput: (error: Error) => void;
+  /** Whether a failure or an interruption has ended the test. */
+  readonly isStopped: () => boolean;
 }
 
 export interface LoopCluster extends Disposable {
   /** Starts the nodes. Resolves when an election begins, and rejects with BadInput if none does. */
   start(): Promise<void>;
+  /** Instead of `start`: runs an episode, and leaves the nodes to the loop for the final phase. */
+  play(episode: Episode): Promise<PlayedEpisode>;
   /** From now on the network, the disks and the steps are those of the test. */
   beginFaults(): void;
   /** The pending requests of clients time out now, unless the faults are over. */
@@ -67,6 +77,28 @@ export interface LoopCluster extends Disposable {
   counters(): SimCounters;
 }
 
+/** Replays lists of actions with the quick checks of a search. */
+export interface QuickRunner extends Disposable {
+  /** Resolves with the kind of failure that it suspects, and the actions that were executed. */
+  run(
+    actions: readonly Action[],
+    checks: { readonly hasRules: boolean; readonly endsCalm: boolean },
+  ): Promise<{ readonly name: string; readonly actions: readonly Action[] } | undefined>;
+}
+
+/** Runs episodes in an ordinary process, without a record and without a verdict. */
+export interface Explorer {
+  /** Runs the episode's `search`. `found` is an episode that seems to fail. */
+  search(
+    test: Named,
+    episode: Episode,
+  ): Promise<{
+    readonly explored: Explored;
+    readonly found?: Required<Pick<Episode, 'seed' | 'profile' | 'actions' | 'absent'>>;
+  }>;
+  quickRunner(test: Named, episode: Episode): QuickRunner;
+}
+
 export interface StepLoop {
   /** Whether the program is a module, which the simulated runtime can run on every platform. */
   readonly isModule: boolean;
@@ -74,9 +106,10 @@ export interface StepLoop {
   readonly needsFifo: boolean;
   /** Whether the glue preempts goroutines, as the simulator option `goroutines` asks. */
   readonly canStall: boolean;
-  /** A scale-down leaves at least this many voters. */
-  readonly minVoters: number;
-  /** Whether a node can return after it was demoted, and after it was removed. */
-  readonly returns: { readonly demoted: boolean; readonly removed: boolean };
+  /** The workloads that an episode can run on these nodes. */
+  readonly workloads: readonly string[];
+  /** As the adapter declares them. */
+  readonly operations: readonly string[];
+  explorer(): Promise<Explorer>;
   load(): Promise<(context: LoopContext) => LoopCluster>;
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { refusedByNode } from '#src/adapter/stepped/client';
+import { refusedByNode } from '#src/adapter/stepped/commands';
 import { LoopClients } from '#src/adapter/stepped/loop/clients';
 import { refused } from '#src/adapter/system';
 

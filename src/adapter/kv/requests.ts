@@ -11,12 +11,13 @@
 
 import type { Call } from '#packages/core/client/connection';
 import type { Command, TxnStep } from '#packages/core/kv/command';
-import { isLargeInteger, largeIntegerNote, withoutBigInts } from '#packages/core/large-integers';
+import { withoutBigInts } from '#packages/core/large-integers';
 import { purposeOf } from '#workloads/purpose';
 import { Inapplicable, Mistake, NotServed } from '../mistakes.ts';
 import { aborted, type Client } from '../system.ts';
 import { type Evaluation, evaluateCommand, keysOf, refusalText } from './carry-out.ts';
 import { LockOwners } from './lock-owners.ts';
+import { checkedResult } from './results.ts';
 import { withSortedValues } from './sorted-values.ts';
 
 export const ownRequest: unique symbol = Symbol.for('dissent.ownRequest');
@@ -26,21 +27,6 @@ export interface SelectiveClient extends Client {
   /** Undefined leaves the command to the methods. */
   [ownRequest]?(call: Call): (() => Promise<unknown>) | 'unsupported' | undefined;
 }
-
-const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
-const isNumber = (value: unknown): boolean => typeof value === 'number';
-
-/** The required result of each client method. Unlisted methods may return anything. */
-const resultChecks: Readonly<
-  Record<string, readonly [what: string, is: (value: unknown) => boolean] | undefined>
-> = {
-  cas: ['whether it was set, true or false', isBoolean],
-  release: ['whether it was held, true or false', isBoolean],
-  append: ['the new length, a number', isNumber],
-  add: ['the sum, a number', (value) => isNumber(value) || isLargeInteger(value)],
-  acquire: ['a token, a number, or null', (value) => value === null || isNumber(value)],
-  txn: ['a list of steps, or null', (value) => value === null || Array.isArray(value)],
-};
 
 const methods = [
   'read',
@@ -92,17 +78,12 @@ function byMethod(client: Client, call: Call, owners: LockOwners): Promise<unkno
 const rolledBack = (): Error => aborted('txn returned null');
 
 async function directly(client: Client, call: Call, owners: LockOwners): Promise<unknown> {
-  const result = withoutBigInts(await byMethod(client, call, owners)) ?? null;
-  const [what, isValid] = resultChecks[call.f] ?? [];
-  if (isValid?.(result) === false) {
-    const given = JSON.stringify(result);
-    throw new Mistake(`${call.f} gave ${given}; it has to give ${what}${largeIntegerNote(given)}`);
-  }
+  const result = checkedResult(call.f, withoutBigInts(await byMethod(client, call, owners)));
   // Null means insufficient funds only in a transaction that checks them.
   if (call.f === 'txn' && result === null && call.steps.every(([f]) => f !== 'at-least')) {
     throw rolledBack();
   }
-  return call.f === 'write' || call.f === 'delete' ? null : result;
+  return result;
 }
 
 /** Reads and writes as steps of a transaction; undefined for all others. */

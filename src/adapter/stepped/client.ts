@@ -2,41 +2,22 @@
 
 import { withoutStack } from '#packages/core/errors';
 import type { Command } from '#packages/core/kv/command';
-import { show } from '#reports/kit/text';
 import type { Status } from '../../builtin/consensus/algorithm.ts';
 import type { Transport } from '../../builtin/node/line.ts';
-import { Mistake } from '../mistakes.ts';
 import { type Address, type At, type Client, refused, type System } from '../system.ts';
 import type { Stepped } from '../yaml/stepped.ts';
+import { commandOf, type NodeCall, refusedByNode, resultOf, usualOperations } from './commands.ts';
 
 /** How clients and status polls reach stepped nodes, in either world. */
 export interface Access {
   readonly open: (address: Address, node: string) => Transport;
   status(at: At): Promise<Status>;
+  /** The highest `id` of a request that was sent in another way. */
+  readonly earlierId?: () => number;
 }
-
-/** The error of a request that a stepped node has refused. */
-export const refusedByNode = 'the node refused the request';
-
-const usualOperations = ['read', 'write'] as const;
 
 /** The caller's own timeout is shorter, and closes the connection. */
 const requestTimeoutMs = 600_000;
-
-/** Nodes store strings, so that they need no JSON values. Only an empty string stays as it is. */
-const encoded = (value: unknown): string => (value === '' ? '' : JSON.stringify(value));
-
-function decoded(text: unknown): unknown {
-  if (text === null) return null;
-  if (typeof text !== 'string')
-    throw new Mistake(`the node responded with ${show(text)}; a value is a string or null`);
-  try {
-    return JSON.parse(text);
-  } catch {
-    // A corrupted value is for the checker to find.
-    return text;
-  }
-}
 
 interface Connection {
   readonly request: (command: object, timeoutMs?: number) => Promise<unknown>;
@@ -44,7 +25,7 @@ interface Connection {
 }
 
 /** Client numbers are reused, which bounds the table in which a node finds duplicates. */
-function connector({ open }: Access): (address: Address, at: At) => Connection {
+function connector({ open, earlierId }: Access): (address: Address, at: At) => Connection {
   const free: number[] = [];
   let [clients, lastId] = [0, 0];
   return (address, { node }) => {
@@ -54,7 +35,8 @@ function connector({ open }: Access): (address: Address, at: At) => Connection {
     return {
       request: (command, timeoutMs = requestTimeoutMs) =>
         new Promise((resolve, reject) => {
-          const body = { session, sequence: ++lastId, command: command as Command };
+          lastId = Math.max(lastId, earlierId?.() ?? 0) + 1;
+          const body = { session, sequence: lastId, command: command as Command };
           line.ask({ kind: 'command', ...body }, timeoutMs, (reply) => {
             if (reply.kind === 'not-sent') return reject(refused(reply.error));
             if (reply.kind === 'no-answer')
@@ -82,18 +64,19 @@ export function clientOver(
   { request, close }: Connection,
   operations: readonly string[] = usualOperations,
 ): Client {
+  const send = (call: NodeCall): Promise<unknown> => {
+    const response = request(commandOf(call));
+    const isPlain = call.f === 'write' || call.f === 'delete' || call.f === 'cas';
+    return isPlain ? response : response.then((value) => resultOf(call.f, value));
+  };
   const all = {
-    read: (key: string) => request({ f: 'read', key }).then(decoded),
-    write: (key: string, value: unknown) => request({ f: 'write', key, value: encoded(value) }),
-    delete: (key: string) => request({ f: 'delete', key }),
-    cas: (key: string, from: unknown, to: unknown) =>
-      request({ f: 'cas', key, ...(from !== null && { from: encoded(from) }), value: encoded(to) }),
-    decide: (key: string, value: unknown) =>
-      request({ f: 'decide', key, value: encoded(value) }).then(decoded),
-    add: (key: string, delta: number) =>
-      request({ f: 'add', key, value: String(delta) }).then(decoded),
-    append: async (key: string, value: unknown) =>
-      [decoded(await request({ f: 'append', key, value: JSON.stringify(value) }))].flat().length,
+    read: (key: string) => send({ f: 'read', key }),
+    write: (key: string, value: unknown) => send({ f: 'write', key, value }),
+    delete: (key: string) => send({ f: 'delete', key }),
+    cas: (key: string, from: unknown, to: unknown) => send({ f: 'cas', key, from, to }),
+    decide: (key: string, value: unknown) => send({ f: 'decide', key, value }),
+    add: (key: string, delta: number) => send({ f: 'add', key, delta }),
+    append: (key: string, value: unknown) => send({ f: 'append', key, value }),
   };
   const served = Object.entries(all).filter(([name]) => operations.includes(name));
   return { ...Object.fromEntries(served), close };
@@ -101,7 +84,7 @@ export function clientOver(
 
 /** The fields of an adapter that talk to its nodes. */
 export function clientSideOf(
-  { operations = [...usualOperations] }: Stepped,
+  { operations }: Stepped,
   access: Access,
   timeoutMsOf: (at: At) => number,
 ): Pick<
@@ -109,6 +92,7 @@ export function clientSideOf(
   'connect' | 'transfer' | 'add' | 'remove' | 'members' | 'demote' | 'promote' | 'rejoin'
 > {
   const connect = connector(access);
+  const has = (operation: string): boolean => operations?.some((one) => one === operation) === true;
   const operate = async (at: At | undefined, f: string, { node }: At): Promise<void> => {
     if (at === undefined) throw new Error('no other member is running');
     const { request, close } = connect(at.listen.client, at);
@@ -116,10 +100,10 @@ export function clientSideOf(
   };
   return {
     connect: (address, at) => clientOver(connect(address, at), operations),
-    ...(operations.includes('transfer') && {
+    ...(has('transfer') && {
       transfer: (to, from) => operate(from, 'transfer', to),
     }),
-    ...(operations.includes('membership') && {
+    ...(has('membership') && {
       async add(at, [leader], start) {
         await start();
         await operate(leader, 'add-member', at);
@@ -131,11 +115,11 @@ export function clientSideOf(
         return configuration.members;
       },
     }),
-    ...(operations.includes('learners') && {
+    ...(has('learners') && {
       demote: (at, leader) => operate(leader, 'demote-member', at),
       promote: (at, leader) => operate(leader, 'add-member', at),
     }),
-    ...(operations.includes('rejoin') && {
+    ...(has('rejoin') && {
       rejoin: (at, leader) => operate(leader, 'add-member', at),
     }),
   };

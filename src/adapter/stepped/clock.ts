@@ -3,7 +3,10 @@
 import type { SimOptions } from '../../sim/test-options.ts';
 
 /** A day, so that no fault sets a clock below zero. */
-const commonStartMs = 86_400_000;
+export const commonStartMs = 86_400_000;
+
+/** A node gets the ticks that it missed in a pause or a clock jump, for this many timeouts. */
+export const missedTimeoutsMax = 2;
 
 export interface ClockSetup {
   /** The reading of every clock at time 0. If undefined, each node draws its own. */

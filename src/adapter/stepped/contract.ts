@@ -118,6 +118,7 @@ const fieldsByType = new Map(
     state: { changes: ['an object of strings and nulls', areChanges] },
     blocks: { blocks: ['a list of places with `file` and `line`', arePlaces] },
     stall: { site: text, ms: count },
+    clusters: {},
     log: { text },
     panic: { text },
     unsupported: {
@@ -185,9 +186,10 @@ export function effectsIn(
   return effects;
 }
 
-/** The JSON of an input. */
-export function inputText(input: Input): string {
-  const head = `{"type":"${input.type}","node":"${input.node}","now":${input.now}`;
+/** The JSON of an input. Only a search names a `cluster`. */
+export function inputText(input: Input, cluster?: number): string {
+  const place = cluster === undefined ? '' : `,"cluster":${cluster}`;
+  const head = `{"type":"${input.type}","node":"${input.node}","now":${input.now}${place}`;
   switch (input.type) {
     case 'message':
       return `${head},"from":"${input.from}","body":${textOf(input.body)}}`;

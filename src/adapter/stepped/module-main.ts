@@ -8,7 +8,7 @@ import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 import { traceVariable } from '../../system-kind/source-trace.ts';
 import { ContractError, problemField } from './contract-error.ts';
-import { lineHandlerOf, stepOf } from './module.ts';
+import { lineHandlerOf, stepOf, withSeededRandom } from './module.ts';
 import { importModule } from './module-loader.ts';
 import { outputMark } from './output-marks.ts';
 
@@ -21,6 +21,8 @@ const print = process.stderr.write.bind(process.stderr);
 let current = 'any node';
 /** Whether it has printed. A turn without output needs no mark, which saves a write. */
 let isMarked = false;
+/** What the nodes print counts only in a test. */
+let isSearching = false;
 
 function onTurn(node: string): void {
   // Output that bypasses the streams must not count for the previous node.
@@ -30,6 +32,7 @@ function onTurn(node: string): void {
 
 for (const stream of [process.stdout, process.stderr]) {
   stream.write = (...args: unknown[]): boolean => {
+    if (isSearching) return true;
     if (!isMarked) print(outputMark(current));
     isMarked = true;
     return Reflect.apply(print, undefined, args);
@@ -60,8 +63,22 @@ async function load(file: string): Promise<unknown> {
   };
 }
 
-const handle = lineHandlerOf(await load(process.argv[2] ?? ''), true, onTurn);
+const loaded = await load(process.argv[2] ?? '');
+const handle = lineHandlerOf(loaded, true, onTurn);
+
+/** Runs the episodes of a search in this process. The glue may have a path without promises. */
+async function search(line: string): Promise<string> {
+  const { runBatch } = await import('./explorer/in-module.ts');
+  flushCompileCache();
+  const step = stepOf(loaded);
+  isSearching = true;
+  const results = await runBatch(withSeededRandom(Object(step).sync ?? step), JSON.parse(line));
+  isSearching = false;
+  return `${JSON.stringify(results)}\n`;
+}
+
 // The cache is otherwise written at exit, and this process is killed.
 flushCompileCache();
-for await (const line of createInterface({ input: process.stdin })) respond(await handle(line));
+for await (const line of createInterface({ input: process.stdin }))
+  respond(await (line.startsWith('{') ? search : handle)(line));
 process.exit(0);

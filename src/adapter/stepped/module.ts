@@ -36,26 +36,46 @@ function lineOf(effects: unknown): string {
   return `${JSON.stringify(effects ?? null)}\n`;
 }
 
-/** Calls it for one node at a time, while `Math.random` follows the `seed` of that node. */
-function withSeededRandom(step: Step, onTurn?: OnTurn): Step {
+/**
+ * Calls it for one node at a time, while `Math.random` follows the `seed` of that node. The result
+ * is a promise only if the module returns one.
+ */
+export function withSeededRandom(step: Step, onTurn?: OnTurn): Step {
   const generators = new Map<string, () => number>();
   // Simulated processes share the object, but each has its own global variable.
   const original = Math;
   const seeded: Math = Object.create(original);
-  return async (inputs) => {
-    const effects: unknown[] = [];
-    for (const [node, own] of Map.groupBy(inputs, (input) => input.node)) {
-      const [first] = own;
-      let drawn = 0;
-      if (first?.type === 'start') generators.set(node, () => unit(mix(first.seed, ++drawn)));
-      seeded.random = generators.get(node) ?? original.random;
-      globalThis.Math = seeded;
-      onTurn?.(node);
-      const result = await Promise.try(step, own).finally(() => (globalThis.Math = original));
-      if (!Array.isArray(result)) return result;
+  const restore = (): void => void (globalThis.Math = original);
+  function turn(own: readonly Input[]): unknown {
+    const first = own[0] as Input;
+    let drawn = 0;
+    if (first.type === 'start') generators.set(first.node, () => unit(mix(first.seed, ++drawn)));
+    seeded.random = generators.get(first.node) ?? original.random;
+    globalThis.Math = seeded;
+    onTurn?.(first.node);
+    let result: unknown;
+    try {
+      result = step(own);
+      return Array.isArray(result) ? result : Promise.resolve(result).finally(restore);
+    } finally {
+      if (result === undefined || Array.isArray(result)) restore();
+    }
+  }
+  function turns(groups: readonly (readonly Input[])[], effects: unknown[]): unknown {
+    for (const [i, own] of groups.entries()) {
+      const result = turn(own);
+      if (!Array.isArray(result)) {
+        const rest = (later: unknown): unknown =>
+          Array.isArray(later) ? turns(groups.slice(i + 1), effects.concat(later)) : later;
+        return (result as Promise<unknown>).then(rest);
+      }
       for (const effect of result) effects.push(effect);
     }
     return effects;
+  }
+  return (inputs) => {
+    const isOfOne = inputs.length > 0 && inputs.every(({ node }) => node === inputs[0]?.node);
+    return isOfOne ? turn(inputs) : turns([...Map.groupBy(inputs, ({ node }) => node).values()], []);
   };
 }
 

@@ -14,6 +14,7 @@ import type {
   ReplicaSetup,
 } from '../../builtin/consensus/replica.ts';
 import type { Goroutines } from '../../sim/options.ts';
+import { missedTimeoutsMax } from './clock.ts';
 import { contractVersion, type Effect, type Request } from './contract.ts';
 import type { EventEffect } from './events.ts';
 import type { Exchange, Receiver } from './exchange.ts';
@@ -53,10 +54,19 @@ type Setup = Pick<ReplicaSetup, 'options' | 'durable' | 'random' | 'nowMs'> & {
   readonly config: Pick<ReplicaSetup['config'], 'self' | 'members' | 'timing'>;
 };
 
-type Output = Exclude<Effect, { type: 'write' | 'log' | 'panic' | 'stacks' | 'stall' | 'timer' }>;
+/** A process that is already running, because an episode has started it. */
+export interface Running extends Pick<Status, 'role' | 'term'> {
+  readonly members: readonly string[] | undefined;
+  /** On its clock. */
+  readonly nextTickMs: number;
+  readonly timerMs: number;
+  /** Those that have not been performed yet. */
+  readonly effects: readonly Effect[];
+  /** The `synced` inputs that it has yet to get. */
+  readonly owedSyncs: number;
+}
 
-/** A node gets the ticks that it missed in a pause or a clock jump, for this many timeouts. */
-const missedTimeoutsMax = 2;
+type Output = Exclude<Effect, { type: 'write' | 'log' | 'panic' | 'stacks' | 'stall' | 'timer' }>;
 
 /** Whether a peer or a client may rely on the effect. */
 const isVisible = (effect: ReplicaEffect): boolean =>
@@ -85,11 +95,11 @@ export class SteppedReplica implements Replica, Receiver {
   #lastBlockingWrite = 0;
   #durable = 0;
   /** The rates that the glue has. */
-  #goroutines: Goroutines | undefined;
+  #goroutines: Goroutines | null | undefined;
 
   /** The setup's `heartbeatMs` is the interval of ticks. */
-  constructor(setup: Setup, parts: ReplicaParts) {
-    const { self: node, members: nodes, timing } = setup.config;
+  constructor(setup: Setup, parts: ReplicaParts, running?: Running) {
+    const { self: node, timing } = setup.config;
     this.#parts = parts;
     this.#node = node;
     this.#tickMs = timing.heartbeatMs;
@@ -105,17 +115,8 @@ export class SteppedReplica implements Replica, Receiver {
       tickMs: this.#tickMs,
     };
     parts.exchange.attach(node, this);
-    parts.exchange.submit({
-      type: 'start',
-      node,
-      now: this.#now,
-      version: contractVersion,
-      nodes,
-      records: setup.durable,
-      options: setup.options,
-      seed: setup.random.below(2 ** 31),
-      timers: parts.hasTimers,
-    });
+    if (running) this.#resume(running);
+    else this.#start(setup);
     this.#updateSchedule();
   }
 
@@ -168,6 +169,29 @@ export class SteppedReplica implements Replica, Receiver {
     }
     if (effects.some(isVisible)) this.#parts.detector?.sent(node, this.#lastWrite > this.#durable);
     return effects;
+  }
+
+  #start({ config, durable, options, random }: Setup): void {
+    this.#parts.exchange.submit({
+      type: 'start',
+      node: this.#node,
+      now: this.#now,
+      version: contractVersion,
+      nodes: config.members,
+      records: durable,
+      options,
+      seed: random.below(2 ** 31),
+      timers: this.#parts.hasTimers,
+    });
+  }
+
+  #resume({ role, term, members, nextTickMs, timerMs, effects, owedSyncs }: Running): void {
+    this.#status = { ...this.#status, role, term, ...(members && { configuration: { members } }) };
+    [this.#nextTickMs, this.#timerMs, this.#received] = [nextTickMs, timerMs, [...effects]];
+    // The glue has the episode's rates, until it is told otherwise.
+    this.#goroutines = null;
+    for (let left = owedSyncs; left > 0; left -= 1)
+      this.#parts.exchange.submit({ type: 'synced', node: this.#node, now: this.#now });
   }
 
   #updateSchedule(): void {

@@ -108,14 +108,18 @@ class LoopModes {
   readonly #compared = new Set<string>();
 
   async run(
-    spec: TestSpec,
+    given: TestSpec,
     run: RunTest,
     hasShim: () => boolean,
     findDifference: FindDifference,
   ): Promise<LoopRun> {
+    let spec = given;
     const timed = async (mode: Mode) => {
       const [test, startMs] = [inMode(spec, mode), performance.now()];
-      return { spec: test, outcome: await run(test), ms: performance.now() - startMs };
+      const outcome = await run(test);
+      // Further runs must repeat this episode, and not search for another.
+      spec = outcome.shortened ?? spec;
+      return { spec: test, outcome, ms: performance.now() - startMs };
     };
     this.#tests += 1;
     let difference: string | undefined;

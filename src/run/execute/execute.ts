@@ -73,6 +73,7 @@ export async function execute(
   let performed: Performed;
   try {
     const stage = await environment.open({ spec, history });
+    for (const entry of stage.episode?.history ?? []) recorder.record(entry);
     control.startHistory(recorder, stage.timeline);
     const run = { ...observers, spec, workload, stage, recorder, control, sentinel };
     stage.amendments?.subscribe((amended) => {

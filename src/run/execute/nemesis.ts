@@ -14,6 +14,7 @@ import {
 import { type Playing, playWithRetries } from '#nemesis/schedule/retries';
 import { playInTurn } from '#nemesis/schedule/turns';
 import { validateSchedule } from '#nemesis/schedule/validate';
+import type { PlayedEpisode } from '../../system-kind/stage.ts';
 import { systems } from '../../systems/index.ts';
 import { known } from '../spec/known.ts';
 import { nodesByRegion, nodesOfClients } from '../spec/placement.ts';
@@ -107,6 +108,13 @@ function watchMembers(
   return () => isSettled;
 }
 
+/** An episode has injected its faults itself, and leaves only their end to the nemesis. */
+async function healedWhen(signal: AbortSignal, episode: PlayedEpisode): Playing['over'] {
+  if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve));
+  await episode.heal();
+  return episode.faults;
+}
+
 /**
  * Plays the schedule one fault after another, with retries if it was generated, or else as written.
  */
@@ -116,6 +124,7 @@ function playSchedule(
   report: PlayOptions['report'],
   onAmended: (over: Playing['over']) => void,
 ): Playing {
+  if (stage.episode) return { over: healedWhen(signal, stage.episode), isOwing: () => false };
   const { world } = stage.system;
   const electionMs = known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
   const firstNodes = [...world.nodes];

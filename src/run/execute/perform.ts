@@ -47,7 +47,7 @@ export async function perform(run: RunningTest): Promise<Performed> {
   let interpreted: Interpreted;
   let probes: readonly ProbeRecord[] = [];
   try {
-    markPhase(recorder, stage.timeline.nowNs(), 'main');
+    if (!stage.episode) markPhase(recorder, stage.timeline.nowNs(), 'main');
     const markMembers = memberMarks(recorder, stage);
     const load = openLoopOf(run.workload.generator, run, nemesis, { sampler, usage, throttling });
     const final = new FinalPhase(run, {
@@ -60,7 +60,8 @@ export async function perform(run: RunningTest): Promise<Performed> {
         throttling?.end();
       },
     });
-    const generator = phases(mainPhase(run, nemesis, load), ...final.generators());
+    const main = stage.episode ? [] : [mainPhase(run, nemesis, load)];
+    const generator = phases(...main, ...final.generators());
     interpreted = await runClients(run, generator, {
       backoff: final.backoff,
       beforeEach: markMembers,

@@ -31,6 +31,7 @@ export function runClients(
   return interpret({
     generator,
     concurrency: threadCount(spec),
+    processes: stage.episode?.processes,
     random: streamIn(spec)(spec.seed, 'workload'),
     timeline: stage.timeline,
     recorder,

@@ -9,6 +9,7 @@ import type { LoggedEvent } from '#reports/trace/event-log';
 import type { Feature } from '../../sim/feature.ts';
 import type { Removal } from '../../sim/runtime/fs/removals.ts';
 import type { Captured } from '../../sim/runtime/net/capture.ts';
+import type { Explored } from '../../system-kind/episode.ts';
 import type { PatternMatches } from '../../system-kind/protocol.ts';
 import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system.ts';
 import type { ClusterSummary } from '../../system-kind/simulator.ts';
@@ -47,8 +48,9 @@ interface BuiltinFields {
 export interface ProgramFields extends DebugResults {
   /** With workload options that fit the adapter's clients. */
   readonly spec: TestSpec;
-  /** With `endsEarly`: the test that has this run, if it is not the given one. */
+  /** With `endsEarly` or an `episode`: the test that has this run, if it is not the given one. */
   readonly shortened?: TestSpec | undefined;
+  readonly explored?: Explored;
   /** Time 0 of the history on the simulation's timeline. */
   readonly originNs: number;
   readonly traceHash: string;

@@ -20,8 +20,7 @@ import { readRoleEvents } from '#packages/core/metrics/trace-file';
 import { trafficOfSamples } from '#packages/core/metrics/traffic';
 import { shippedWorkloads, type Workload } from '#workloads/index';
 import { type NativeWorkload, nativeWorkload } from '#workloads/native';
-import { withOddValues } from '#workloads/odd-values';
-import { withValueSize } from '#workloads/value-size';
+import { withEncoding } from '#workloads/encoding';
 import { systems } from '../../systems/index.ts';
 import { membersAt } from '../execute/member-marks.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
@@ -108,13 +107,12 @@ export const nativeWorkloadOf = (spec: RecordedTest['spec']): NativeWorkload | u
 export function workloadOf({ spec }: Pick<RecordedTest, 'spec'>): Workload<unknown> {
   const native = nativeWorkloadOf(spec);
   const workload = native ?? created(spec);
-  const { valueSize, paddedShare } = spec.workloadOptions;
-  if (typeof valueSize === 'number' && shippedWorkloads.has(spec.workload)) {
-    return withValueSize(workload, valueSize, paddedShare as number | undefined);
-  }
-  // Native clients have typed keys and values.
-  const isOdd = spec.oddValues === true && native === undefined;
-  return isOdd ? withOddValues(workload as Workload) : workload;
+  return withEncoding(workload, {
+    // A custom workload may have a `valueSize` of its own.
+    workloadOptions: shippedWorkloads.has(spec.workload) ? spec.workloadOptions : {},
+    // Native clients have typed keys and values.
+    oddValues: spec.oddValues === true && native === undefined,
+  });
 }
 
 /** The end of the main phase, or of the history if the run did not get that far. */

@@ -31,6 +31,8 @@ export interface InterpreterOptions {
   readonly generator: Generator;
   /** The number of client threads, 0 or more. */
   readonly concurrency: number;
+  /** The first process of each thread, if it is not the thread's number. */
+  readonly processes?: readonly number[] | undefined;
   /** The generator's source of randomness. */
   readonly random: Random;
   readonly timeline: Timeline;
@@ -150,8 +152,10 @@ class Interpreter {
     this.#timeline = options.timeline;
     this.#recorder = options.recorder;
     this.#generator = options.generator;
-    const { concurrency, random, nemesis } = options;
+    const { concurrency, random, nemesis, processes = [] } = options;
     this.#board = new ThreadBoard({ concurrency, random, nemesis: nemesis !== undefined });
+    for (const [thread, process] of processes.entries())
+      while (Number(this.#board.processOf(thread)) < process) this.#board.retire(thread);
     this.#workers = this.#board.context.threads.map((thread) => this.#worker(thread));
   }
 

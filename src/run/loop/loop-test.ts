@@ -13,7 +13,7 @@ import type { SimLog } from '../../sim/runtime/node-log.ts';
 import { SimTimeline } from '../../sim/timeline.ts';
 import { TraceHash } from '../../sim/trace-hash.ts';
 import { roleEvents } from '../../system-kind/events/recorder.ts';
-import type { Stage } from '../../system-kind/stage.ts';
+import type { PlayedEpisode, Stage } from '../../system-kind/stage.ts';
 import { type Stall, stallRemark } from '../../system-kind/stall.ts';
 import type { LoopCluster, LoopContext } from '../../system-kind/step-loop.ts';
 import type { Timeline } from '../../system-kind/timeline.ts';
@@ -69,6 +69,7 @@ export class LoopTest {
   readonly #cluster: LoopCluster;
   #history: History | undefined;
   #originNs = 0;
+  #episode: PlayedEpisode | undefined;
   /** A node that reports no candidacy has a leader before the test begins. Triggers count it. */
   #firstElection: NodeEvent | undefined;
   /** Why the test ends as soon as its history has begun. */
@@ -107,6 +108,7 @@ export class LoopTest {
       onEnd: (end) => this.#onEnd(end),
       onStall: (stall) => this.#onStall(stall),
       onBadInput: (error) => this.#control.fail(error),
+      isStopped: () => this.#stopReason !== undefined || this.#control.signal.aborted,
     });
   }
 
@@ -121,7 +123,9 @@ export class LoopTest {
   /** Rejects with SeedFailure if the cluster does not start, or its program breaks the contract. */
   async run(): Promise<ProgramRun> {
     using cluster = this.#cluster;
-    const started = cluster.start().catch((error: unknown) => {
+    const { episode } = this.#job.spec;
+    this.#episode = episode && (await cluster.play(episode));
+    const started = (episode ? Promise.resolve() : cluster.start()).catch((error: unknown) => {
       throw error instanceof BadInput ? new SeedFailure(error.message, { cause: error }) : error;
     });
     const executed = await this.#timeline.until(
@@ -147,7 +151,8 @@ export class LoopTest {
   }
 
   #execute(): Promise<Executed> {
-    const { spec, files } = this.#job;
+    const { files } = this.#job;
+    const { spec } = this.#episode ?? this.#job;
     const { samples, usage, log } = this.#lines;
     const { system } = this.#cluster;
     return execute(
@@ -164,9 +169,10 @@ export class LoopTest {
 
   #open(history: History): Stage {
     const { system } = this.#cluster;
-    const { sim, time } = this.#job.spec;
+    const episode = this.#episode;
+    const { sim, time } = (episode ?? this.#job).spec;
     this.#history = history;
-    this.#originNs = this.#timeline.nowNs();
+    this.#originNs = episode ? 0 : this.#timeline.nowNs();
     this.#cluster.beginFaults();
     if (this.#stopReason !== undefined) this.#control.stop(this.#stopReason);
     const first = this.#firstElection;
@@ -193,6 +199,7 @@ export class LoopTest {
       watchEvents: this.#triggers.watchEvents,
       dumpThreads: this.#job.files && simulatedDumps(this.#job.files.folder, system),
       outlastsScript: true,
+      episode,
     };
   }
 
@@ -202,6 +209,8 @@ export class LoopTest {
   }
 
   #onNodeEvent(event: NodeEvent): void {
+    if (this.#job.spec.episode && this.#episode === undefined)
+      return this.#features?.add(event, this.#nowMs);
     if (!this.#isRecording) {
       if (event.source === 'event' && event.text === roleEvents.leader) this.#firstElection = event;
       return;
@@ -244,6 +253,7 @@ export class LoopTest {
     return {
       ...executed,
       ...eventSummary(cluster.system, executed.history, originNs),
+      ...(this.#episode && { shortened: executed.spec, explored: { episodes: 1, inputs: this.#episode.inputs } }),
       originNs,
       endNs: this.#timeline.nowNs() - originNs,
       traceHash: this.#hash.digest(),

@@ -34,10 +34,12 @@ export async function electsUnprompted(
   job: ProgramJob,
   run: (job: ProgramJob) => Promise<ProgramRun>,
 ): Promise<boolean> {
-  const { sim } = job.spec;
+  const { episode: _, operations, ...test } = job.spec;
+  const { sim } = test;
   const { network, disk } = defaultSimOptions;
   const spec = {
-    ...job.spec,
+    ...test,
+    ...(operations && !job.spec.episode && { operations }),
     schedule: [],
     nemesis: [],
     finalChecks: [],

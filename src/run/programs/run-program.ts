@@ -61,21 +61,21 @@ const runsHere = ({ spec, debug, coversLines, isTrial }: ProgramJob): boolean =>
 const runHere = async (job: ProgramJob, observers: Observers): Promise<ProgramRun> =>
   (await import('../loop/run-loop.ts')).runLoop(job, observers);
 
-let confirmStall: typeof import('../loop/confirm-stall.ts') | undefined;
+let runStepped: typeof import('../loop/run-stepped.ts') | undefined;
 
-/** A debugger gets a single run. The module is loaded on demand, like the loop. */
-async function confirmingStalls(
+/** Adds what stepped nodes need to a run. The module is loaded on demand, like the loop. */
+async function withSteppedRuns(
   job: ProgramJob,
   run: (job: ProgramJob) => Promise<ProgramRun>,
 ): Promise<ProgramRun> {
-  if (job.debug || programSimulatorOf(job.spec.system)?.loop === undefined) return run(job);
-  confirmStall ??= await import('../loop/confirm-stall.ts');
-  return confirmStall.runConfirmingStalls(job, run);
+  if (programSimulatorOf(job.spec.system)?.loop === undefined) return run(job);
+  runStepped ??= await import('../loop/run-stepped.ts');
+  return runStepped.runStepped(job, run);
 }
 
 /** Simulates a job as `runProgram` does, but in a new process. */
 export const runFresh = (job: ProgramJob, observers: Observers): Promise<ProgramRun> =>
-  confirmingStalls(job, (one) => runInNewProcess(one, observers));
+  withSteppedRuns(job, (one) => runInNewProcess(one, observers));
 
 async function runInNewProcess(job: ProgramJob, observers: Observers): Promise<ProgramRun> {
   if (runsHere(job)) return runHere({ ...job, reusesProcess: false }, observers);
@@ -115,7 +115,7 @@ export async function runProgram(
   options: Observers & WorkerOptions = {},
 ): Promise<ProgramRun> {
   if (options.inspectPort !== undefined) return runInspected(job, options);
-  return confirmingStalls(job, (one) => runOnce(one, options));
+  return withSteppedRuns(job, (one) => runOnce(one, options));
 }
 
 async function runOnce(job: ProgramJob, options: Observers & WorkerOptions): Promise<ProgramRun> {

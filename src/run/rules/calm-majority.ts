@@ -75,6 +75,8 @@ function stallsUnderFaults(evidence: Evidence): Violation[] {
   const { history, spec, traits } = evidence;
   // A partition that was not healed lasts longer than the history says.
   if (failedHeal(history) !== undefined) return [];
+  // An episode may lose or delay any message, so no quorum is known to be connected.
+  if (spec.episode) return [];
   const limitMs = stallLimitMs(spec);
   const endNs = phaseStartNs(history, 'heal') ?? history.at(-1)?.time ?? 0;
   const nodes = nodesOf(spec);

@@ -28,10 +28,10 @@ export function spareNames(spec: TestSpec): readonly string[] | undefined {
   );
   // An unconfirmed change uses up its spare, and a generated schedule retries it once per target.
   const retried = spec.nemesis.length === 0 ? [] : schedule.filter((_, i) => needed[i] !== 0);
-  const count =
-    needed.reduce((sum, one) => sum + one, 0) +
-    new Set(retried.map(({ target }) => target)).size +
-    Number(finalChecksOf(spec).includes('reconfiguration'));
+  const joining =
+    spec.episode?.spares ??
+    needed.reduce((sum, one) => sum + one, 0) + new Set(retried.map(({ target }) => target)).size;
+  const count = joining + Number(finalChecksOf(spec).includes('reconfiguration'));
   return nodeNames(nodes + Math.min(sparesMax, count), spec.firstNode).slice(nodes);
 }
 

@@ -14,7 +14,7 @@ import type { SimTimeline } from '../../../sim/timeline.ts';
 import { perform } from '../../kv/requests.ts';
 import { Inapplicable, Mistake, NotServed } from '../../mistakes.ts';
 import { type Client, isRefusal } from '../../system.ts';
-import { refusedByNode } from '../client.ts';
+import { refusedByNode } from '../commands.ts';
 
 export interface ClientParts {
   readonly timeline: SimTimeline;

@@ -17,11 +17,15 @@ import { faultSurface } from '../../../sim/world.ts';
 import { batchGapNsOf, persistMsOf } from '../../../system-kind/events/allowances.ts';
 import { EventList } from '../../../system-kind/events/event-list.ts';
 import { EventRecorder, roleEvents } from '../../../system-kind/events/recorder.ts';
+import type { Episode } from '../../../system-kind/episode.ts';
+import type { PlayedEpisode } from '../../../system-kind/stage.ts';
 import type { LoopCluster, LoopContext } from '../../../system-kind/step-loop.ts';
 import { awaitsRequest } from '../../events.ts';
 import { keyValueAbilities } from '../../kv/invoker.ts';
 import type { Client, Options, System } from '../../system.ts';
 import type { Access } from '../client.ts';
+import { playEpisode } from '../episode/play.ts';
+import { episodePersistMs } from '../explorer/observing.ts';
 import { messageTypesIn } from '../message-types.ts';
 import { NodeObserver } from '../observer.ts';
 import { ProgramOutput } from '../output.ts';
@@ -40,6 +44,7 @@ import { Pace } from './pace.ts';
 import { RoundTrips } from './round-trips.ts';
 import { stallsAfterFaultsMs } from './stall-period.ts';
 import { Steps } from './steps.ts';
+import { takeOver } from './take-over.ts';
 
 /**
  * The operator's limits, in election timeouts. They are short, because another operation soon
@@ -85,8 +90,12 @@ export class StepLoopCluster implements LoopCluster {
   readonly #hasLeader: boolean;
   readonly #roundTrips: RoundTrips;
   readonly #pace: Pace;
+  readonly #members: MembersInForce;
   /** Goroutines may stall until this time. */
   #stallsUntilNs = 0;
+  #isPlaying = false;
+  /** Of the episode's last request. */
+  #earlierId = 0;
 
   constructor(stepped: SteppedSystem, context: LoopContext) {
     const { spec, nodes, spares = [], timeline } = context;
@@ -97,6 +106,7 @@ export class StepLoopCluster implements LoopCluster {
     this.#stepped = stepped;
     this.#context = context;
     this.#options = options;
+    this.#members = new MembersInForce(nodes);
     this.#electionTimeoutMs = program.timing.electionTimeoutMs;
     this.#events = new EventList({
       nowNs,
@@ -105,7 +115,7 @@ export class StepLoopCluster implements LoopCluster {
     });
     this.#recorder = new EventRecorder({
       ...stepped.sources,
-      persistMs: persistMsOf(options, this.#electionTimeoutMs),
+      persistMs: spec.episode ? episodePersistMs : persistMsOf(options, this.#electionTimeoutMs),
       nowNs,
       openTrace: (node, incarnation) => this.#events.openTrace(node, incarnation),
     });
@@ -145,13 +155,11 @@ export class StepLoopCluster implements LoopCluster {
   }
 
   async start(): Promise<void> {
-    const { spec, nodes, timeline, shortStepsFromNs } = this.#context;
+    const { spec, nodes, timeline } = this.#context;
     const limitNs = firstElectionTimeout * this.#electionTimeoutMs * 1e6;
     this.#enter('starting');
     for (const node of nodes) void this.#node(node).start();
-    timeline.push(0, this.#steps);
-    if (shortStepsFromNs !== undefined)
-      timeline.push(shortStepsFromNs, { fire: () => this.#shortenSteps() });
+    this.#startSteps();
     const waited = (): number => timeline.nowNs() / 1e6 / this.#electionTimeoutMs;
     const isReady = (): boolean =>
       this.#roundTrips.output.hasResponded &&
@@ -169,6 +177,21 @@ export class StepLoopCluster implements LoopCluster {
       timeline.at(1, poll);
     });
     this.#enter('fault-free');
+  }
+
+  async play(episode: Episode): Promise<PlayedEpisode> {
+    const [stepped, context, roundTrips] = [this.#stepped, this.#context, this.#roundTrips];
+    const parts = { stepped, context, roundTrips, observer: this.#observer, recorder: this.#recorder };
+    this.#isPlaying = true;
+    const played = await playEpisode(parts, episode);
+    this.#isPlaying = false;
+    this.#earlierId = played.world.clients.lastId;
+    this.#enter('fault-free');
+    const { world } = this.system;
+    const heal = await takeOver(played, { nodes: this.#nodes, world, members: this.#members });
+    if (played.recording.end) context.onEnd(played.recording.end);
+    this.#startSteps();
+    return { ...played.records, heal };
   }
 
   beginFaults(): void {
@@ -211,6 +234,13 @@ export class StepLoopCluster implements LoopCluster {
     return node;
   }
 
+  #startSteps(): void {
+    const { timeline, shortStepsFromNs } = this.#context;
+    timeline.push(0, this.#steps);
+    if (shortStepsFromNs !== undefined)
+      timeline.push(shortStepsFromNs, { fire: () => this.#shortenSteps() });
+  }
+
   /** Only the phase `faults` has the test's network, because liveness requires a good one. */
   #enter(phase: Pace['phase']): void {
     const { network } = phase === 'faults' ? this.#options : defaultSimOptions;
@@ -235,7 +265,7 @@ export class StepLoopCluster implements LoopCluster {
   }
 
   #onEvent(event: LogEvent): void {
-    if (event.ev === roleEvents.leader && !event.isSecondary)
+    if (event.ev === roleEvents.leader && !event.isSecondary && !this.#isPlaying)
       this.#context.timeline.soon(() => this.#clients.onNewLeader(event.node));
     if (!event.message && event.line) this.#context.hash.number(crc32(event.line));
     this.#context.onEvent(event);
@@ -264,6 +294,7 @@ export class StepLoopCluster implements LoopCluster {
     const { timeline } = this.#context;
     return {
       open: (_, node) => touching(this.#node(node).port.open(), timeline),
+      earlierId: () => this.#earlierId,
       status: async ({ node }) => {
         const status = this.#node(node).replica?.status();
         if (status === undefined) throw new Error(`${node} is not running`);
@@ -273,9 +304,9 @@ export class StepLoopCluster implements LoopCluster {
   }
 
   #createWorld(system: System): World {
-    const { spec, nodes, spares, timeline } = this.#context;
+    const { spec, spares, timeline } = this.#context;
     const [network, t] = [this.#network, this.#electionTimeoutMs];
-    const members = new MembersInForce(nodes);
+    const members = this.#members;
     const damaged = new DamagedNodes(members);
     const nodeOf = (name: string): LoopNode => this.#node(name);
     const surface = faultSurface({

@@ -59,6 +59,12 @@ export class LoopDisk implements ProcessDisk {
     return { failed: 0, delayed, isWritten: this.#writes > 0, bytesAtRisk };
   }
 
+  /** Begins with these durable records. */
+  restore(records: readonly unknown[]): void {
+    this.#durable = [...records];
+    this.#writes = records.length;
+  }
+
   write(write: Write): void {
     this.#writes += 1;
     this.#unsynced.push(write);

@@ -14,10 +14,13 @@ import type { SimProgram } from '../../../system-kind/sim-program.ts';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
 import { clockSetupOf } from '../clock.ts';
 import type { EventEffect } from '../events.ts';
+import { runningOf } from '../episode/running.ts';
+import type { WorldNode } from '../explorer/node.ts';
+import type { Reports } from '../explorer/observing.ts';
 import type { NodeObserver } from '../observer.ts';
 import { summaryOf } from '../panic.ts';
 import { textOf } from '../payload.ts';
-import { Panic, type ReplicaParts, SteppedReplica } from '../replica.ts';
+import { Panic, type ReplicaParts, type Running, SteppedReplica } from '../replica.ts';
 import { LoopDisk } from './disk.ts';
 import { LateDuplicates, type Occasion } from './late-duplicates.ts';
 import type { RoundTrips } from './round-trips.ts';
@@ -99,20 +102,34 @@ export class LoopNode implements SimProcess {
 
   async start(): Promise<void> {
     if (this.replica !== undefined) return;
-    const { id, key, index, context, network, roundTrips, observer } = this.#parts;
-    const { timing, options } = this.program;
-    const { records: durable } = this.disk;
-    const reports = observer.started(id);
-    const { startMs, hasTimers } = clockSetupOf(this.#parts.options);
-    // Nodes that start in one step get different times, because a library may use that as its seed.
-    const headStartMs = startMs === undefined ? 0 : index;
+    const { observer } = this.#parts;
     this.starts += 1;
     this.end = undefined;
+    this.#connect(observer.started(this.id));
+    const started = { incarnation: this.starts, records: this.disk.records.length };
+    observer.witness({ kind: 'started', ...this.#stamp, ...started });
+    this.#redeliver('start');
+  }
+
+  /** Continues with the disk, the clock and the process that an episode has left. */
+  takeOver(node: WorldNode, reports: Reports | undefined): void {
+    this.starts = node.starts;
+    this.disk.restore(node.durable);
+    this.clock.jump(this.#stamp.timeNs, node.skewMs);
+    if (node.isUp && reports) this.#connect(reports, runningOf(node));
+  }
+
+  #connect(reports: Reports, running?: Running): void {
+    const { id, key, index, context, network, roundTrips } = this.#parts;
+    const { timing, options } = this.program;
+    const { startMs, hasTimers } = clockSetupOf(this.#parts.options);
+    // Nodes that start in one step get different times, because a library may use that as its seed.
+    const headStartMs = startMs === undefined || running ? 0 : index;
     this.replica = new SteppedReplica(
       {
         config: { self: id, members: context.nodes.includes(id) ? context.nodes : [], timing },
         options,
-        durable,
+        durable: this.disk.records,
         random: countingRandom(mix(key, 3 + this.starts), context.timeline),
         nowMs: this.clock.nowMs(context.timeline.nowNs()) - headStartMs,
       },
@@ -127,11 +144,9 @@ export class LoopNode implements SimProcess {
         hasTimers,
         stalls: this.#parts.stalls,
       },
+      running,
     );
     network.started(index, this.starts);
-    const started = { incarnation: this.starts, records: durable.length };
-    observer.witness({ kind: 'started', ...this.#stamp, ...started });
-    this.#redeliver('start');
   }
 
   kill(unsynced: Unsynced): string | undefined {

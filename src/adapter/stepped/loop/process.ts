@@ -48,6 +48,7 @@ export class OrdinaryProcess {
   readonly #timer = setInterval(() => this.#poll(), pollMs).unref();
   /** Undefined unless a response is due. */
   #polls: number | undefined;
+  #owed = 0;
   #hasResponded = false;
   #guardian: Promise<Guardian | undefined> | undefined;
 
@@ -87,9 +88,10 @@ export class OrdinaryProcess {
     for (const handle of [this.#child, stdin, stdout]) handle[listener ? 'ref' : 'unref']();
   }
 
-  write(line: string): void {
-    this.#polls = 0;
-    this.#child.stdin.write(line);
+  /** Each of the text's `lines` is due a response. */
+  write(text: string, lines = 1): void {
+    [this.#polls, this.#owed] = [0, lines];
+    this.#child.stdin.write(text);
   }
 
   close(): void {
@@ -116,7 +118,8 @@ export class OrdinaryProcess {
 
   #read(text: string): void {
     if (this.#listener === undefined) return this.close();
-    if (text.includes('\n')) [this.#polls, this.#hasResponded] = [undefined, true];
+    for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1))
+      [this.#polls, this.#hasResponded] = [--this.#owed > 0 ? 0 : undefined, true];
     this.#listener.print(this.#stderr.read(this.#polls === undefined));
     this.#listener.read(text);
   }

@@ -48,17 +48,31 @@ function keep(program: Program, { process, env, tests }: Spare): void {
   spares().set(program, { process, env, tests, timer });
 }
 
+export interface Borrowed {
+  readonly process: OrdinaryProcess;
+  /** `isSound`: the program has not failed, so the process may serve again. */
+  readonly release: (isSound: boolean) => void;
+}
+
+/** Starts a process of the program. If it `isShared`, it may be that of an earlier test. */
+export function borrowProcess(program: Program, env: object | undefined, isShared: boolean): Borrowed {
+  const variables = JSON.stringify(env ?? {});
+  const { process, tests } = (isShared ? take(program, variables) : undefined) ?? {
+    process: new OrdinaryProcess(program, env),
+    tests: 0,
+  };
+  const release = (isSound: boolean): void =>
+    isShared && isSound ? keep(program, { process, env: variables, tests: tests + 1 }) : process.close();
+  return { process, release };
+}
+
 function ordinaryProgram(
   { program }: SteppedSystem,
   { spec: { env } }: LoopContext,
   hooks: ProgramHooks,
   isShared: boolean,
 ): RunningProgram {
-  const variables = JSON.stringify(env ?? {});
-  const { process, tests } = (isShared ? take(program, variables) : undefined) ?? {
-    process: new OrdinaryProcess(program, env),
-    tests: 0,
-  };
+  const { process, release } = borrowProcess(program, env, isShared);
   const end = new ProgramEnd(hooks, (line) => process.write(line));
   process.listen({
     read: (text) => end.read(text),
@@ -67,13 +81,7 @@ function ordinaryProgram(
       end.exited((output) => reason ?? describeExit({ code, error: undefined }, output)),
     timedOut: (seconds) => end.timedOut(`${seconds} s`),
   });
-  return {
-    exchange: end.exchange,
-    close(isSound) {
-      if (isShared && isSound) keep(program, { process, env: variables, tests: tests + 1 });
-      else process.close();
-    },
-  };
+  return { exchange: end.exchange, close: release };
 }
 
 /**

@@ -13,9 +13,7 @@ import { loopTestCost } from './cost.ts';
 import { deal, upTo } from './deal.ts';
 import { clusterSizes, declaredSpace, kindsOf } from './declared.ts';
 import { type Focus, isElectionLayout } from './focus.ts';
-import { loopKinds } from './loop/faults.ts';
-import { type LoopFocus, loopFoci, singleDecreeFoci } from './loop/foci.ts';
-import { isSingleDecree } from './workload.ts';
+import { exploredWorkloads, fitsLoop } from './explored.ts';
 
 type World = TestSpec['world'];
 
@@ -27,35 +25,29 @@ interface Agenda extends Setting {
   readonly round: readonly SituationName[];
   /** The same foci in the order of every later round. */
   readonly laterRound: readonly SituationName[];
-  /** If set, it runs most tests, and `round` has only the foci that it does not cover. */
+  /** If set, it runs most tests. */
   readonly loop: StepLoop | undefined;
-  /** The foci of consecutive seeds in the step loop. */
-  readonly loopRound: readonly LoopFocus[];
+  /** Whether those are episodes of the explorer. `round` then has only what they cannot reach. */
+  readonly isExplored: boolean;
 }
 
 /**
- * Beside the step loop, the round gets the last seeds of each period, and a share of its estimated
+ * Beside the explorer, the round gets the last seeds of each period, and a share of its estimated
  * cost. They come last because the first must start a simulation worker, which takes seconds.
  */
 const shared = { period: 500, turns: 2, costShare: 0.05 };
 
-/** What each test of the round may cost beside the step loop. */
+/** What each test of the round may cost beside the explorer. */
 const costBesideLoop = (shared.costShare * shared.period * loopTestCost) / shared.turns;
 
-/** Undefined for a test of the step loop. */
+/** Undefined for an episode. */
 function turnOfSeed(seed: number): number | undefined {
   const place = (seed % shared.period) - (shared.period - shared.turns);
   return place < 0 ? undefined : Math.floor(seed / shared.period) * shared.turns + place;
 }
 
-/** Custom parts may use timers and random numbers, which only the simulated runtime replaces. */
-function loopFor({ subject, world, space }: Setting): StepLoop | undefined {
-  const { system, nemesis = [], workloadFile, faultFiles = [], regions, closedLoop } = subject;
-  const isPlain = !workloadFile && faultFiles.length === 0 && !regions && !closedLoop;
-  const fits =
-    world === 'sim' && space && isPlain && nemesis.every((one) => loopKinds.includes(one));
-  return fits ? programSimulatorOf(system)?.loop : undefined;
-}
+const loopFor = ({ subject, world, space }: Setting): StepLoop | undefined =>
+  world === 'sim' && space && fitsLoop(subject) ? programSimulatorOf(subject.system)?.loop : undefined;
 
 /** Each focus once, and then the further turns, evenly spread. */
 function roundOf(owed: readonly SituationName[], setting: Setting): SituationName[] {
@@ -84,31 +76,12 @@ function interleaved<T>(round: readonly T[]): T[] {
     .map(({ name }) => name);
 }
 
-function loopRoundOf(owed: readonly SituationName[], setting: Setting): LoopFocus[] {
-  const usual = Object.values(loopFoci);
-  const foci = isSingleDecree(setting.subject)
-    ? [
-        ...singleDecreeFoci,
-        ...usual.filter((one) => one.situation || one.hasOperations || one.joinedBy),
-      ]
-    : usual;
-  const applicable = foci.filter(
-    ({ situation, needs = [] }) =>
-      (!situation || owed.includes(situation)) && needs.every((need) => need(setting) === true),
-  );
-  return interleaved(applicable.flatMap((one) => Array<LoopFocus>(one.turns ?? 1).fill(one)));
-}
-
 /** The foci of the slower simulator. Disk errors come first, because only it can inject them. */
-function roundBeside(
-  loopRound: readonly LoopFocus[],
-  owed: readonly SituationName[],
-): SituationName[] {
-  const covered = new Set(loopRound.map(({ situation }) => situation));
+function roundBeside(owed: readonly SituationName[]): SituationName[] {
   const hasErrors = (name: SituationName): number =>
     Number(situations[name].focus?.disks === 'errors');
   return owed
-    .filter((name) => situations[name].focus && !isElectionLayout(name) && !covered.has(name))
+    .filter((name) => situations[name].focus && !isElectionLayout(name))
     .sort((a, b) => hasErrors(b) - hasErrors(a));
 }
 
@@ -132,10 +105,10 @@ export function agendaOf(subject: HuntSubject, world: World): Agenda {
     else if (unmet !== false) outOfReach.set(name, unmet);
   }
   const loop = loopFor(setting);
-  const loopRound = loop ? loopRoundOf(owed, setting) : [];
-  const round = loop ? roundBeside(loopRound, owed) : roundOf(owed, setting);
+  const isExplored = loop !== undefined && exploredWorkloads(subject, loop).length > 0;
+  const round = isExplored ? roundBeside(owed) : roundOf(owed, setting);
   const laterRound = space ? interleaved(round) : round;
-  const agenda = { ...setting, owed, outOfReach, round, laterRound, loop, loopRound };
+  const agenda = { ...setting, owed, outOfReach, round, laterRound, loop, isExplored };
   agendas.set(subject, agenda);
   return agenda;
 }
@@ -151,37 +124,21 @@ export interface Plan {
   readonly focus: Focus;
   /** The number of seeds before it. */
   readonly turn: number;
-  /** Set if the test runs in it. */
-  readonly loop?: StepLoop | undefined;
-  /** Set for a test of the slower simulator beside the step loop. See `runCost`. */
+  /** Whether the test is an episode, which needs no plan. */
+  readonly isEpisode?: true;
+  /** Set for a test of the slower simulator beside the explorer. See `runCost`. */
   readonly costMax?: number;
-  readonly loopFocus?: LoopFocus;
   /** Whether that situation joins this test. */
   has(other: SituationName): boolean;
-}
-
-function planInLoop({ loop, loopRound, owed, kinds }: Agenda, seed: number): Plan {
-  const loopFocus = loopRound[seed % loopRound.length] as LoopFocus;
-  const hasOperations =
-    loopFocus.hasOperations ?? (kinds.length === 1 && kinds[0] === 'membership');
-  const has = (other: SituationName): boolean =>
-    owed.includes(other) && loopFocus.joinedBy?.includes(other) === true;
-  return {
-    name: hasOperations ? 'operations' : 'elections',
-    focus: {},
-    turn: seed,
-    loop,
-    loopFocus,
-    has,
-  };
 }
 
 /** Returns the plan of a seed. Seeds take the situations of the agenda in turn. */
 export function planOf(subject: HuntSubject, world: World, seed: number): Plan {
   const agenda = agendaOf(subject, world);
-  const { round, laterRound, owed, loop } = agenda;
-  const turn = loop ? turnOfSeed(seed) : (seed || round.length) - 1;
-  if (turn === undefined) return planInLoop(agenda, seed);
+  const { round, laterRound, owed, isExplored } = agenda;
+  const turn = isExplored ? turnOfSeed(seed) : (seed || round.length) - 1;
+  if (turn === undefined)
+    return { name: 'elections', focus: {}, turn: seed, isEpisode: true, has: () => false };
   const order = turn < round.length ? round : laterRound;
   const name = order[turn % round.length] as SituationName;
   const has = (other: SituationName): boolean => {
@@ -198,6 +155,6 @@ export function planOf(subject: HuntSubject, world: World, seed: number): Plan {
     focus: situations[name].focus ?? {},
     turn,
     has,
-    ...(loop && { costMax: costBesideLoop }),
+    ...(isExplored && { costMax: costBesideLoop }),
   };
 }

@@ -17,7 +17,7 @@ import { withAffordableClients } from './costly-clients.ts';
 import { declaredSpace, kindsOf, toleratedKinds } from './declared.ts';
 import { withElections } from './election-test.ts';
 import { withFinalChecks } from './final-checks.ts';
-import { loopTest } from './loop/test.ts';
+import { episodeTest } from './episode-test.ts';
 import { agendaOf, planOf } from './plan.ts';
 import { shuffledKinds, withScheduleStyle } from './schedule.ts';
 import { withShutdowns } from './shutdowns.ts';
@@ -177,10 +177,11 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
 const generateWhole = withFinalChecks(withShutdowns(withAffordableClients(generate)));
 
 function generateAny(subject: HuntSubject, seed: number): TestSpec {
-  const [{ loop, costMax }, { space }] = [planOf(subject, 'sim', seed), agendaOf(subject, 'sim')];
-  if (loop && space) return loopTest(subject, space, loop, seed);
+  const [{ isEpisode, costMax }, { space, loop }] = [planOf(subject, 'sim', seed), agendaOf(subject, 'sim')];
+  if (isEpisode && loop && space) return episodeTest(subject, space, loop, seed);
   const test = generateWhole(subject, seed);
-  return costMax === undefined || subject.rate !== undefined ? test : withinCost(test, costMax);
+  if (costMax !== undefined) return subject.rate === undefined ? withinCost(test, costMax) : test;
+  return loop && test.sim ? { ...test, sim: { stepLoop: {}, ...test.sim } } : test;
 }
 
 /** How hunts generate the tests of simulated programs. */

@@ -1,7 +1,7 @@
 /** Delays inside a node, for a glue that can preempt its goroutines. */
 
 import { pick, type Random } from '#packages/core/random/random';
-import type { Goroutines } from '../../../../sim/options.ts';
+import type { Goroutines } from '../../../sim/options.ts';
 
 interface Profile {
   /** The probability at a rare site. The glue lowers it for frequent ones. */

@@ -1,0 +1,112 @@
+/**
+ * Runs an episode as the main phase of a test. Its steps go through the round trips of the step
+ * loop, so it has that loop's hosts of a program, its check of the contract and its traces.
+ */
+
+import { BadInput } from '#packages/core/errors';
+import { scriptOf } from '#packages/core/generator/script';
+import type { History } from '#packages/core/history/operation';
+import { mix } from '../../../sim/mix.ts';
+import type { Episode } from '../../../system-kind/episode.ts';
+import type { EventRecorder } from '../../../system-kind/events/recorder.ts';
+import type { PlayedEpisode } from '../../../system-kind/stage.ts';
+import type { LoopContext } from '../../../system-kind/step-loop.ts';
+import { Mistake } from '../../mistakes.ts';
+import type { Effect, Input } from '../contract.ts';
+import type { Exchange } from '../exchange.ts';
+import { Adversary } from '../explorer/adversary.ts';
+import { absentIn } from '../explorer/calm.ts';
+import { EpisodeRun } from '../explorer/episode.ts';
+import type { WorldNode } from '../explorer/node.ts';
+import { Observing } from '../explorer/observing.ts';
+import { replayOf } from '../explorer/policy.ts';
+import { drawProfile } from '../explorer/profile.ts';
+import { setupOf } from '../explorer/setup-of.ts';
+import type { Witness } from '../explorer/witness.ts';
+import { workloadIn } from '../explorer/workloads.ts';
+import { World } from '../explorer/world.ts';
+import type { RoundTrips } from '../loop/round-trips.ts';
+import type { NodeObserver } from '../observer.ts';
+import type { SteppedSystem } from '../system.ts';
+import { Recording } from './recording.ts';
+
+export interface PlayParts {
+  readonly stepped: SteppedSystem;
+  readonly context: LoopContext;
+  readonly roundTrips: RoundTrips;
+  readonly observer: NodeObserver;
+  readonly recorder: EventRecorder;
+}
+
+/** The records of an episode, and the state in which it has left the nodes. */
+export interface Played {
+  readonly records: Omit<PlayedEpisode, 'heal'>;
+  readonly world: World;
+  readonly reports: Observing['reports'];
+  readonly recording: Recording;
+}
+
+/** Connects the nodes of a world to their processes. */
+class Processes implements Witness {
+  readonly #roundTrips: RoundTrips;
+  /** In the order of the nodes, whether or not they share a process. */
+  readonly #effects: Effect[][] = [];
+  readonly #exchanges = new Map<string, Exchange>();
+
+  constructor(roundTrips: RoundTrips) {
+    this.#roundTrips = roundTrips;
+  }
+
+  started({ name, index }: WorldNode): void {
+    const [exchange, effects] = [this.#roundTrips.attach(name), [] as Effect[]];
+    exchange.attach(name, { receive: (effect) => effects.push(effect), wake: () => undefined });
+    this.#exchanges.set(name, exchange);
+    this.#effects[index] = effects;
+  }
+
+  crashed({ name }: WorldNode): void {
+    this.#roundTrips.detach(name);
+  }
+
+  async step(inputs: readonly Input[]): Promise<Effect[]> {
+    this.#roundTrips.throwIfFailed();
+    for (const input of inputs) this.#exchanges.get(input.node)?.submit(input);
+    await this.#roundTrips.run(this.#roundTrips.due());
+    return this.#effects.flatMap((effects) => effects.splice(0));
+  }
+}
+
+/** Rejects with BadInput or Untestable if the program breaks the contract. */
+export async function playEpisode(parts: PlayParts, episode: Episode): Promise<Played> {
+  const { stepped, context, roundTrips, observer, recorder } = parts;
+  const { seed, profile = seed, actions } = episode;
+  const setup = setupOf(stepped, context);
+  const [processes, observing] = [new Processes(roundTrips), new Observing(observer, recorder)];
+  const witnesses: Witness[] = [{ timed: (ns) => context.timeline.jumpTo(ns) }, processes, observing];
+  const world = new World(setup, seed, workloadIn(setup), witnesses);
+  const recording = new Recording(world, observer, context.hash);
+  witnesses.push(recording);
+  const policy = actions
+    ? replayOf(actions)
+    : new Adversary(world, drawProfile(setup, profile), seed, 1000 * context.spec.time);
+  const run = new EpisodeRun(world, policy, () => world.hasPanicked || context.isStopped());
+  try {
+    for (let inputs = run.nextInputs(); inputs; inputs = run.nextInputs())
+      run.take(await processes.step(inputs));
+  } catch (error) {
+    throw error instanceof Mistake ? new BadInput(`${stepped.file}: ${error.message}`) : error;
+  }
+  const absent = episode.absent ?? absentIn(world, mix(seed, 2));
+  const { history, faults } = recording.finish();
+  const { search: _, ...played } = { ...episode, profile, actions: world.trace, absent };
+  const spec = {
+    ...context.spec,
+    time: Math.max(world.nowNs, 1e6) / 1e9,
+    schedule: faults.map(({ entry }) => entry),
+    operations: scriptOf(history as History, setup.clients),
+    episode: played,
+  };
+  const { clients, inputs } = world;
+  const records = { spec, history, faults, absent, processes: clients.processes, inputs };
+  return { records, world, reports: observing.reports, recording };
+}

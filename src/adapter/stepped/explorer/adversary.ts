@@ -1,0 +1,236 @@
+/**
+ * Chooses the actions of one episode. It knows the contract, and no protocol.
+ *
+ * Each episode maps some signatures of steps to a move, such as "isolate that node" or "read at
+ * every leader". A reaction fades as its signature recurs, so a rare kind of step gets as many moves
+ * as a common one. Other moves come at random times, and after each election.
+ */
+
+import { mix, unit } from '../../../sim/mix.ts';
+import type { Action } from '../../../system-kind/episode.ts';
+import type { Effect } from '../contract.ts';
+import { Dice } from './dice.ts';
+import { Mail } from './mail.ts';
+import type { Means, Move } from './moves.ts';
+import { WorldNode } from './node.ts';
+import { decommission, operate } from './operator.ts';
+import { Plan } from './plan.ts';
+import type { Policy } from './policy.ts';
+import type { Profile } from './profile.ts';
+import { Requests } from './requests.ts';
+import { beatsPerTimeout } from './setup.ts';
+import { signatureOf } from './signature.ts';
+import type { World } from './world.ts';
+
+/** A reaction has this chance in the first steps of its signature. It then falls quadratically. */
+const reaction = { chance: 0.7, steps: 3 };
+
+/** These bound the work of nodes that never stop sending, and of eager clients. */
+const limits = { deliveriesPerStride: 2000, actionsPerBeat: 100, followUps: 20, planned: 100 };
+
+/** In election timeouts. Until an update succeeds, faults end after `hostile`, and the episode after `eased`. */
+const firstUpdate = { hostile: 6, eased: 20 };
+
+export class Adversary implements Policy {
+  readonly #world: World;
+  readonly #profile: Profile;
+  readonly #dice: Dice;
+  readonly #plan: Plan;
+  readonly #mail: Mail;
+  readonly #means: Means;
+  /** By signature: how often it has occurred. */
+  readonly #counts = new Map<number, number>();
+  readonly #syncing = new Set<WorldNode>();
+  #reactions: { readonly move: Move; readonly target: WorldNode; readonly due: number }[] = [];
+  readonly #lengthMs: number;
+  /** Undefined until an update has succeeded. */
+  #endMs: number | undefined;
+  #deposeAtMs: number;
+  #elections = 0;
+  #progress = 0;
+  #deliveries = 0;
+  #followUps = 0;
+
+  constructor(world: World, profile: Profile, seed: number, lengthMs: number) {
+    this.#world = world;
+    this.#profile = profile;
+    this.#dice = new Dice(mix(seed, 1));
+    this.#plan = new Plan(world, this.#dice);
+    this.#mail = new Mail(world, profile, this.#dice);
+    this.#means = { plan: this.#plan, mail: this.#mail, requests: new Requests(world, this.#dice) };
+    this.#lengthMs = lengthMs;
+    this.#deposeAtMs = 4 * world.setup.electionTimeoutMs;
+  }
+
+  next(): Action | undefined {
+    const plan = this.#plan;
+    if (plan.length === 0 && !this.#planDelivery() && !this.#planStride()) return undefined;
+    return plan.take();
+  }
+
+  react(action: Action, effects: readonly Effect[]): void {
+    if (this.#mail.isEased || this.#plan.length > limits.planned) return;
+    const only = 'node' in action ? this.#world.nodeOf(action.node) : undefined;
+    if (only) this.#reactAt(only, action, effects);
+    else for (const node of this.#world.nodes) this.#reactAt(node, action, effects);
+  }
+
+  follow(action: Action | undefined): void {
+    const [world, plan, mail] = [this.#world, this.#plan, this.#mail];
+    for (const message of world.outbox) mail.post(message);
+    world.outbox.length = 0;
+    if (action?.do === 'heal') mail.flush();
+    if (action?.do === 'time') mail.release();
+    if (this.#reactions.length > 0) this.#makeDueMoves();
+    const isQueuing = action !== undefined && 'queued' in action;
+    for (const node of world.nodes) {
+      if (node.awaitsSync && !this.#syncing.has(node)) this.#planSync(node);
+      if (node.queued.length > 0 && node.isRunning && !isQueuing && plan.length === 0)
+        plan.act('step', node);
+    }
+    const progress = world.clients.updates + world.elections;
+    if (progress > this.#progress) this.#followProgress(action);
+    this.#progress = progress;
+  }
+
+  #planDelivery(): boolean {
+    const item = ++this.#deliveries < limits.deliveriesPerStride ? this.#mail.take() : undefined;
+    if (item === undefined) return false;
+    if (item instanceof WorldNode) {
+      this.#syncing.delete(item);
+      this.#plan.act('sync', item);
+    } else {
+      const isQueued = this.#dice.chance(this.#profile.batching) && this.#mail.hasMoreFor(item.to);
+      this.#plan.deliver(item, isQueued);
+    }
+    return true;
+  }
+
+  #planSync(node: WorldNode): void {
+    const isSlow = !this.#mail.isEased && this.#dice.chance(0.3);
+    const beats = this.#hasSlowDisk(node) ? beatsPerTimeout : isSlow ? this.#profile.syncBeats : 0;
+    this.#syncing.add(node);
+    this.#mail.postSync(node, beats * this.#dice.fraction());
+  }
+
+  #hasSlowDisk(node: WorldNode): boolean {
+    for (const { spec, nodes } of this.#world.faults.values())
+      if (spec.kind === 'disk' && nodes.includes(node)) return true;
+    return false;
+  }
+
+  /** Lets time pass, and plans what happens meanwhile. Returns false at the end of the episode. */
+  #planStride(): boolean {
+    const [world, plan] = [this.#world, this.#plan];
+    if (this.#isOver()) return false;
+    const beats = this.#strideBeats();
+    [this.#deliveries, this.#followUps] = [0, 0];
+    plan.pass(beats);
+    plan.healDue(world.elapsedMs + beats * plan.beatMs);
+    if (!this.#mail.isEased) this.#planMoves(beats);
+    this.#planRequests(beats);
+    return true;
+  }
+
+  /** A node that is slow to serve gets time without faults, until its first update succeeds. */
+  #isOver(): boolean {
+    const { elapsedMs, trace, clients, setup } = this.#world;
+    const timeouts = elapsedMs / setup.electionTimeoutMs;
+    if (clients.updates > 0) this.#endMs ??= elapsedMs + this.#lengthMs;
+    const isEased = this.#endMs === undefined && timeouts > firstUpdate.hostile;
+    if (isEased && !this.#mail.isEased) this.#plan.healAll();
+    this.#mail.isEased = isEased;
+    const beats = (this.#lengthMs + 2 * setup.electionTimeoutMs) / this.#plan.beatMs;
+    if (trace.length > limits.actionsPerBeat * beats) return true;
+    return this.#endMs === undefined ? timeouts > firstUpdate.eased : elapsedMs >= this.#endMs;
+  }
+
+  /** Nodes with timers may wait for several in a row, each of which takes a stride. */
+  #strideBeats(): number {
+    const stride = this.#mail.isEased ? 1 : this.#profile.stride;
+    return this.#world.hasTimers ? Math.max(0.5, stride / 2) : stride;
+  }
+
+  #planMoves(beats: number): void {
+    const [plan, dice, { moveRate, operatorRate, tenure }] = [this.#plan, this.#dice, this.#profile];
+    if (dice.chance(moveRate * beats)) {
+      const target = dice.pick(dice.chance(0.5) ? plan.servers : plan.nodes);
+      this.#moveAt(dice.fraction())?.make(this.#means, target);
+    }
+    if (tenure > 0) this.#depose(this.#world.elapsedMs + beats * plan.beatMs);
+    if (dice.chance(operatorRate * beats)) operate(plan, dice.pick(plan.nodes));
+    if (this.#world.membership.leaving.size > 0 && dice.chance(0.05 * beats)) decommission(plan);
+  }
+
+  /** A settled cluster shows nothing new, and neither does one that elects nobody. */
+  #depose(nowMs: number): void {
+    const [{ elections, latestLeader, setup }, dice] = [this.#world, this.#dice];
+    const { tenure, depositions } = this.#profile;
+    if (elections > this.#elections)
+      this.#deposeAtMs = nowMs + 2 * tenure * dice.fraction() ** 2 * this.#plan.beatMs;
+    this.#elections = elections;
+    if (nowMs < this.#deposeAtMs || depositions.length === 0) return;
+    this.#deposeAtMs = nowMs + 4 * setup.electionTimeoutMs;
+    const target = latestLeader?.role === 'leader' ? latestLeader : dice.pick(this.#plan.nodes);
+    dice.pick(depositions).make(this.#means, target);
+  }
+
+  /** While no node leads, requests are only refused. */
+  #planRequests(beats: number): void {
+    const [{ elections, setup }, plan, dice] = [this.#world, this.#plan, this.#dice];
+    const { servers } = plan;
+    const isFutile = elections > 0 && servers[0]?.role !== 'leader' && !setup.isLeaderless;
+    const expected = (setup.rate * beats * plan.beatMs) / 1000;
+    for (let left = expected * (isFutile ? 0.1 : 1); dice.chance(left); left -= 1)
+      plan.invoke(dice.pick(dice.chance(0.9) ? servers : plan.nodes), this.#means.requests.any());
+  }
+
+  /** Clients answer progress with further requests, also at the other nodes that claim to lead. */
+  #followProgress(action: Action | undefined): void {
+    const [plan, dice, { requests }] = [this.#plan, this.#dice, this.#means];
+    const eagerness = this.#world.clients.updates === 0 ? 0.85 : this.#profile.eagerness;
+    if (++this.#followUps >= limits.followUps || !dice.chance(eagerness)) return;
+    const node = action && 'node' in action ? this.#world.nodeOf(action.node) : undefined;
+    plan.invoke(node ?? dice.pick(plan.servers), requests.update());
+    if (dice.chance(0.3)) plan.invoke(dice.pick(plan.servers), requests.read());
+  }
+
+  #reactAt(node: WorldNode, action: Action, effects: readonly Effect[]): void {
+    const [dice, { key, reactions }] = [this.#dice, this.#profile];
+    if (this.#world.faults.size > 0 && this.#hasSlowDisk(node)) action.holds ??= [node.name, 1];
+    const signature = signatureOf(action, effects, node, this.#world);
+    const bits = mix(key, signature);
+    if (signature === 0 || unit(bits) >= reactions) return;
+    const count = (this.#counts.get(signature) ?? 0) + 1;
+    this.#counts.set(signature, count);
+    if (!dice.chance(reaction.chance * Math.min(1, reaction.steps / count) ** 2)) return;
+    // The signature mostly decides the move, its target and its delay, so that they recur.
+    const move = this.#moveAt(dice.chance(0.7) ? unit(mix(bits, 1)) : dice.fraction());
+    if (move === undefined) return;
+    const isWrite = (one: Effect): boolean => one.type === 'write' && one.node === node.name;
+    const writes = move.interruptsWrite ? effects.filter(isWrite).length : 0;
+    if (writes > 0) action.holds = [node.name, 1 + dice.below(writes)];
+    const target = writes > 0 ? node : this.#targetOf(unit(mix(bits, 2)), node, action);
+    const lag = writes > 0 || unit(mix(bits, 3)) < 0.6 ? 0 : Math.floor(dice.between(1, 12));
+    this.#reactions.push({ move, target, due: this.#world.trace.length + lag });
+  }
+
+  /** The node itself, the sender of its message, or a leader. */
+  #targetOf(choice: number, node: WorldNode, action: Action): WorldNode {
+    if (choice >= 0.8) return this.#dice.pick(this.#plan.servers);
+    return (choice >= 0.6 && action.do === 'deliver' && this.#world.nodeOf(action.from)) || node;
+  }
+
+  #moveAt(share: number): Move | undefined {
+    const { moves } = this.#profile;
+    const weight = share * (moves.at(-1)?.upTo ?? 0);
+    return moves.find(({ upTo }) => upTo >= weight)?.move;
+  }
+
+  #makeDueMoves(): void {
+    const { length } = this.#world.trace;
+    const due = this.#reactions.filter((one) => one.due <= length);
+    this.#reactions = this.#reactions.filter((one) => one.due > length);
+    for (const { move, target } of due) move.make(this.#means, target);
+  }
+}

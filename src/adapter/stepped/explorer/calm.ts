@@ -1,0 +1,136 @@
+/**
+ * The end of an episode in a search: a quick guess at whether the final phase of a test would find a
+ * stall or a lost write. The faults end, an update must succeed, every key must be read, and every
+ * voter must catch up.
+ */
+
+import type { Action } from '../../../system-kind/episode.ts';
+import { Dice } from './dice.ts';
+import type { WorldNode } from './node.ts';
+import { Plan } from './plan.ts';
+import type { Policy } from './policy.ts';
+import { readOf, spareUpdate } from './requests.ts';
+import { beatsPerTimeout } from './setup.ts';
+import type { World } from './world.ts';
+
+const limits = { timeouts: 40, actions: 30_000, keysRead: 16 };
+
+/** Returns the nodes that stay down while the others must serve: first those that faults hit. */
+export function absentIn({ setup, nodes, faults, membership }: World, seed: number): string[] {
+  const { outage } = setup.episode;
+  if (outage === undefined || membership.hasRequests) return [];
+  const dice = new Dice(seed);
+  const hit = [...faults.values()].flatMap((fault) => (fault.spec['cuts'] ? [] : fault.nodes));
+  const leaders = dice.chance(0.5) ? nodes.filter(({ role }) => role === 'leader') : [];
+  const order = [...leaders, ...hit, ...dice.shuffled(nodes.slice(0, setup.nodes.length))];
+  return [...new Set(order.map(({ name }) => name))].slice(0, outage.nodes);
+}
+
+export class Calm implements Policy {
+  /** Whether it has ended without the progress that it waits for. */
+  hasStalled = false;
+  readonly #world: World;
+  readonly #plan: Plan;
+  readonly #steps: Generator<void, void>;
+  readonly #untilMs: number;
+  readonly #lastAction: number;
+  #updates = 0;
+
+  constructor(world: World, absent: readonly string[]) {
+    this.#world = world;
+    this.#plan = new Plan(world, new Dice(0));
+    this.#untilMs = world.elapsedMs + limits.timeouts * world.setup.electionTimeoutMs;
+    this.#lastAction = world.trace.length + limits.actions;
+    this.#steps = this.#phase(world.nodes.filter(({ name }) => absent.includes(name)));
+  }
+
+  next(): Action | undefined {
+    const [world, plan] = [this.#world, this.#plan];
+    this.hasStalled = world.elapsedMs > this.#untilMs || world.trace.length > this.#lastAction;
+    if (this.hasStalled) return undefined;
+    while (plan.length === 0) if (this.#steps.next().done) return undefined;
+    return plan.take();
+  }
+
+  follow(): void {
+    const [world, plan] = [this.#world, this.#plan];
+    for (const message of world.outbox) plan.deliver(message);
+    world.outbox.length = 0;
+    if (plan.length > 0) return;
+    for (const node of world.nodes) {
+      if (node.isRunning && node.awaitsSync) plan.act('sync', node);
+      if (node.isRunning && node.queued.length > 0) plan.act('step', node);
+    }
+  }
+
+  /** Each `yield` waits until the nodes are quiet. */
+  *#phase(absent: readonly WorldNode[]): Generator<void, void> {
+    const [world, plan] = [this.#world, this.#plan];
+    const { outage } = world.setup.episode;
+    world.outbox.length = 0;
+    const isAbsent = ({ nodes, spec }: { nodes: readonly WorldNode[]; spec: { kind: string } }) =>
+      spec.kind !== 'partition' && nodes.every((node) => absent.includes(node) && !node.isUp);
+    for (const fault of world.faults.values()) if (!isAbsent(fault)) plan.heal(fault.id);
+    for (const message of world.links.owed()) plan.deliver(message);
+    if (outage && absent.length > 0) plan.inject({ kind: outage.kind }, absent);
+    yield;
+    yield* this.#update();
+    if (absent.length > 0) {
+      for (const id of world.faults.keys()) plan.heal(id);
+      yield;
+    }
+    const goal = world.highestApplied;
+    yield* this.#readKeys();
+    while (this.#lags(goal)) {
+      yield* this.#wait(beatsPerTimeout, () => !this.#lags(goal));
+      // A node may catch up only when it sees a later entry.
+      if (this.#lags(goal)) yield* this.#update();
+    }
+  }
+
+  /** The leader of the highest term, or else each node in turn. */
+  #server(attempt: number): WorldNode {
+    const running = this.#world.nodes.filter(({ isRunning }) => isRunning);
+    const [leader] = running.filter(({ role }) => role === 'leader').sort((a, b) => b.term - a.term);
+    return leader ?? running[attempt % running.length] ?? (this.#world.nodes[0] as WorldNode);
+  }
+
+  /** Waits for these beats at most. A new leader ends the wait too. */
+  *#wait(beats: number, isDone: () => boolean): Generator<void, void> {
+    const { elections } = this.#world;
+    const stride = this.#world.hasTimers ? 0.5 : 1;
+    for (let left = beats; left > 0 && !isDone() && elections === this.#world.elections; left -= stride) {
+      this.#plan.pass(stride);
+      yield;
+    }
+  }
+
+  *#update(): Generator<void, void> {
+    const { clients } = this.#world;
+    for (const before = clients.updates; clients.updates === before; ) {
+      const n = this.#updates++;
+      this.#plan.invoke(this.#server(n), spareUpdate(this.#world, n));
+      yield;
+      yield* this.#wait(beatsPerTimeout, () => clients.updates > before);
+    }
+  }
+
+  *#readKeys(): Generator<void, void> {
+    const { clients } = this.#world;
+    const keys = [...clients.seen.keys()].slice(0, -this.#updates).slice(-limits.keysRead);
+    const served = (): number => clients.reads + clients.updates;
+    for (const key of keys) {
+      for (let [before, attempt] = [served(), 0]; served() === before; attempt += 1) {
+        this.#plan.invoke(this.#server(attempt), readOf(this.#world, key));
+        yield;
+        yield* this.#wait(beatsPerTimeout, () => served() > before);
+      }
+    }
+  }
+
+  #lags(goal: number): boolean {
+    const { nodes, setup } = this.#world;
+    const voters = this.#server(0).members ?? setup.nodes;
+    return nodes.some(({ name, applied }) => voters.includes(name) && applied < goal);
+  }
+}

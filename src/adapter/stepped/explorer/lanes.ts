@@ -1,0 +1,64 @@
+/**
+ * Runs the episodes of a search over the pipes of a program. If its glue can hold several clusters,
+ * several episodes advance in each round trip.
+ */
+
+import { type Effect, effectsIn, type Input, inputText } from '../contract.ts';
+import { ContractError } from '../contract-error.ts';
+import { QuickEpisode, type Result, type Shared, type Task } from './quick-episode.ts';
+import { ProcessLost, type Session } from './session.ts';
+
+/** Cluster 0 is that of tests, and of glue that knows no clusters. */
+export const lineOf = (inputs: readonly Input[], cluster?: number): string =>
+  `[${inputs.map((input) => inputText(input, cluster)).join()}]`;
+
+interface Lane {
+  readonly cluster: number | undefined;
+  task: number;
+  episode: QuickEpisode;
+}
+
+/**
+ * Runs `width` episodes at a time. If the program crashes or breaks the contract, the results end
+ * with those that were running, all of which are then suspects.
+ */
+export async function runInLanes(
+  session: Session,
+  shared: Shared,
+  tasks: readonly Task[],
+  width: number,
+): Promise<Result[]> {
+  const nodes = [...shared.setup.nodes, ...shared.setup.spares];
+  const results: Result[] = [];
+  let started = Math.min(width, tasks.length);
+  let lanes = tasks.slice(0, width).map(
+    (task, i): Lane => ({ cluster: width > 1 ? i + 1 : undefined, task: i, episode: new QuickEpisode(shared, task) }),
+  );
+  const nextLine = (lane: Lane): string | undefined => {
+    const inputs = lane.episode.nextInputs();
+    if (inputs) return lineOf(inputs, lane.cluster);
+    results[lane.task] = lane.episode.result();
+    const task = tasks[started];
+    if (task === undefined) return undefined;
+    [lane.task, lane.episode] = [started++, new QuickEpisode(shared, task)];
+    return nextLine(lane);
+  };
+  for (;;) {
+    const lines = lanes.map(nextLine);
+    lanes = lanes.filter((_, i) => lines[i] !== undefined);
+    if (lanes.length === 0) return results;
+    try {
+      const responses = await session.exchange(lines.filter((line) => line !== undefined));
+      for (const [i, { episode }] of lanes.entries())
+        episode.take(effectsIn(responses[i] ?? '', nodes) as readonly Effect[]);
+    } catch (error) {
+      if (!(error instanceof ProcessLost || error instanceof ContractError)) throw error;
+      session.discard();
+      for (const { task, episode } of lanes) {
+        episode.fail();
+        results[task] = episode.result();
+      }
+      return results;
+    }
+  }
+}

@@ -1,0 +1,59 @@
+/** Which requests of the operator a correct cluster must tolerate. */
+
+import type { WorldNode } from './node.ts';
+import type { OperatorAction } from './witness.ts';
+
+export class Membership {
+  /** The nodes that were asked to leave, with how. Any such request may still take effect. */
+  readonly leaving = new Map<WorldNode, 'remove-member' | 'demote-member'>();
+  hasRequests = false;
+  readonly #nodes: readonly WorldNode[];
+  readonly #initial: number;
+  readonly #operations: readonly string[];
+  /** The nodes that were asked to join after they were asked to leave. */
+  readonly #returning = new Set<WorldNode>();
+
+  /** The first `initial` nodes are members at the start. */
+  constructor(nodes: readonly WorldNode[], initial: number, operations: readonly string[]) {
+    this.#nodes = nodes;
+    this.#initial = initial;
+    this.#operations = operations;
+  }
+
+  allows(f: OperatorAction['f'], subject: WorldNode): boolean {
+    if (subject.isDecommissioned) return false;
+    if (f === 'transfer') return subject.starts > 0;
+    const way = this.leaving.get(subject);
+    if (f === 'add-member') return way !== 'remove-member' || this.#operations.includes('rejoin');
+    if (subject.starts === 0 || (f === 'demote-member' && way === 'remove-member')) return false;
+    const least = this.#operations.includes('single-voter') ? 1 : 2;
+    return this.#nodes.filter((one) => one !== subject && this.#stays(one)).length >= least;
+  }
+
+  note(f: OperatorAction['f'], subject: WorldNode): void {
+    if (f === 'transfer') return;
+    this.hasRequests = true;
+    if (f !== 'add-member') this.leaving.set(subject, f);
+    else if (this.leaving.has(subject)) this.#returning.add(subject);
+  }
+
+  /** Whether no member needs this node: all of them have durably confirmed its removal. */
+  isGone(node: WorldNode): boolean {
+    if (this.leaving.get(node) !== 'remove-member' || this.#returning.has(node)) return false;
+    const others = this.#nodes.filter((one) => one !== node && one.starts > 0);
+    const members = others.find((one) => this.#stays(one))?.members?.toSorted();
+    if (members === undefined || members.includes(node.name)) return false;
+    const agrees = (one: WorldNode): boolean =>
+      one.isUp && one.unsynced.length === 0 && one.members?.toSorted().join() === members.join();
+    return others.every((one) => (members.includes(one.name) ? agrees(one) : !this.#stays(one)));
+  }
+
+  /** Whether it is a voter, whichever of the pending requests take effect. */
+  #stays(node: WorldNode): boolean {
+    if (this.leaving.has(node)) return false;
+    const counts = (peer: WorldNode): boolean =>
+      !peer.members?.length || peer.isDecommissioned || peer.members.includes(node.name);
+    if (node.index < this.#initial) return true;
+    return node.members?.includes(node.name) === true && this.#nodes.every(counts);
+  }
+}

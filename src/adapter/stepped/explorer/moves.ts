@@ -1,0 +1,188 @@
+/**
+ * The adversary's moves. Each is aimed at one node, and is made at a random time or as a reaction
+ * to a step. A move knows the contract of stepped nodes, and no protocol.
+ */
+
+import type { FaultSpec } from '#nemesis/schedule/schedule';
+import type { Mail } from './mail.ts';
+import type { WorldNode } from './node.ts';
+import { operate } from './operator.ts';
+import type { Plan } from './plan.ts';
+import type { Requests } from './requests.ts';
+import { beatsPerTimeout as timeout, type Setup } from './setup.ts';
+
+/** What a move works with. */
+export interface Means {
+  readonly plan: Plan;
+  readonly mail: Mail;
+  readonly requests: Requests;
+}
+
+export interface Move {
+  readonly weight: number;
+  /** Of the episodes that have it; by default 0.6. */
+  readonly share?: number;
+  /** Its weight among the ways to depose a leader. */
+  readonly deposes?: number;
+  readonly isFault?: true;
+  /** As a reaction, it comes before one of the step's writes is durable. */
+  readonly interruptsWrite?: true;
+  isPossible(setup: Setup): boolean;
+  make(means: Means, node: WorldNode): void;
+}
+
+const needs =
+  (...kinds: readonly string[]) =>
+  ({ episode }: Setup): boolean =>
+    kinds.some((kind) => episode.faults.includes(kind));
+
+const canPartition = (setup: Setup): boolean => needs('partition')(setup) && setup.nodes.length > 1;
+const canCrash = needs('kill', 'power-loss');
+const always = (): boolean => true;
+
+/** Replaces the partition, so that a majority is often connected. */
+function partition(plan: Plan, shape: object, targets: readonly WorldNode[]): void {
+  plan.healAll('partition');
+  plan.inject({ kind: 'partition', style: 'drop', ...shape }, targets);
+}
+
+function isolate({ plan }: Means, node: WorldNode): void {
+  const direction = plan.dice.pick(['both', 'both', 'both', 'both', 'both', 'in', 'out']);
+  partition(plan, { shape: 'isolate', direction }, [node]);
+}
+
+/** Leaves a bare majority or half of the nodes, or separates those that the node counts as voters. */
+function split({ plan }: Means, node: WorldNode): void {
+  const { dice, nodes } = plan;
+  const voters = nodes.filter(({ name }) => node.members?.includes(name));
+  if (voters.length > 0 && voters.length < nodes.length && dice.chance(0.5))
+    return partition(plan, { shape: 'isolate' }, voters);
+  const order = [node, ...dice.shuffled(nodes.filter((one) => one !== node))];
+  const side = order.slice(0, (nodes.length + Number(dice.chance(0.2))) >> 1);
+  const isEven = 2 * side.length === nodes.length;
+  partition(plan, { shape: isEven ? 'halves' : 'isolate' }, side);
+}
+
+function cutLinks({ plan }: Means): void {
+  const { dice, nodes } = plan;
+  const cuts = nodes.flatMap((from) =>
+    nodes.filter((to) => to !== from && dice.chance(0.3)).map((to) => [from.name, to.name]),
+  );
+  if (cuts.length > 0) partition(plan, { shape: 'graph', direction: 'out', cuts }, nodes);
+}
+
+function crashOf(plan: Plan, losesWrites = false): FaultSpec {
+  const isKill = !plan.allows('power-loss') || (plan.allows('kill') && !losesWrites && plan.dice.chance(0.25));
+  if (isKill) return { kind: 'kill' };
+  return { kind: 'power-loss', unsynced: plan.dice.pick(['lost', 'lost', 'torn']) };
+}
+
+/** Most nodes restart at once, while the messages to their last process are still in flight. */
+function crash({ plan }: Means, node: WorldNode): void {
+  const { dice, nodes } = plan;
+  const targets = dice.chance(0.1) ? nodes : [node];
+  const isLong = targets.length === 1 && dice.chance(0.3) && nodes.every(({ isUp }) => isUp);
+  plan.inject(crashOf(plan, node.held !== undefined), targets, isLong ? dice.between(2, 4 * timeout) : 0);
+}
+
+function outage({ plan }: Means, node: WorldNode): void {
+  plan.healAll('kill', 'power-loss', 'partition');
+  plan.inject(crashOf(plan), [node], plan.dice.between(1, 4) * timeout);
+}
+
+function pause({ plan }: Means, node: WorldNode): void {
+  plan.healAll('pause');
+  if (plan.dice.chance(0.5)) plan.healAll('partition');
+  plan.inject({ kind: 'pause' }, [node], plan.dice.between(0.5, 5) * timeout);
+}
+
+const jump = (plan: Plan, nodes: readonly WorldNode[], beats: number): void =>
+  plan.inject({ kind: 'clock', mode: 'jump', offsetMs: Math.round(beats * plan.beatMs) }, nodes, 0);
+
+function timeOut({ plan }: Means, node: WorldNode): void {
+  jump(plan, plan.dice.chance(0.5) ? [node] : [node, plan.dice.pick(plan.nodes)], 2 * timeout);
+}
+
+/**
+ * A probe of the node's recovery. The next few messages usually repair what a node has recovered
+ * wrongly, so it gets none until it has campaigned with that state.
+ */
+function recover({ plan }: Means, node: WorldNode): void {
+  plan.healAll('partition');
+  plan.inject({ kind: 'partition', shape: 'isolate', direction: 'in', style: 'drop' }, [node], plan.allows('clock') ? 1 : 2.5 * timeout);
+  plan.inject(crashOf(plan, true), [node], 0);
+  if (plan.allows('clock')) jump(plan, [node], 2 * timeout);
+}
+
+function redeliver({ plan, mail }: Means, node: WorldNode): void {
+  const old = mail.oldMessagesTo(node);
+  for (let left = plan.dice.pick([1, 2, 4]); left > 0 && old.length > 0; left -= 1)
+    plan.deliver(plan.dice.pick(old));
+}
+
+function update({ plan, requests }: Means, node: WorldNode): void {
+  const server = node.role === 'leader' ? node : plan.dice.pick(plan.servers);
+  const count = plan.dice.pick([1, 1, 1, 2, 2, 5, 12]);
+  const isBatch = plan.dice.chance(0.5);
+  for (let left = count; left > 0; left -= 1) plan.invoke(server, requests.update(), isBatch && left > 1);
+}
+
+/** A probe for stale reads. A node that does not lead may serve them too. */
+function read({ plan, requests }: Means): void {
+  const nodes = plan.dice.chance(0.2) ? plan.nodes : plan.servers;
+  for (const node of nodes) for (const op of requests.reads(2)) plan.invoke(node, op);
+}
+
+/** A fault that only makes the node's messages, clients or disk slow or unreliable. */
+const impairment = (kind: string, parameters: (beatMs: number) => object = () => ({})): Move => ({
+  weight: 0.3,
+  share: 0.25,
+  isFault: true,
+  isPossible: (setup) => needs(kind)(setup),
+  make: ({ plan }, node) =>
+    plan.inject({ kind, ...parameters(plan.beatMs) }, [node], plan.dice.between(2, 4 * timeout)),
+});
+
+const isFault = true;
+
+export const moves: Readonly<Record<string, Move>> = {
+  isolate: { weight: 4, deposes: 1, isFault, isPossible: canPartition, make: isolate },
+  split: { weight: 4, deposes: 3, isFault, isPossible: canPartition, make: split },
+  cutLinks: { weight: 1, isFault, isPossible: canPartition, make: cutLinks },
+  heal: { weight: 1, isPossible: canPartition, make: ({ plan }) => plan.healAll('partition') },
+  crash: { weight: 3, isFault, isPossible: canCrash, make: crash },
+  tear: { weight: 1, isFault, interruptsWrite: true, isPossible: canCrash, make: crash },
+  outage: { weight: 0.3, deposes: 1, isFault, isPossible: canCrash, make: outage },
+  recover: {
+    weight: 2,
+    share: 0.4,
+    isFault,
+    isPossible: (setup) => canCrash(setup) && canPartition(setup),
+    make: recover,
+  },
+  pause: { weight: 1, deposes: 1, isFault, isPossible: needs('pause'), make: pause },
+  timeOut: { weight: 3, isFault, isPossible: needs('clock'), make: timeOut },
+  clockBack: {
+    weight: 0.3,
+    isFault,
+    isPossible: needs('clock'),
+    make: ({ plan }, node) => jump(plan, [node], -plan.dice.between(5, 100)),
+  },
+  redeliver: { weight: 2, isPossible: ({ episode }) => episode.links === 'datagram', make: redeliver },
+  update: { weight: 4, isPossible: always, make: update },
+  read: { weight: 4, isPossible: always, make: read },
+  operate: {
+    weight: 3,
+    share: 1,
+    isPossible: (setup) => needs('transfer')(setup) || setup.spares.length > 0,
+    make: ({ plan }, node) => operate(plan, node),
+  },
+  slowLink: impairment('slow-link', (beatMs) => ({ latencyMs: Math.ceil((beatMs * timeout) / 2) })),
+  loss: impairment('loss'),
+  flapping: impairment('flapping'),
+  reset: impairment('reset'),
+  bandwidth: impairment('bandwidth'),
+  slowCpu: impairment('slow-cpu'),
+  clientCut: impairment('client-cut'),
+  slowDisk: impairment('disk', (beatMs) => ({ mode: 'slow', fsyncMs: Math.ceil(beatMs * timeout) })),
+};

@@ -1,0 +1,88 @@
+/** What the world of an episode knows of one node: its process, its clock and its disk. */
+
+import type { Unsynced } from '#nemesis/world/world';
+import type { Effect, Request } from '../contract.ts';
+import type { Payload } from '../payload.ts';
+
+export type Write = Extract<Effect, { type: 'write' }>;
+
+export interface Message {
+  readonly from: WorldNode;
+  readonly to: WorldNode;
+  readonly body: Payload;
+  readonly shape: number;
+  /** The action that caused it, and its number among those of that action on its link. */
+  readonly by: number;
+  readonly nth: number;
+  /** Its place on its link. */
+  readonly sequence: number;
+  deliveries: number;
+  /** For a witness. */
+  onArrival: (() => void) | undefined;
+}
+
+export const isMessage = (input: Message | Request): input is Message => 'deliveries' in input;
+
+export class WorldNode {
+  readonly name: string;
+  readonly index: number;
+  starts = 0;
+  isUp = false;
+  isPaused = false;
+  isDecommissioned = false;
+
+  // As it has reported them.
+  role: Extract<Effect, { type: 'role' }>['role'] = 'follower';
+  term = 0;
+  members: readonly string[] | undefined;
+  /** The highest index that any of its incarnations has applied or installed. */
+  applied = 0;
+
+  /** How far faults have moved its clock. */
+  skewMs = 0;
+  /** On its own clock. */
+  nextTickMs = 0;
+  timerMs = Infinity;
+
+  /** The inputs for its next step. */
+  queued: (Message | Request)[] = [];
+  durable: Payload[] = [];
+  unsynced: Write[] = [];
+  /** The `async` writes that are durable, and whose `synced` it has not received. */
+  owedSyncs = 0;
+  /** Defined while a blocking write is not durable: the effects that wait for it. */
+  held: Effect[] | undefined;
+
+  constructor(name: string, index: number) {
+    this.name = name;
+    this.index = index;
+  }
+
+  get isRunning(): boolean {
+    return this.isUp && !this.isPaused;
+  }
+
+  get awaitsSync(): boolean {
+    return this.unsynced.length > 0 || this.owedSyncs > 0;
+  }
+
+  /** Makes its oldest writes durable. Returns whether one of them replaced the others. */
+  store(count: number): boolean {
+    let hasReplaced = false;
+    for (const write of this.unsynced.splice(0, count)) {
+      if (write.replace) [this.durable, hasReplaced] = [[], true];
+      this.durable.push(write.record);
+      if (write.async) this.owedSyncs += 1;
+    }
+    return hasReplaced;
+  }
+
+  /** Ends its process. `bits` decide how many writes survive if they are `torn`. */
+  crash(unsynced: Unsynced, bits: number): void {
+    const { length } = this.unsynced;
+    this.store({ kept: length, lost: 0, torn: bits % (length + 1) }[unsynced]);
+    [this.isUp, this.isPaused, this.role] = [false, false, 'follower'];
+    [this.queued, this.unsynced, this.held] = [[], [], undefined];
+    [this.owedSyncs, this.timerMs] = [0, Infinity];
+  }
+}

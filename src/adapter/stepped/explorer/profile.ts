@@ -1,0 +1,93 @@
+/**
+ * The rates of one episode. Each episode draws its own, and omits many moves altogether, because a
+ * bug that needs one kind of step is often hidden by another (Groce et al., Swarm Testing, 2012).
+ * Times are in beats.
+ */
+
+import { Dice } from './dice.ts';
+import { type Move, moves } from './moves.ts';
+import { beatsPerTimeout, type Setup } from './setup.ts';
+
+export interface Profile {
+  /** Decides which signatures have a reaction, and which shapes of message are slow. */
+  readonly key: number;
+  /** The share of signatures that have a reaction. */
+  readonly reactions: number;
+  /** Moves and requests of the operator at random times, per beat. */
+  readonly moveRate: number;
+  readonly operatorRate: number;
+  /** The chance that clients follow an election or an acknowledged update with another request. */
+  readonly eagerness: number;
+  /** The mean time for which a new leader is left alone. With 0, leaders are not deposed. */
+  readonly tenure: number;
+  /** The time that passes at once. */
+  readonly stride: number;
+  /** Whether messages that are due arrive in the order in which they were sent. */
+  readonly isOrdered: boolean;
+  /** The chance that a message waits for the next stride, and that it is lost. */
+  readonly slowness: number;
+  readonly loss: number;
+  /** The share of the shapes whose messages may be delayed for long, and the chance that one is. */
+  readonly slowShapes: number;
+  readonly slowShare: number;
+  /** The chance that a message arrives when the partition that blocked it ends. */
+  readonly flush: number;
+  /** The chance that an input waits for the node's next one. */
+  readonly batching: number;
+  /** The longest time that a write takes. */
+  readonly syncBeats: number;
+  /** The moves of this episode, each with the sum of the weights up to it. */
+  readonly moves: readonly { readonly move: Move; readonly upTo: number }[];
+  /** The moves by which leaders are deposed. */
+  readonly depositions: readonly Move[];
+  /** Whether a calm phase checks liveness at the end. */
+  readonly endsCalm: boolean;
+}
+
+/** Of these kinds, one makes delays a part of the test. */
+const delaying = ['partition', 'slow-link', 'loss', 'flapping', 'bandwidth'];
+
+/** An episode of any length expects this many moves at random times. */
+const fewestMoves = 2;
+
+function drawMoves(dice: Dice, setup: Setup): Pick<Profile, 'moves' | 'depositions'> {
+  const possible = Object.values(moves).filter((move) => move.isPossible(setup));
+  const drawn = possible.filter(({ share = 0.6 }) => dice.chance(share));
+  const faults = possible.filter(({ isFault }) => isFault);
+  if (faults.length > 0 && !drawn.some(({ isFault }) => isFault)) drawn.push(dice.pick(faults));
+  const deposing = possible.flatMap((move) => Array<Move>(move.deposes ?? 0).fill(move));
+  let upTo = 0;
+  return {
+    moves: drawn.map((move) => ({ move, upTo: (upTo += move.weight * dice.between(0.2, 5)) })),
+    depositions: deposing.length > 0 ? [dice.pick(deposing), dice.pick(deposing)] : [],
+  };
+}
+
+export function drawProfile(setup: Setup, key: number): Profile {
+  const dice = new Dice(key);
+  const { faults, links, ms } = setup.episode;
+  const timeouts = ms / setup.electionTimeoutMs;
+  const delays = Number(faults.some((kind) => delaying.includes(kind)));
+  // A long stride is like a pause of all nodes.
+  const stride = dice.pick(delays || faults.includes('pause') ? [1, 2, 3, 4, 6] : [1, 2]);
+  const operates = faults.includes('transfer') || setup.spares.length > 0;
+  return {
+    key,
+    reactions: dice.between(0.05, 0.5),
+    moveRate: Math.max(dice.between(0.2, 2), fewestMoves / timeouts) / beatsPerTimeout,
+    operatorRate: dice.sometimes(operates ? 0.8 : 0, 0.2, 3) / beatsPerTimeout,
+    eagerness: dice.sometimes(0.7, 0.3, 0.85),
+    tenure: dice.sometimes(setup.isLeaderless ? 0 : 0.7, 2, 20),
+    stride,
+    isOrdered: links !== 'datagram' || dice.chance(0.4),
+    slowness: (0.7 * dice.sometimes(0.6 * delays, 0.1, 0.9)) / stride,
+    loss: dice.sometimes(links === 'datagram' ? 0.3 : 0, 0.01, 0.2),
+    slowShapes: dice.sometimes(0.6 * delays, 0.1, 0.5),
+    slowShare: dice.between(0.1, 0.7),
+    flush: dice.sometimes(0.5, 0.1, 1),
+    batching: dice.sometimes(0.3, 0.2, 0.9),
+    syncBeats: dice.sometimes(faults.length > 0 ? 0.5 : 0, 1, 20),
+    ...drawMoves(dice, setup),
+    endsCalm: dice.chance(0.5),
+  };
+}

@@ -1,0 +1,124 @@
+/** One episode of a search, with quick checks and without a record. */
+
+import type { Workload } from '#workloads/workload';
+import { mix } from '../../../sim/mix.ts';
+import type { Action } from '../../../system-kind/episode.ts';
+import { Mistake } from '../../mistakes.ts';
+import type { Effect, Input } from '../contract.ts';
+import { Adversary } from './adversary.ts';
+import { absentIn, Calm } from './calm.ts';
+import { EpisodeRun } from './episode.ts';
+import { replayOf } from './policy.ts';
+import { drawProfile } from './profile.ts';
+import { QuickChecks } from './quick-checks.ts';
+import { type Rules, rulesWitness } from './rules.ts';
+import type { Setup } from './setup.ts';
+import type { Witness } from './witness.ts';
+import { World } from './world.ts';
+
+/** The suspicion of an episode whose calm phase made no progress. */
+export const stall = 'stall';
+
+/** What to run: these actions, or else the adversary's. */
+export interface Task {
+  readonly seed: number;
+  readonly profile: number;
+  readonly actions?: readonly Action[] | undefined;
+  readonly absent?: readonly string[] | undefined;
+  readonly hasRules: boolean;
+  /** If omitted, the profile decides whether a calm phase follows. */
+  readonly endsCalm?: boolean | undefined;
+}
+
+export interface Result {
+  readonly inputs: number;
+  /** Whether the nodes set timers, which makes their inputs costly. */
+  readonly hasTimers: boolean;
+  /** With the actions that lead to it. Those of a stall end before the calm phase. */
+  readonly suspect?: Pick<Task, 'seed' | 'profile'> & {
+    readonly name: string;
+    readonly actions: readonly Action[];
+    readonly absent: readonly string[];
+  };
+}
+
+/** What the episodes of a search have in common. */
+export interface Shared {
+  readonly setup: Setup;
+  readonly workload: Workload;
+  readonly rules: Rules;
+}
+
+export class QuickEpisode {
+  readonly #task: Task;
+  readonly #checks: QuickChecks;
+  readonly #run: EpisodeRun;
+  readonly #endsCalm: boolean;
+  #calm: { readonly policy: Calm; readonly from: number; readonly absent: readonly string[] } | undefined;
+
+  constructor({ setup, workload, rules }: Shared, task: Task) {
+    const checks = new QuickChecks(setup.workload);
+    const witnesses: Witness[] = [checks];
+    const world = new World(setup, task.seed, workload, witnesses);
+    // A rule goes first, because it names the wrong step before a quick check sees its result.
+    if (task.hasRules)
+      witnesses.unshift(rulesWitness(rules, setup, () => world.nowNs, (name) => checks.suspect(name)));
+    const profile = task.actions ? undefined : drawProfile(setup, task.profile);
+    const policy = profile
+      ? new Adversary(world, profile, task.seed, setup.episode.ms)
+      : replayOf(task.actions ?? []);
+    this.#task = task;
+    this.#checks = checks;
+    this.#run = new EpisodeRun(world, policy, () => checks.suspicion !== undefined);
+    this.#endsCalm = task.endsCalm ?? profile?.endsCalm ?? false;
+  }
+
+  /** Undefined at its end. */
+  nextInputs(): readonly Input[] | undefined {
+    const run = this.#run;
+    try {
+      const inputs = run.nextInputs();
+      if (inputs || !this.#endsCalm || this.#calm || this.#checks.suspicion) return inputs;
+    } catch (error) {
+      return this.#failOn(error);
+    }
+    const absent = this.#absent();
+    this.#calm = { policy: new Calm(run.world, absent), from: run.world.trace.length, absent };
+    run.policy = this.#calm.policy;
+    return this.nextInputs();
+  }
+
+  take(effects: readonly Effect[]): void {
+    try {
+      this.#run.take(effects);
+    } catch (error) {
+      this.#failOn(error);
+    }
+  }
+
+  /** The program has crashed or broken the contract. The episode's test will tell which. */
+  fail(): void {
+    this.#checks.suspect('crash');
+  }
+
+  result(): Result {
+    const { inputs, hasTimers, trace } = this.#run.world;
+    const { seed, profile } = this.#task;
+    const { suspicion: name } = this.#checks;
+    if (name !== undefined)
+      return { inputs, hasTimers, suspect: { seed, profile, name, actions: trace, absent: [] } };
+    if (!this.#calm?.policy.hasStalled) return { inputs, hasTimers };
+    const { from, absent } = this.#calm;
+    const suspect = { seed, profile, name: stall, actions: trace.slice(0, from), absent };
+    return { inputs, hasTimers, suspect };
+  }
+
+  #failOn(error: unknown): undefined {
+    if (!(error instanceof Mistake)) throw error;
+    this.fail();
+  }
+
+  #absent(): readonly string[] {
+    return this.#task.absent ?? absentIn(this.#run.world, mix(this.#task.seed, 2));
+  }
+}

@@ -1,0 +1,113 @@
+/** The operations of an episode's clients. Each update of a key has a value of its own. */
+
+import type { ClientOperation } from './clients.ts';
+import type { Dice } from './dice.ts';
+import { episodeWorkloads } from './workloads.ts';
+import type { World } from './world.ts';
+
+type Op = ClientOperation['op'];
+
+/** A key of the other workloads has a bit for each update, and indeterminate ones are costly. */
+const growingUpdatesMax = 12;
+
+/** The keys that a calm phase writes begin here. */
+const firstSpareKey = 9000;
+
+/** The options of the workload that decide its operations. */
+interface Options {
+  readonly activeKeys?: number;
+  readonly operationsPerKey?: number;
+  readonly proposalsPerKey?: number;
+  readonly readShare?: number;
+  readonly cas?: boolean;
+  readonly delete?: boolean;
+  readonly emptyValues?: boolean;
+  readonly erasureOneIn?: number;
+}
+
+interface Slot {
+  key: string;
+  updates: number;
+  hadEmptyValue: boolean;
+}
+
+const prefixOf = ({ setup }: World): string => episodeWorkloads[setup.workload]?.prefix ?? '';
+
+/** The `n`th update of a key, from 0, unless it is a register's `cas` or erasure. */
+function updateOf(workload: string, key: string, n: number): Op {
+  if (workload === 'register') return { f: 'write', key, value: n };
+  if (workload === 'consensus') return { f: 'decide', key, value: n + 1 };
+  return { f: 'add', key, value: workload === 'counter' ? 2 ** n : n + 1 };
+}
+
+/** Returns an update of a key that no other operation uses. */
+export const spareUpdate = (world: World, n: number): Op =>
+  updateOf(world.setup.workload, prefixOf(world) + (firstSpareKey + n), 0);
+
+/** A decided key is read by proposing a value that no other request has. */
+export const readOf = ({ setup }: World, key: string): Op =>
+  setup.workload === 'consensus' ? { f: 'decide', key, value: -1 } : { f: 'read', key, value: null };
+
+export class Requests {
+  readonly #world: World;
+  readonly #dice: Dice;
+  readonly #options: Options;
+  readonly #updatesMax: number;
+  readonly #slots: readonly Slot[];
+  #keys = 0;
+
+  constructor(world: World, dice: Dice) {
+    const { workload, workloadOptions } = world.setup;
+    const options: Options = workloadOptions;
+    const lifetime = options.proposalsPerKey ?? options.operationsPerKey ?? Infinity;
+    const isGrowing = workload === 'counter' || workload === 'set-full';
+    this.#world = world;
+    this.#dice = dice;
+    this.#options = options;
+    this.#updatesMax = isGrowing ? Math.min(lifetime, growingUpdatesMax) : lifetime;
+    this.#slots = Array.from({ length: options.activeKeys ?? 1 }, () => this.#newSlot());
+  }
+
+  /** A read or an update, as the workload's options mix them. */
+  any(): Op {
+    const { readShare = 0.3 } = this.#options;
+    const isRead = this.#world.setup.workload !== 'consensus' && this.#dice.chance(readShare);
+    return isRead ? this.read() : this.update();
+  }
+
+  read(): Op {
+    return readOf(this.#world, this.#dice.pick(this.#slots).key);
+  }
+
+  /** Reads the keys that were used last. */
+  reads(count: number): Op[] {
+    return [...this.#world.clients.seen.keys()].slice(-count).map((key) => readOf(this.#world, key));
+  }
+
+  update(): Op {
+    const { workload } = this.#world.setup;
+    const slot = this.#dice.pick(this.#slots);
+    if (slot.updates >= this.#updatesMax) Object.assign(slot, this.#newSlot());
+    const special = workload === 'register' ? this.#specialUpdate(slot) : undefined;
+    slot.updates += 1;
+    return special ?? updateOf(workload, slot.key, slot.updates - 1);
+  }
+
+  #newSlot(): Slot {
+    return { key: prefixOf(this.#world) + this.#keys++, updates: 0, hadEmptyValue: false };
+  }
+
+  #specialUpdate(slot: Slot): Op | undefined {
+    const [{ key, updates }, dice] = [slot, this.#dice];
+    const { cas, delete: deletes, emptyValues, erasureOneIn = 8 } = this.#options;
+    if (updates > 0 && dice.below(erasureOneIn) === 0) {
+      const isEmpty = emptyValues && !slot.hadEmptyValue && !(deletes && dice.chance(0.5));
+      slot.hadEmptyValue ||= isEmpty === true;
+      if (isEmpty || deletes) return isEmpty ? { f: 'write', key, value: '' } : { f: 'delete', key, value: null };
+    }
+    const seen = this.#world.clients.seen.get(key) ?? null;
+    // A node may treat the empty value as a missing key in a comparison.
+    if (cas === false || slot.hadEmptyValue || !dice.chance(0.25)) return undefined;
+    return { f: 'cas', key, value: [seen, updates] };
+  }
+}

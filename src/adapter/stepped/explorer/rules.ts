@@ -1,0 +1,58 @@
+/** Applies the adapter's invariants and protocol rules to an episode of a search. */
+
+import { applyOrder } from '#checkers/invariants/facts';
+import { LogInvariants } from '#checkers/invariants/log-invariants';
+import { EventList } from '../../../system-kind/events/event-list.ts';
+import { EventRecorder, type EventSources } from '../../../system-kind/events/recorder.ts';
+import { NodeObserver } from '../observer.ts';
+import { episodePersistMs, Observing } from './observing.ts';
+import type { Setup } from './setup.ts';
+import type { Witness } from './witness.ts';
+
+export interface Rules {
+  readonly sources: EventSources;
+  /** The rules whose violation does not end an episode. */
+  readonly continuesPast: readonly string[];
+}
+
+/** Returns a witness that calls `onViolation` with the name of each rule that is violated. */
+export function rulesWitness(
+  { sources, continuesPast }: Rules,
+  { nodes, spares, electionTimeoutMs }: Setup,
+  nowNs: () => number,
+  onViolation: (name: string) => void,
+): Witness {
+  const all = [...nodes, ...spares];
+  const invariants = new LogInvariants([
+    { kind: 'any', nodes: all, fromNs: -Infinity, untilNs: Infinity, effect: 'delays' },
+  ]);
+  let reported = 0;
+  const events = new EventList({
+    nowNs,
+    lateNs: () => 0,
+    onEvent(event) {
+      invariants.observe(event);
+      for (const { name } of invariants.conflicts.length > reported ? invariants.conflicts : [])
+        if (name !== applyOrder && !continuesPast.includes(name)) onViolation(name);
+      reported = invariants.conflicts.length;
+    },
+  });
+  const recorder = new EventRecorder({
+    ...sources,
+    persistMs: episodePersistMs,
+    nowNs,
+    openTrace: (node, incarnation) => events.openTrace(node, incarnation),
+  });
+  const observer = new NodeObserver({
+    recorder,
+    sink: recorder.readMessages(),
+    record: undefined,
+    capture: undefined,
+    printsEvents: false,
+    electionTimeoutMs,
+    nowNs,
+    onNodeEvent: () => undefined,
+    onActivity: undefined,
+  });
+  return new Observing(observer, recorder);
+}

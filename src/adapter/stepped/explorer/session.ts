@@ -1,0 +1,69 @@
+/** A search's use of the program's process: it sends several lines, and waits for as many. */
+
+import { maxLineLength } from '../contract.ts';
+import { type Borrowed, borrowProcess } from '../loop/programs.ts';
+import type { Program } from '../system.ts';
+
+/** The process has exited, timed out, or printed something other than its responses. */
+export class ProcessLost extends Error {}
+
+export class Session implements Disposable {
+  readonly #program: Program;
+  readonly #env: object | undefined;
+  #borrowed: Borrowed | undefined;
+  #unfinished = '';
+  #lines: string[] = [];
+  #wait: (PromiseWithResolvers<string[]> & { readonly count: number }) | undefined;
+
+  constructor(program: Program, env: object | undefined) {
+    this.#program = program;
+    this.#env = env;
+  }
+
+  /** Rejects with ProcessLost. The next call then starts another process. */
+  exchange(lines: readonly string[]): Promise<string[]> {
+    this.#borrowed ??= this.#borrow();
+    this.#wait = { ...Promise.withResolvers<string[]>(), count: lines.length };
+    this.#borrowed.process.write(`${lines.join('\n')}\n`, lines.length);
+    return this.#wait.promise;
+  }
+
+  /** Ends the process, whose state can no longer be trusted. */
+  discard(): void {
+    this.#borrowed?.release(false);
+    [this.#borrowed, this.#unfinished, this.#lines] = [undefined, '', []];
+  }
+
+  [Symbol.dispose](): void {
+    this.#borrowed?.release(true);
+  }
+
+  #borrow(): Borrowed {
+    const borrowed = borrowProcess(this.#program, this.#env, true);
+    const lose = (): void => this.#lose();
+    // What the nodes print counts only in a test.
+    borrowed.process.listen({ read: (text) => this.#read(text), print: () => undefined, ended: lose, timedOut: lose });
+    return borrowed;
+  }
+
+  #read(text: string): void {
+    if (!text.includes('\n')) {
+      this.#unfinished += text;
+      if (this.#unfinished.length > maxLineLength) this.#lose();
+      return;
+    }
+    const lines = (this.#unfinished + text).split('\n');
+    this.#unfinished = lines.pop() ?? '';
+    this.#lines.push(...lines);
+    if (this.#wait === undefined || this.#lines.length < this.#wait.count) return;
+    if (this.#lines.length > this.#wait.count) return this.#lose();
+    this.#wait.resolve(this.#lines);
+    [this.#wait, this.#lines] = [undefined, []];
+  }
+
+  #lose(): void {
+    this.discard();
+    this.#wait?.reject(new ProcessLost());
+    this.#wait = undefined;
+  }
+}

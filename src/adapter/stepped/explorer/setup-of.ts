@@ -1,0 +1,33 @@
+/** Derives the set-up of an episode from its test and its system. */
+
+import type { Episode } from '../../../system-kind/episode.ts';
+import type { Named } from '../../../system-kind/step-loop.ts';
+import type { Options } from '../../system.ts';
+import { usualOperations } from '../commands.ts';
+import type { SteppedSystem } from '../system.ts';
+import type { Setup } from './setup.ts';
+
+export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Named): Setup {
+  const { workload, workloadOptions, oddValues, clients, rate, sim } = spec;
+  const { options, timing } = stepped.settings(spec.systemOptions as Options);
+  const { operations = usualOperations, fifo = false } = stepped.declared;
+  const { actions: _actions, search: _search, ...episode } = spec.episode as Episode;
+  const goroutines = stepped.stalls && sim?.goroutines;
+  return {
+    workload,
+    workloadOptions,
+    oddValues,
+    clients,
+    rate,
+    episode,
+    nodes,
+    spares: spares.slice(0, episode.spares),
+    options: options as object,
+    electionTimeoutMs: timing.electionTimeoutMs,
+    tickMs: timing.heartbeatMs,
+    opTimeoutMs: spec.longOpTimeoutMs ?? spec.opTimeoutMs,
+    operations,
+    isLeaderless: stepped.system.leaderless === true,
+    schedule: goroutines ? { ...goroutines, fifo } : undefined,
+  };
+}

@@ -1,0 +1,30 @@
+/** All that an episode depends on. It is plain data, because a module's process gets it too. */
+
+import type { Episode } from '../../../system-kind/episode.ts';
+import type { TestSpec } from '../../../system-kind/spec.ts';
+import type { Schedule } from '../contract.ts';
+
+type WorkloadFields = 'workload' | 'workloadOptions' | 'oddValues' | 'clients' | 'rate';
+
+export interface Setup extends Pick<TestSpec, WorkloadFields> {
+  readonly episode: Episode;
+  /** The initial members. */
+  readonly nodes: readonly string[];
+  /** The nodes that may join. */
+  readonly spares: readonly string[];
+  readonly options: object;
+  readonly electionTimeoutMs: number;
+  readonly tickMs: number;
+  readonly opTimeoutMs: number;
+  /** As the adapter declares them. */
+  readonly operations: readonly string[];
+  readonly isLeaderless: boolean;
+  /** For a glue that can stall its goroutines. */
+  readonly schedule?: Schedule | undefined;
+}
+
+/** The adversary's unit of time, which is one tick of most nodes. */
+export const beatsPerTimeout = 10;
+
+export const beatMsOf = ({ electionTimeoutMs }: Setup): number =>
+  electionTimeoutMs / beatsPerTimeout;

@@ -1,0 +1,59 @@
+/**
+ * The shape of a message or a record: its type, its flags, and which of its lists are empty, but
+ * none of its numbers. Stored episodes contain shapes, so these functions must not change.
+ */
+
+import { mix, mixName } from '../../../sim/mix.ts';
+import { opened } from '../../../system-kind/messages/values.ts';
+
+const typeField = /^(?:_*type|_*kind|tag|method|msg_?type|message_?type|f)$/i;
+
+/** An envelope and an enum's variant each add a level. */
+const depthMax = 3;
+
+/** A node may use keys or IDs as the names of fields. */
+const cachedMax = 10_000;
+
+const hashes = new Map<string, number>();
+
+/** Hashes a name. The result is odd for a field that holds a message's type. */
+export function hashOf(name: string): number {
+  let hash = hashes.get(name);
+  if (hash !== undefined) return hash;
+  // Names with digits are mostly data, such as the nodes or slots of a map.
+  hash = (mixName(0, name.replace(/\d+$/, '').slice(0, 40)) >> 2) * 2 + Number(typeField.test(name));
+  if (hashes.size < cachedMax) hashes.set(name, hash);
+  return hash;
+}
+
+const combined = (shape: number, part: number): number => (Math.imul(shape, 31) + part) | 0;
+
+/** Binary formats mostly begin with the type. In base64, three characters have two bytes. */
+const shapeOfText = (text: string): number =>
+  combined(mixName(0, text.slice(0, 3)), Math.clz32(text.length));
+
+function shapeOfFields(fields: Record<string, unknown>, depth: number): number {
+  let [shape, nested] = [1, 0];
+  for (const name in fields) {
+    const value = fields[name];
+    if (typeof value === 'boolean') shape = combined(shape, value ? 1 : 2);
+    else if (value === null) shape = combined(shape, 3);
+    else if (Array.isArray(value)) shape = combined(shape, value.length === 0 ? 4 : 5);
+    else if (typeof value === 'object') {
+      const inner = depth > 1 ? shapeOfFields(value as typeof fields, depth - 1) : 0;
+      // A set of bits, so that the number of a map's entries does not count.
+      nested |= 1 << (mix(hashOf(name), inner) & 31);
+    } else if (hashOf(name) & 1)
+      shape = combined(shape, typeof value === 'number' ? value : hashOf(String(value)));
+  }
+  return combined(shape, nested);
+}
+
+export function shapeOf(payload: unknown): number {
+  const value = typeof payload === 'string' ? opened(payload) : payload;
+  if (typeof value === 'string') return shapeOfText(value);
+  if (typeof value !== 'object' || value === null) return 0;
+  if (!Array.isArray(value)) return shapeOfFields(value as Record<string, unknown>, depthMax);
+  // A batch of messages, or a tuple that begins with its type.
+  return value.length === 0 ? 4 : combined(5, shapeOf(value[0]));
+}

@@ -1,0 +1,55 @@
+/** The signature of a node's step: its role, and the shapes of its input and of its effects. */
+
+import { mix } from '../../../sim/mix.ts';
+import type { Action } from '../../../system-kind/episode.ts';
+import type { Effect } from '../contract.ts';
+import type { WorldNode } from './node.ts';
+import { hashOf, shapeOf } from './shape.ts';
+import type { World } from './world.ts';
+
+/** 0 for an effect that changes nothing. */
+function partOf(effect: Effect, node: WorldNode, { clients }: World): number {
+  switch (effect.type) {
+    case 'send':
+      return 1 + shapeOf(effect.body.value);
+    case 'write':
+      return 2 + shapeOf(effect.record.value) + Number(effect.replace === true);
+    case 'role':
+      return effect.role === node.role ? 0 : hashOf(effect.role);
+    case 'respond':
+    case 'refuse':
+      return clients.isPending(effect.id, node) ? hashOf(effect.type) : 0;
+    case 'apply':
+    case 'snapshot':
+    case 'members':
+    case 'stall':
+      return hashOf(effect.type);
+    case 'log':
+    case 'panic':
+    case 'stacks':
+    case 'timer':
+      return 0;
+  }
+}
+
+function inputOf(action: Action): number {
+  if (action.do === 'deliver') return action.shape;
+  if (action.do === 'invoke') return hashOf(action.op.f);
+  return hashOf(action.do === 'operate' ? action.f : action.do);
+}
+
+/** Call it before the effects are performed. Returns 0 if the node has done nothing. */
+export function signatureOf(
+  action: Action,
+  effects: readonly Effect[],
+  node: WorldNode,
+  world: World,
+): number {
+  // A set of bits, so that neither the order nor the number of the effects counts.
+  let parts = 0;
+  for (const effect of effects) {
+    const part = effect.node === node.name ? partOf(effect, node, world) : 0;
+    if (part !== 0) parts |= 1 << (mix(part, 0) & 31);
+  }
+  return parts === 0 ? 0 : mix(mix(inputOf(action), hashOf(node.role)), parts);
+}

@@ -1,0 +1,356 @@
+/**
+ * The world of an episode executes actions, and decides nothing. `begin` turns an action into the
+ * inputs of a step, and `perform` carries out the effects with which the program responds.
+ *
+ * It skips any action that is impossible, or that a correct cluster need not tolerate. So every
+ * subsequence of an episode is a legal execution, and shrinking needs no generator.
+ */
+
+import type { Workload } from '#workloads/workload';
+import { mix } from '../../../sim/mix.ts';
+import type { Action } from '../../../system-kind/episode.ts';
+import { commonStartMs, missedTimeoutsMax } from '../clock.ts';
+import { contractVersion, type Effect, type Input } from '../contract.ts';
+import { Clients } from './clients.ts';
+import { canAffect, cutsOf, type Fault, unsyncedIn } from './faults.ts';
+import { Links } from './links.ts';
+import { Membership } from './membership.ts';
+import { isMessage, type Message, WorldNode, type Write } from './node.ts';
+import { beatMsOf, type Setup } from './setup.ts';
+import type { OperatorAction, Witness } from './witness.ts';
+
+type ActionOf<Kind> = Extract<Action, { do: Kind }>;
+
+/** An action takes this part of a beat, so that a report can show its order. */
+const actionsPerBeat = 100;
+
+const none: readonly Input[] = [];
+
+export class World {
+  readonly setup: Setup;
+  /** The initial members, and then the nodes that may join. */
+  readonly nodes: readonly WorldNode[];
+  readonly links: Links;
+  readonly clients: Clients;
+  readonly membership: Membership;
+  readonly faults = new Map<number, Fault>();
+  /** The actions that were not skipped. */
+  readonly trace: Action[] = [];
+  /** The messages that no policy has taken yet. */
+  readonly outbox: Message[] = [];
+  /** The sum of the actions `time`. Ticks follow it, so removing other actions moves none. */
+  elapsedMs = 0;
+  /** The time of the latest action, which is at most a beat later. */
+  nowNs = 0;
+  inputs = 0;
+  elections = 0;
+  latestLeader: WorldNode | undefined;
+  highestApplied = 0;
+  hasTimers = false;
+  hasPanicked = false;
+  #lastId = 0;
+  #step: Input[] = [];
+  readonly #seed: number;
+  readonly #byName: ReadonlyMap<string, WorldNode>;
+  readonly #witnesses: readonly Witness[];
+  readonly #beatNs: number;
+
+  constructor(setup: Setup, seed: number, workload: Workload, witnesses: readonly Witness[]) {
+    this.setup = setup;
+    this.nodes = [...setup.nodes, ...setup.spares].map((name, i) => new WorldNode(name, i));
+    this.links = new Links(setup.episode.links, this.nodes.length);
+    this.clients = new Clients(setup.clients, workload, witnesses);
+    this.membership = new Membership(this.nodes, setup.nodes.length, setup.operations);
+    this.#seed = seed;
+    this.#byName = new Map(this.nodes.map((node) => [node.name, node]));
+    this.#witnesses = witnesses;
+    this.#beatNs = beatMsOf(setup) * 1e6;
+  }
+
+  nodeOf(name: string): WorldNode | undefined {
+    return this.#byName.get(name);
+  }
+
+  /** An `id` for a new action. */
+  nextId(): number {
+    return ++this.#lastId;
+  }
+
+  /** What the node's clock reads. */
+  clockOf(node: WorldNode): number {
+    return Math.floor(commonStartMs + this.nowNs / 1e6 + node.skewMs);
+  }
+
+  /** Returns the inputs that start the initial members. It precedes the first action. */
+  start(): readonly Input[] {
+    for (const node of this.nodes.slice(0, this.setup.nodes.length)) this.#start(node);
+    return this.#takeStep();
+  }
+
+  /** Returns the inputs for the program, which may be none. */
+  begin(action: Action): readonly Input[] {
+    const beforeNs = this.nowNs;
+    const isInBeat = beforeNs < this.elapsedMs * 1e6 + this.#beatNs;
+    this.#setTime(beforeNs + (isInBeat ? Math.ceil(this.#beatNs / actionsPerBeat) : 1000));
+    this.#lastId = Math.max(this.#lastId, action.id);
+    const taken = this.#execute(action);
+    if (taken === false) this.#setTime(beforeNs);
+    else this.trace.push(taken === true ? action : taken);
+    return this.#takeStep();
+  }
+
+  /** Throws Mistake for a response of the wrong type. */
+  perform(effects: readonly Effect[]): void {
+    const { holds } = this.trace.at(-1) ?? {};
+    let writes = 0;
+    for (const effect of effects) {
+      const node = this.#byName.get(effect.node);
+      if (!node?.isUp) continue;
+      if (effect.type === 'write')
+        this.#write(node, effect, holds?.[0] === node.name && ++writes === holds[1]);
+      else if (effect.type === 'timer') [node.timerMs, this.hasTimers] = [effect.at, true];
+      else if (effect.type === 'panic') this.#panic(node, effect);
+      else if (effect.type === 'log' || effect.type === 'stacks' || effect.type === 'stall')
+        this.#report(node, effect);
+      else if (node.held) node.held.push(effect);
+      else this.#release(node, effect, this.trace.at(-1)?.id ?? 0);
+    }
+  }
+
+  #setTime(nowNs: number): void {
+    this.nowNs = nowNs;
+    for (const witness of this.#witnesses) witness.timed?.(nowNs);
+  }
+
+  #takeStep(): readonly Input[] {
+    const inputs = this.#step;
+    if (inputs.length > 0) this.#step = [];
+    this.inputs += inputs.length;
+    return inputs.length > 0 ? inputs : none;
+  }
+
+  /** Returns whether the action was possible, or the one that took its place. */
+  #execute(action: Action): boolean | Action {
+    if (action.do === 'time') return this.#passTime(action.ms);
+    if (action.do === 'inject') return this.#inject(action);
+    if (action.do === 'heal') return this.#heal(action.of);
+    const node = this.#byName.get(action.node);
+    if (!node?.isUp) return false;
+    switch (action.do) {
+      case 'deliver':
+        return this.#deliver(node, action);
+      case 'invoke':
+        if (this.#isCutFromClients(node)) return false;
+        node.queued.push(this.clients.invoke(node, action.op, this.elapsedMs));
+        return action.queued || this.#run(node) || true;
+      case 'operate':
+        return this.#operate(node, action);
+      case 'step':
+        return node.queued.length > 0 && this.#run(node);
+      case 'sync':
+        return this.#sync(node, action.id);
+      case 'decommission':
+        return this.#decommission(node);
+    }
+  }
+
+  #passTime(ms: number): true {
+    this.elapsedMs += ms;
+    this.#setTime(Math.max(this.nowNs, Math.ceil(this.elapsedMs * 1e6)));
+    const expiredMs = this.elapsedMs - this.setup.opTimeoutMs;
+    this.clients.abandon(({ sinceMs }) => sinceMs < expiredMs);
+    for (const node of this.nodes) this.#run(node);
+    return true;
+  }
+
+  /** Adds the node's due ticks, its timer and its queued inputs to the step, if it is running. */
+  #run(node: WorldNode): boolean {
+    if (!node.isRunning) return false;
+    const [{ name }, now, step] = [node, this.clockOf(node), this.#step];
+    const { tickMs, electionTimeoutMs } = this.setup;
+    // Negative after the clock was set back.
+    const due = Math.floor((this.elapsedMs + node.skewMs - node.nextTickMs) / tickMs) + 1;
+    node.nextTickMs += due * tickMs;
+    const most = Math.ceil((missedTimeoutsMax * electionTimeoutMs) / tickMs);
+    for (let left = Math.min(due, most); left > 0; left -= 1)
+      step.push({ type: 'tick', node: name, now });
+    if (now >= node.timerMs) {
+      node.timerMs = Infinity;
+      step.push({ type: 'wake', node: name, now });
+    }
+    for (const input of node.queued) {
+      if (isMessage(input)) step.push(this.#arrival(input, now));
+      else step.push({ type: 'request', node: name, now, body: input });
+    }
+    node.queued.length = 0;
+    return true;
+  }
+
+  #arrival(message: Message, now: number): Input {
+    const { from, to, body } = message;
+    message.deliveries += 1;
+    if (from !== to) for (const witness of this.#witnesses) witness.delivered?.(message);
+    return { type: 'message', node: to.name, now, from: from.name, body };
+  }
+
+  #start(node: WorldNode): void {
+    const { nodes, options, tickMs, schedule } = this.setup;
+    const bits = mix(this.#seed, 64 * ++node.starts + node.index);
+    node.isUp = true;
+    node.nextTickMs = this.elapsedMs + node.skewMs + 1 + (mix(bits, 1) % Math.ceil(tickMs));
+    this.links.reconnect(node);
+    for (const witness of this.#witnesses) witness.started?.(node);
+    // Nodes that start in one step get different times, because a library may use that as its seed.
+    const [{ name }, now] = [node, this.clockOf(node) - node.index];
+    this.#step.push({
+      type: 'start',
+      node: name,
+      now,
+      version: contractVersion,
+      nodes: node.index < nodes.length ? nodes : [],
+      records: [...node.durable],
+      options,
+      seed: bits >>> 1,
+      timers: true,
+    });
+    if (schedule) this.#step.push({ type: 'schedule', node: name, now, body: schedule });
+  }
+
+  #deliver(node: WorldNode, action: ActionOf<'deliver'>): boolean | Action {
+    const from = this.#byName.get(action.from);
+    const message = from && from !== node && this.links.take(this.links.of(from, node), action);
+    if (!message) return false;
+    node.queued.push(message);
+    if (!action.queued) this.#run(node);
+    const { by, nth, shape } = message;
+    return (by === action.by && nth === action.nth) || { ...action, by, nth, shape };
+  }
+
+  #operate(node: WorldNode, action: OperatorAction): boolean {
+    const subject = this.#byName.get(action.subject);
+    if (subject === undefined || !this.membership.allows(action.f, subject)) return false;
+    this.membership.note(action.f, subject);
+    if (subject.starts === 0) this.#start(subject);
+    node.queued.push(this.clients.operate(action));
+    this.#run(node);
+    return true;
+  }
+
+  #decommission(node: WorldNode): boolean {
+    if (!this.membership.isGone(node)) return false;
+    this.#crash(node, 'kept');
+    node.isDecommissioned = true;
+    for (const witness of this.#witnesses) witness.decommissioned?.(node);
+    return true;
+  }
+
+  #sync(node: WorldNode, by: number): boolean {
+    if (!node.isRunning || !node.awaitsSync) return false;
+    const { held } = node;
+    if (held || node.owedSyncs === 0) this.#store(node, held ? Infinity : 1);
+    node.held = undefined;
+    for (const effect of held ?? []) this.#release(node, effect, by);
+    if (node.owedSyncs === 0) return true;
+    node.owedSyncs -= 1;
+    this.#run(node);
+    this.#step.push({ type: 'synced', node: node.name, now: this.clockOf(node) });
+    return true;
+  }
+
+  #inject({ id, fault: spec, nodes: names }: ActionOf<'inject'>): boolean {
+    const nodes = this.nodes.filter((node) => names.includes(node.name) && canAffect(spec, node));
+    if (nodes.length === 0) return false;
+    const fault = { id, spec, nodes, cuts: cutsOf(spec, nodes, this.nodes) };
+    const unsynced = unsyncedIn(spec);
+    this.faults.set(id, fault);
+    for (const witness of this.#witnesses) witness.injected?.(fault);
+    for (const [from, to] of fault.cuts) this.links.of(from, to).cuts += 1;
+    for (const node of nodes) {
+      if (unsynced) this.#crash(node, unsynced, mix(id, node.index));
+      else if (spec.kind === 'pause') node.isPaused = true;
+      else if (spec.kind === 'client-cut') this.clients.abandon((one) => one.node === node);
+      else if (spec.kind === 'clock') {
+        node.skewMs += Number(spec['offsetMs']);
+        this.#run(node);
+      }
+    }
+    return true;
+  }
+
+  #heal(id: number): boolean {
+    const fault = this.faults.get(id);
+    if (fault === undefined) return false;
+    this.faults.delete(id);
+    for (const witness of this.#witnesses) witness.healed?.(fault);
+    for (const [from, to] of fault.cuts) this.links.of(from, to).cuts -= 1;
+    for (const node of fault.nodes) {
+      if (unsyncedIn(fault.spec)) this.#start(node);
+      else if (fault.spec.kind === 'pause' && node.isPaused) {
+        node.isPaused = false;
+        this.#run(node);
+      }
+    }
+    return true;
+  }
+
+  #isCutFromClients(node: WorldNode): boolean {
+    for (const { spec, nodes } of this.faults.values())
+      if (spec.kind === 'client-cut' && nodes.includes(node)) return true;
+    return false;
+  }
+
+  #crash(node: WorldNode, unsynced: Parameters<WorldNode['crash']>[0], bits = 0): void {
+    for (const witness of this.#witnesses) witness.crashed?.(node, unsynced);
+    node.crash(unsynced, bits);
+    this.clients.abandon((one) => one.node === node, `${node.name}: connection closed`);
+  }
+
+  #panic(node: WorldNode, effect: Effect): void {
+    this.hasPanicked = true;
+    this.#report(node, effect);
+    node.crash('kept', 0);
+  }
+
+  #write(node: WorldNode, write: Write, isHeld: boolean): void {
+    node.unsynced.push(write);
+    this.#report(node, write);
+    if (write.async) return;
+    if (isHeld) node.held ??= [];
+    if (node.held === undefined) this.#store(node, Infinity);
+  }
+
+  #store(node: WorldNode, count: number): void {
+    const hasReplaced = node.store(count);
+    for (const witness of this.#witnesses) witness.synced?.(node, hasReplaced);
+  }
+
+  /** Carries out an effect that others can observe. */
+  #release(node: WorldNode, effect: Effect, by: number): void {
+    if (effect.type === 'send') return this.#send(node, effect, by);
+    if (effect.type === 'respond' || effect.type === 'refuse')
+      return this.clients.receive(node, effect);
+    if (effect.type === 'role') {
+      if (effect.role === node.role && effect.term === node.term) return;
+      [node.role, node.term] = [effect.role, effect.term];
+      if (effect.role === 'leader') [this.latestLeader, this.elections] = [node, this.elections + 1];
+    } else if (effect.type === 'apply' || effect.type === 'snapshot') {
+      node.applied = Math.max(node.applied, effect.index);
+      if (effect.type === 'apply') this.highestApplied = Math.max(this.highestApplied, effect.index);
+    } else if (effect.type === 'members') node.members = effect.members;
+    this.#report(node, effect);
+  }
+
+  #send(from: WorldNode, { to: name, body }: Extract<Effect, { type: 'send' }>, by: number): void {
+    const to = this.#byName.get(name);
+    if (to === undefined) return;
+    const message = this.links.send(from, to, body, by);
+    // Only a crash loses a message of a node to itself, so no action delivers it.
+    if (to === from) return void from.queued.push(message);
+    this.outbox.push(message);
+    for (const witness of this.#witnesses) witness.sent?.(message);
+  }
+
+  #report(node: WorldNode, effect: Effect): void {
+    for (const witness of this.#witnesses) witness.effect?.(node, effect);
+  }
+}

@@ -1,0 +1,146 @@
+/**
+ * The test of a seed for stepped and async nodes. It fixes the cluster and the workload, and the
+ * explorer's adversary chooses all the rest.
+ */
+
+import { fraction, independentStream, pick, type Random } from '#packages/core/random/random';
+import { expendable } from '#packages/core/roles';
+import type { HuntSpace } from '../../../adapter/system.ts';
+import { outageFaultOf } from '../../../run/recovery/outages.ts';
+import { toleranceOf } from '../../../run/rules/traits.ts';
+import { nodesOf } from '../../../run/spec/build-spec.ts';
+import { rolesOf } from '../../../run/spec/roles.ts';
+import type { TestSpec } from '../../../run/spec/spec.ts';
+import type { Episode } from '../../../system-kind/episode.ts';
+import type { StepLoop } from '../../../system-kind/step-loop.ts';
+import type { FinalCheck } from '../../../system-kind/tolerance.ts';
+import { systems } from '../../../systems/index.ts';
+import { defaultsOf, type HuntSubject, takesStrings } from '../subject.ts';
+import { buildTest, fittingNodes, takesOddValues } from './build.ts';
+import { deal, upTo } from './deal.ts';
+import { variedOptions } from './declared.ts';
+import { exploredWorkloads, isExploredKind } from './explored.ts';
+import { allowsSurvivors, applicableChecks } from './final-checks.ts';
+import { drawStalls } from './goroutine-stalls.ts';
+import { agendaOf } from './plan.ts';
+import { electionTimeoutOf } from './space.ts';
+
+/** For a module. The explorer runs fewer of a program whose steps cost more. */
+const episodesPerSeed = 16;
+
+/** In election timeouts. The test's own episode is short, because it costs as much as ten others. */
+const timeouts = { shortest: 6, longest: 26, own: 3, request: 1, patientRequest: 10, retry: 0.5, recovery: 60 };
+
+const requestsPerTimeout = { fewest: 0.5, most: 8 };
+
+/** The final phase has this many steps per election timeout. */
+const stepsPerTimeout = 25;
+
+/** With repetitions as weights. Reads of the others show a request that was applied twice. */
+const workloads = ['register', 'register', 'register', 'register', 'counter', 'set-full'];
+
+/** These have the whole final phase and one final check, which cost more than the search. */
+const finalCheckOneIn = 33;
+
+const between = (random: Random, low: number, high: number): number =>
+  low * (high / low) ** fraction(random);
+
+function workloadOf(subject: HuntSubject, loop: StepLoop, seed: number, random: Random) {
+  const possible = exploredWorkloads(subject, loop);
+  const weighted = [...workloads, 'consensus'].filter((name) => possible.includes(name));
+  const workload = deal(weighted, seed, 'workload');
+  const { maxValueSize = Infinity } = systems.get(subject.system) ?? {};
+  const isText = takesStrings(subject, workload) && takesOddValues(subject) && workload === 'register';
+  const encoding = isText && subject.oddValues === undefined ? deal(upTo(6), seed, 'values') : -1;
+  // A later write would hide a lost one, so some keys have a short life.
+  const keys = { activeKeys: pick(random, [1, 1, 2, 3]), operationsPerKey: pick(random, [2, 4, 12, 150]) };
+  const options: Record<string, object> = {
+    register: {
+      ...keys,
+      readShare: pick(random, [0.15, 0.3, 0.5]),
+      cas: loop.operations.includes('cas'),
+      delete: loop.operations.includes('delete'),
+      erasureOneIn: pick(random, [2, 8]),
+      ...(isText && random.below(3) === 0 && { emptyValues: true }),
+      ...(encoding === 0 && { valueSize: Math.min(maxValueSize - 2, pick(random, [64, 512, 2048])), paddedShare: 0.5 }),
+    },
+    consensus: { activeKeys: 1, proposalsPerKey: pick(random, [2, 3, 3, 5]) },
+  };
+  const declared = defaultsOf(subject)?.workloadOptions?.[workload];
+  const workloadOptions = { ...(options[workload] ?? { activeKeys: keys.activeKeys }), ...declared };
+  return { workload, workloadOptions, oddValues: encoding === 1 };
+}
+
+/** Only a fault that breaks links lets the adversary lose messages. */
+function linksOf(kinds: readonly string[], loop: StepLoop, seed: number): Episode['links'] {
+  if (!kinds.some((kind) => ['partition', 'flapping', 'reset', 'loss'].includes(kind))) return 'reliable';
+  return kinds.includes('partition') && !loop.needsFifo && seed % 7 !== 0 ? 'datagram' : 'fifo';
+}
+
+function finalChecksOf(spec: TestSpec, subject: HuntSubject, kinds: readonly string[], spares: number): FinalCheck[] {
+  const { seed } = spec;
+  if (seed % finalCheckOneIn === finalCheckOneIn - 1) {
+    // A long outage would cost as much as ten tests.
+    const checks = applicableChecks(spec, kinds).filter((check) => check !== 'long-outage');
+    return checks.length > 0 ? [deal(checks, Math.floor(seed / finalCheckOneIn), 'check')] : [];
+  }
+  // A drawn number of keys says nothing about the node.
+  const workloadOptions = { ...defaultsOf(subject)?.workloadOptions?.[spec.workload], ...subject.workloadOptions };
+  const isDue = spares === 0 && deal([true, false], seed, 'survivors');
+  return isDue && allowsSurvivors({ ...spec, workloadOptions }, kinds) ? ['survivors'] : [];
+}
+
+function outageOf(spec: TestSpec): Episode['outage'] {
+  const kind = outageFaultOf(spec, 'failover');
+  const { value } = toleranceOf(spec) ?? {};
+  const nodes = typeof value === 'number' ? Math.min(value, spec.nodes - 1) : expendable(nodesOf(spec), rolesOf(spec)).length;
+  return kind === 'kill' || kind === 'pause' ? { nodes, kind } : undefined;
+}
+
+/** Generates the test of a seed for the explorer. */
+export function episodeTest(subject: HuntSubject, space: HuntSpace, loop: StepLoop, seed: number): TestSpec {
+  const random = independentStream(seed, 'episode');
+  const { kinds, sizes } = agendaOf(subject, 'sim');
+  const nodes = fittingNodes(subject, deal(sizes, seed, 'nodes'));
+  const systemOptions = variedOptions(subject, space, { turn: seed });
+  const t = electionTimeoutOf({ system: subject.system, systemOptions });
+  const ms = 1000 * (subject.time ?? 0) || Math.round(t * between(random, timeouts.shortest, timeouts.longest));
+  const { sentinel: _, ...spec } = buildTest(subject, seed, {
+    name: `hunt-${subject.system}`,
+    world: 'sim',
+    systemOptions,
+    ...workloadOf(subject, loop, seed, random),
+    consistencyModels: subject.consistencyModels,
+    schedule: [],
+    nodes,
+    clients: 4 * nodes,
+    rate: (1000 * between(random, requestsPerTimeout.fewest, requestsPerTimeout.most)) / t,
+    time: (timeouts.own * t) / 1000,
+    opTimeoutMs: defaultsOf(subject)?.opTimeoutMs ?? Math.ceil(timeouts.request * t),
+    recoveryTimeoutMs: Math.max(timeouts.recovery * t, defaultsOf(subject)?.recoveryTimeoutMs ?? 0),
+    checkTimeoutMs: 120_000,
+    sim: {
+      stepLoop: {},
+      stepMs: t / stepsPerTimeout,
+      ...(loop.canStall && drawStalls(independentStream(seed, 'goroutines'), t / stepsPerTimeout)),
+      clients: { retryPauseMs: Math.min(60_000, timeouts.retry * t) },
+      shortFinalPhase: true,
+      followsEvents: true,
+    },
+  });
+  const changes = kinds.includes('membership') && (kinds.length === 1 || deal([true, false], seed, 'membership'));
+  const spares = changes ? 2 : 0;
+  const finalChecks = finalChecksOf(spec, subject, kinds, spares);
+  const outage = finalChecks.includes('survivors') ? outageOf(spec) : undefined;
+  // A longer time must not multiply the cost.
+  const episodes = Math.min(episodesPerSeed, Math.floor((episodesPerSeed * timeouts.longest * t) / ms));
+  const faults = kinds.filter(isExploredKind);
+  return {
+    ...spec,
+    focus: changes ? 'operations' : 'elections',
+    nemesis: [],
+    ...(subject.opTimeoutMs === undefined && { longOpTimeoutMs: timeouts.patientRequest * t }),
+    ...(finalChecks.length > 0 && { finalChecks }),
+    episode: { seed, ms, faults, links: linksOf(kinds, loop, seed), spares, ...(outage && { outage }), search: { episodes } },
+  };
+}

@@ -1,0 +1,42 @@
+/** The runs behind one test of stepped nodes: its search, the test itself, and a stall's repeats. */
+
+import type { Episode } from '../../system-kind/episode.ts';
+import { traceVariable } from '../../system-kind/source-trace.ts';
+import type { Explorer, Named } from '../../system-kind/step-loop.ts';
+import { programSimulatorOf } from '../../systems/index.ts';
+import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
+import { nodesOf } from '../spec/build-spec.ts';
+import { spareNames } from '../spec/spares.ts';
+import type { TestSpec } from '../spec/spec.ts';
+import { runConfirmingStalls } from './confirm-stall.ts';
+
+export const named = (spec: TestSpec): Named => ({ spec, nodes: nodesOf(spec), spares: spareNames(spec) });
+
+/** Undefined unless the program shares one ordinary process, and is not traced. */
+export async function explorerFor({ system, sim, env }: TestSpec): Promise<Explorer | undefined> {
+  const { isolated, shim } = sim?.stepLoop ?? { shim: true };
+  if (isolated || shim || env?.[traceVariable] !== undefined) return undefined;
+  return programSimulatorOf(system)?.loop?.explorer();
+}
+
+/** Without a search, the test's own episode must do all the work, and so gets the planned length. */
+async function searched(spec: TestSpec, episode: Episode) {
+  const explorer = await explorerFor(spec);
+  const { explored, found } = (await explorer?.search(named(spec), episode)) ?? {};
+  const { search: _, absent: _absent, ...own } = episode;
+  const time = explorer ? spec.time : episode.ms / 1000;
+  return { explored, spec: { ...spec, time, episode: { ...own, ...found } } };
+}
+
+/** A debugger gets a single run. */
+export async function runStepped(
+  job: ProgramJob,
+  run: (job: ProgramJob) => Promise<ProgramRun>,
+): Promise<ProgramRun> {
+  const { episode } = job.spec;
+  const { spec = job.spec, explored } = episode?.search && !job.isTrial ? await searched(job.spec, episode) : {};
+  const ran = await (job.debug ? run({ ...job, spec }) : runConfirmingStalls({ ...job, spec }, run));
+  if (explored === undefined) return ran;
+  const { episodes = 0, inputs = 0 } = ran.explored ?? {};
+  return { ...ran, explored: { episodes: explored.episodes + episodes, inputs: explored.inputs + inputs } };
+}

@@ -1,0 +1,102 @@
+/**
+ * An episode is one execution of stepped nodes, as a list of actions. Any subsequence of that list
+ * is a legal execution too, because an action that is not possible is skipped.
+ */
+
+import { z } from 'zod';
+import { faultSpecSchema } from '#nemesis/schedule/schedule';
+
+const node = z.string().regex(/^n\d+$/);
+
+const common = {
+  /** Later actions refer to it, so it does not change when others are removed. */
+  id: z.int().min(1),
+  /** A node, and which of its writes in this step (from 1) is not durable until a `sync`. */
+  holds: z.tuple([node, z.int().min(1)]).optional(),
+};
+
+/** The input waits for the node's next step, so that the node handles a batch. */
+const queued = z.literal(true).optional();
+
+const actionSchema = z.discriminatedUnion('do', [
+  /** Time passes, and every running node gets its ticks and timers. */
+  z.strictObject({ ...common, do: z.literal('time'), ms: z.number().positive() }),
+  /** The `nth` message on this link (from 0) that the action `by` caused. Others are lost. */
+  z.strictObject({
+    ...common,
+    do: z.literal('deliver'),
+    node,
+    from: node,
+    by: z.int().min(0),
+    nth: z.int().min(0),
+    /** If that message was not sent, the latest one of this shape arrives instead. */
+    shape: z.int(),
+    queued,
+  }),
+  /** A client invokes an operation of the workload. */
+  z.strictObject({
+    ...common,
+    do: z.literal('invoke'),
+    node,
+    op: z.strictObject({ f: z.string(), key: z.string(), value: z.unknown() }),
+    queued,
+  }),
+  /** The operator sends a request about the node `subject`. */
+  z.strictObject({
+    ...common,
+    do: z.literal('operate'),
+    node,
+    f: z.enum(['transfer', 'add-member', 'remove-member', 'demote-member']),
+    subject: node,
+  }),
+  /** The node handles its queued inputs. */
+  z.strictObject({ ...common, do: z.literal('step'), node }),
+  /** The node's oldest outstanding write becomes durable. */
+  z.strictObject({ ...common, do: z.literal('sync'), node }),
+  /** A removed node stops for good, if all members have confirmed its removal. */
+  z.strictObject({ ...common, do: z.literal('decommission'), node }),
+  z.strictObject({
+    ...common,
+    do: z.literal('inject'),
+    fault: faultSpecSchema,
+    nodes: z.array(node).readonly(),
+  }),
+  /** Ends the fault of the action `of`. */
+  z.strictObject({ ...common, do: z.literal('heal'), of: z.int().min(1) }),
+]);
+export type Action = z.infer<typeof actionSchema>;
+
+const actionsSchema = z.array(actionSchema).readonly();
+
+export const episodeSchema = z.strictObject({
+  /** Of the nodes' random numbers and of the adversary's choices. */
+  seed: z.int().min(0),
+  /** The seed of the adversary's rates and reactions. If omitted, each episode has its own. */
+  profile: z.int().min(0).optional(),
+  /** The planned length. */
+  ms: z.number().positive(),
+  /** The kinds of fault that the adversary may inject. */
+  faults: z.array(z.string()).readonly(),
+  /** `fifo` links may lose messages, and `datagram` links may also reorder and duplicate them. */
+  links: z.enum(['reliable', 'fifo', 'datagram']),
+  /** How many further nodes may join. */
+  spares: z.int().min(0).max(10),
+  /** For the final check `survivors`: how many nodes stay down, and by which fault. */
+  outage: z.strictObject({ nodes: z.int().min(1), kind: z.enum(['kill', 'pause']) }).optional(),
+  /**
+   * Before the test, this many episodes run with quick checks, and so do variants of `like`. If one
+   * seems to fail, it becomes the test.
+   */
+  search: z.strictObject({ episodes: z.int().min(0), like: actionsSchema.optional() }).optional(),
+  /** If omitted, the adversary chooses them while the test runs. */
+  actions: actionsSchema.optional(),
+  /** With `actions` and `outage`: the nodes that stay down. */
+  absent: z.array(node).readonly().optional(),
+});
+export type Episode = z.infer<typeof episodeSchema>;
+
+/** How much a test's search and its own episode have executed. */
+export interface Explored {
+  readonly episodes: number;
+  readonly inputs: number;
+}
