@@ -5,6 +5,7 @@
  */
 
 import { syncBuiltinESMExports } from 'node:module';
+import { outbox } from './io.ts';
 import { type Request, type Start, IO as SteppedIO, serve as serveStepped } from './node.ts';
 import { installClocks } from './runtime/clocks.ts';
 import { EventLoop, onUnhandledRejection } from './runtime/event-loop.ts';
@@ -49,8 +50,8 @@ interface Pending {
 export class IO<Message = unknown, Stored = unknown> extends SteppedIO<Message, Stored> {
   readonly #pending: Pending;
 
-  constructor(name: string, pending: Pending) {
-    super(name);
+  constructor(name: string, pending: Pending, effects?: object[]) {
+    super(name, effects);
     this.#pending = pending;
   }
 
@@ -97,10 +98,10 @@ export class IO<Message = unknown, Stored = unknown> extends SteppedIO<Message, 
 export function serve<Message, Stored>(
   start: (io: IO<Message, Stored>, start: Start<Stored>) => Node<Message> | Promise<Node<Message>>,
 ) {
-  return serveStepped<unknown, Stored>(async (stepped, given) => {
+  const step = serveStepped<unknown, Stored>(async (stepped, given) => {
     // A response to an earlier incarnation must match no call.
     const pending: Pending = { calls: new Map(), writes: [], lastCall: given.seed * 100_000 };
-    const io = new IO<Message, Stored>(stepped.name, pending);
+    const io = new IO<Message, Stored>(stepped.name, pending, stepped[outbox]);
     Object.defineProperty(io, 'now', { get: () => stepped.now });
     const loop = new EventLoop(stepped, 'timers' in given && given.timers === true);
     let starting: ReturnType<typeof start>;
@@ -127,4 +128,7 @@ export function serve<Message, Stored>(
       flush: () => loop.flush(node?.flush?.bind(node)),
     };
   });
+  // Every input needs promises, so watching for them would only slow them down.
+  step.sync = step;
+  return step;
 }

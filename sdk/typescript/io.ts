@@ -2,18 +2,16 @@
 
 import { encode } from './values.ts';
 
-/** The effects of all nodes since the last line of inputs. */
-const effects: object[] = [];
+/** The key of the effects that the nodes of a cluster have had since its last line of inputs. */
+export const outbox = Symbol('outbox');
 
 /** Defined in a traced replay, where it records the place of each effect. */
 const tracer: { emitted(effect: object): void } | undefined = Reflect.get(globalThis, '__dissent');
 
-export function emit(effect: object): void {
+export function emit(io: IO, effect: object): void {
   tracer?.emitted(effect);
-  effects.push(effect);
+  io[outbox].push(effect);
 }
-
-export const takeEffects = (): object[] => effects.splice(0);
 
 export type Unsupported = 'socket' | 'file' | 'thread' | 'call';
 
@@ -22,28 +20,30 @@ export class IO<Message = unknown, Stored = unknown> {
   readonly name: string;
   /** In milliseconds. */
   now = 0;
+  readonly [outbox]: object[];
 
-  constructor(name: string) {
+  constructor(name: string, effects: object[] = []) {
     this.name = name;
+    this[outbox] = effects;
   }
 
   send(to: string, body: Message): void {
-    emit({ node: this.name, type: 'send', to, body: encode(body ?? null) });
+    emit(this, { node: this.name, type: 'send', to, body: encode(body ?? null) });
   }
 
   /** Appends a record. Whatever the node does afterwards waits until that is durable. */
   write(record: Stored): void {
-    emit({ node: this.name, type: 'write', record: encode(record ?? null) });
+    emit(this, { node: this.name, type: 'write', record: encode(record ?? null) });
   }
 
   /** A write that also deletes all earlier records, atomically. */
   replace(record: Stored): void {
-    emit({ node: this.name, type: 'write', record: encode(record ?? null), replace: true });
+    emit(this, { node: this.name, type: 'write', record: encode(record ?? null), replace: true });
   }
 
   /** A write that delays nothing. */
   writeAsync(record: Stored, replace = false): void {
-    emit({
+    emit(this, {
       node: this.name,
       type: 'write',
       record: encode(record ?? null),
@@ -54,40 +54,40 @@ export class IO<Message = unknown, Stored = unknown> {
 
   /** Does nothing unless this node has received the request. */
   respond(id: number, value?: unknown): void {
-    emit({ node: this.name, type: 'respond', id, value });
+    emit(this, { node: this.name, type: 'respond', id, value });
   }
 
   /** Promises that the request will never take effect. */
   refuse(id: number, leader?: string): void {
-    emit({ node: this.name, type: 'refuse', id, leader });
+    emit(this, { node: this.name, type: 'refuse', id, leader });
   }
 
   /** May be called whether or not the role has changed. */
   role(role: 'leader' | 'candidate' | 'follower', term: number): void {
-    emit({ node: this.name, type: 'role', role, term });
+    emit(this, { node: this.name, type: 'role', role, term });
   }
 
   /** All nodes must report the same value for an index. */
   applied(index: number, value: string): void {
-    emit({ node: this.name, type: 'apply', index, value });
+    emit(this, { node: this.name, type: 'apply', index, value });
   }
 
   installedSnapshot(index: number): void {
-    emit({ node: this.name, type: 'snapshot', index });
+    emit(this, { node: this.name, type: 'snapshot', index });
   }
 
   members(members: readonly string[]): void {
-    emit({ node: this.name, type: 'members', members: [...members] });
+    emit(this, { node: this.name, type: 'members', members: [...members] });
   }
 
   log(text: string): void {
-    emit({ node: this.name, type: 'log', text });
+    emit(this, { node: this.name, type: 'log', text });
   }
 
   /**
    * Ends the test without a verdict, because the node does something that Dissent cannot control.
    */
   unsupported(what: Unsupported, text: string): void {
-    emit({ node: this.name, type: 'unsupported', what, text });
+    emit(this, { node: this.name, type: 'unsupported', what, text });
   }
 }

@@ -1,8 +1,8 @@
 /** `dissent/node`: the glue between Dissent and a stepped node. See docs/sdk-typescript.md. */
 
-import { emit, IO, takeEffects } from './io.ts';
+import { Cluster, type Input, withFlushes } from './cluster.ts';
+import type { IO } from './io.ts';
 import type { Request } from './store.ts';
-import { decode } from './values.ts';
 
 export { IO } from './io.ts';
 export { type Request, Store } from './store.ts';
@@ -27,47 +27,27 @@ export interface Start<Stored> {
   readonly seed: number;
 }
 
-/** Only the async glue sets timers, and so gets the input `wake`. */
-type WakingNode<Message> = Node<Message> & { wake?(): unknown };
-
-type Input<Message, Stored> = { readonly node: string; readonly now: number } & (
-  | (Start<Stored> & { readonly type: 'start'; readonly version: number })
-  | { readonly type: 'tick' | 'wake' | 'synced' | 'flush' }
-  | { readonly type: 'message'; readonly from: string; readonly body: Message }
-  | { readonly type: 'request'; readonly body: Request }
-);
+/** Maps the inputs of one cluster to its effects. */
+type Step<Message, Stored, Effects> = (inputs: readonly Input<Message, Stored>[]) => Effects;
 
 /** Returns the module's default export. It calls `start` for each node, and after every crash. */
 export function serve<Message, Stored>(
   start: (io: IO<Message, Stored>, start: Start<Stored>) => Node<Message> | Promise<Node<Message>>,
-): (inputs: readonly Input<Message, Stored>[]) => Promise<object[]> {
-  const running = new Map<string, { io: IO<Message, Stored>; node: WakingNode<Message> }>();
-  async function step(input: Input<Message, Stored>): Promise<unknown> {
-    const { io = new IO<Message, Stored>(input.node), node } = running.get(input.node) ?? {};
-    io.now = input.now;
-    if (input.type === 'message') return node?.receive(input.from, decode(input.body));
-    if (input.type === 'request') return node?.request(input.body);
-    if (input.type !== 'start') return node?.[input.type]?.();
-    if (input.version !== 1) throw new Error('this glue is for version 1 of the contract');
-    const given = { ...input, records: decode(input.records) };
-    return running.set(input.node, { io, node: await start(io, given) });
+): Step<Message, Stored, Promise<object[]>> & {
+  /** For Dissent: the same function, but it returns a promise only if the node has used one. */
+  sync?: Step<Message, Stored, object[] | Promise<object[]>>;
+} {
+  const clusters = new Map<number, Cluster<Message, Stored>>();
+  function clusterOf(inputs: readonly Input<Message, Stored>[]): Cluster<Message, Stored> {
+    const number = inputs[0]?.cluster ?? 0;
+    const known = clusters.get(number);
+    if (known !== undefined) return known;
+    const cluster = new Cluster(start);
+    clusters.set(number, cluster);
+    return cluster;
   }
-  return async (inputs) => {
-    const flushes = new Map(
-      inputs.map(({ node, now }) => [node, { type: 'flush', node, now } as const]),
-    );
-    for (const input of [...inputs, ...flushes.values()]) {
-      try {
-        await step(input);
-      } catch (error) {
-        running.delete(input.node);
-        emit({
-          node: input.node,
-          type: 'panic',
-          text: String(Object(error).stack ?? error),
-        });
-      }
-    }
-    return takeEffects();
-  };
+  type Inputs = readonly Input<Message, Stored>[];
+  return Object.assign((inputs: Inputs) => clusterOf(inputs).run(withFlushes(inputs)), {
+    sync: (inputs: Inputs) => clusterOf(inputs).runSync(withFlushes(inputs)),
+  });
 }

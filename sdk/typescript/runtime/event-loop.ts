@@ -104,7 +104,7 @@ export class EventLoop {
     const at = Math.ceil(this.#lastNow + (this.#nextTimer()?.dueMs ?? Infinity) - this.#targetMs);
     if (at >= this.#wakeAt) return;
     this.#wakeAt = at;
-    emit({ node: this.#io.name, type: 'timer', at });
+    emit(this.#io, { node: this.#io.name, type: 'timer', at });
   }
 
   fail(error: unknown): void {

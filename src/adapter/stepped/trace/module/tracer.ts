@@ -70,6 +70,7 @@ export class ModuleTracer implements Probes {
   readonly #sites: Place[] = [];
   readonly #files = new Set<string>();
   readonly #instances: Instances = new WeakMap();
+  /** By cluster and name. */
   readonly #nodes = new Map<string, TracedNode>();
   #turn: Turn | undefined;
 
@@ -90,9 +91,10 @@ export class ModuleTracer implements Probes {
     return async (inputs) => {
       const { node: name = '', type } = inputs[0] ?? {};
       const isStart = type === 'start';
-      const node = (!isStart && this.#nodes.get(name)) || { roots: new Map() };
+      const key = `${Object(inputs[0]).cluster ?? 0} ${name}`;
+      const node = (!isStart && this.#nodes.get(key)) || { roots: new Map() };
       const turn: Turn = { node, isStart, blocks: new Set(), changes: [], located: new Map() };
-      this.#nodes.set(name, node);
+      this.#nodes.set(key, node);
       this.#turn = turn;
       const effects = await step(isStart ? inputs.map((input) => watched(input, turn)) : inputs);
       this.#compare(undefined);
