@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execa } from 'execa';
+import { clusterCases } from './cluster-cases.ts';
 import type { Built, Envelope, Fields, Session, Variant } from './variant.ts';
 
 export interface Probe extends Session {
@@ -16,7 +17,7 @@ export interface Probe extends Session {
   readonly start: (now?: number, fields?: Fields) => Promise<string>;
 }
 
-interface Case {
+export interface Case {
   readonly title: string;
   /** Omitted if it applies to both kinds. */
   readonly kind?: Variant['kind'];
@@ -333,4 +334,5 @@ export const cases: Readonly<Record<string, Case>> = {
       assert.deepEqual(lines, expected);
     },
   },
+  ...clusterCases,
 };

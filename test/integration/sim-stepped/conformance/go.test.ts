@@ -217,9 +217,16 @@ describe('the SDK for Go', () => {
         'wake',
         'earlierTimer',
         'idioms',
+        'handshake',
+        'clusters',
+        'clusterRandom',
       ),
     },
     (probe) => {
+      it('does not offer clusters, because its runs do not repeat', async () => {
+        assert.equal(await probe().start(0, { cluster: 1 }), '');
+      });
+
       it('holds back the effects after a write, instead of its caller', async () => {
         const { start, step, act } = probe();
         await start();

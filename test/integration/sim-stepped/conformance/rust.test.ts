@@ -3,6 +3,7 @@ import { cpSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { shareCrates, useProjects } from '../support.ts';
+import { clusterCases } from './cluster-cases.ts';
 import { conforms } from './runner.ts';
 import { openPipes } from './session.ts';
 import { openThreads } from './threads-session.ts';
@@ -122,6 +123,9 @@ describe('the SDK for Rust', () => {
             'timeout',
             'idioms',
           ].map((key) => [key, realClock]),
+        ),
+        ...Object.fromEntries(
+          Object.keys(clusterCases).map((key) => [key, 'each node is a process of its own']),
         ),
         updates: "Maelstrom's lin-kv has only read, write and cas",
         crash: 'a crash ends its process',

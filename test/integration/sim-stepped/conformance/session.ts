@@ -7,7 +7,7 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Preamble } from '#src/adapter/stepped/preamble';
-import type { Built, Session } from './variant.ts';
+import type { Built, Fields, Session } from './variant.ts';
 
 /** Starts a program that exchanges lines of JSON. */
 export function openPipes({ command: [file, ...args], cwd, env }: Built) {
@@ -28,6 +28,7 @@ export function openPipes({ command: [file, ...args], cwd, env }: Built) {
   return {
     printed,
     write: (value: unknown): void => void child.stdin.write(`${JSON.stringify(value)}\n`),
+    writeText: (text: string): void => void child.stdin.write(text),
     /** Returns the next line, or undefined if the program has exited. */
     read: async (): Promise<string | undefined> => (await lines.next()).value,
     close: async (): Promise<void> => {
@@ -38,23 +39,32 @@ export function openPipes({ command: [file, ...args], cwd, env }: Built) {
 }
 
 export function openStepped(built: Built): Session {
-  const { write, read, printed, close } = openPipes(built);
+  const { write, writeText, read, printed, close } = openPipes(built);
   let early = '';
   const preamble = new Preamble((text) => {
     early += text;
   });
+  async function response(): Promise<Fields[]> {
+    let line = '';
+    while (line === '') {
+      const text = (await read()) ?? assert.fail(`the probe has exited:\n${printed()}`);
+      line = preamble.strip(`${text}\n`);
+    }
+    assert.match(line, /^\[/);
+    return JSON.parse(line);
+  }
   return {
     printed: () => early + printed(),
     close,
     async step(now, ...inputs) {
       write(inputs.map(({ type, ...fields }) => ({ type, node: 'n1', now, ...fields })));
-      let line = '';
-      while (line === '') {
-        const text = (await read()) ?? assert.fail(`the probe has exited:\n${printed()}`);
-        line = preamble.strip(`${text}\n`);
-      }
-      assert.match(line, /^\[/);
-      return JSON.parse(line).filter(({ type }) => type !== 'stacks');
+      return (await response()).filter(({ type }) => type !== 'stacks');
+    },
+    async pipeline(text) {
+      writeText(text);
+      const responses: Fields[][] = [];
+      for (const _ of text.matchAll(/\n/g)) responses.push(await response());
+      return responses;
     },
   };
 }

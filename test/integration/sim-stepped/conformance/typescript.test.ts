@@ -11,6 +11,7 @@ const variantOf = (kind: Variant['kind']): Variant => ({
   kind,
   source: `${kind}.mjs`,
   survivesLimits: true,
+  notApplicable: { clusterRandom: 'the host of a module seeds Math.random, not its glue' },
   build(cwd) {
     for (const name of [`${kind}.mjs`, 'actions.mjs', 'idioms.mjs'])
       cpSync(join(import.meta.dirname, 'probes', name), join(cwd, name));

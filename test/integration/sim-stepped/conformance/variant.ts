@@ -52,6 +52,8 @@ export interface Envelope {
 export interface Session {
   /** Returns the effects of one batch. Inputs are for n1, unless they name a node. */
   readonly step: (now: number, ...inputs: Fields[]) => Promise<Fields[]>;
+  /** Writes the text, and returns the effects of each line that it ends. Not for threads. */
+  readonly pipeline?: (text: string) => Promise<Fields[][]>;
   /** All of stderr so far. */
   readonly printed: () => string;
   readonly close: () => Promise<void>;
