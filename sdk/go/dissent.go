@@ -53,6 +53,7 @@ type IO struct {
 	Now     int64      // In milliseconds.
 	Rand    *rand.Rand // Follows the seed, as crypto/rand does here. The functions of math/rand do not.
 	source  *rand.ChaCha8
+	cluster int64
 	node    Node
 	role    string
 	term    uint64
@@ -210,47 +211,83 @@ func Check(err error) {
 }
 
 type steppedInput struct {
-	*Start
+	Start
 	Type, Node, From string
 	Now, Version     int64
-	Body             json.RawMessage
+	Body, Cluster    json.RawMessage // Nil if absent.
 	Timers           bool
 }
 
-var steppedEffects []byte
+var steppedEffects []byte  // The responses that are not written yet.
 var steppedLock sync.Mutex // For the goroutines of async nodes.
+
+// steppedHasClusters is false in glue that cannot keep the clusters of a process independent.
+var steppedHasClusters = true
+
+// steppedKey identifies a node among all clusters of the process.
+type steppedKey struct {
+	cluster int64
+	name    string
+}
 
 // Serve runs all nodes. It calls start for each of them, and again after every crash.
 func Serve(start func(*IO, Start) Node) {
 	lines, output := bufio.NewReaderSize(os.Stdin, 1<<16), steppedTakeStdout()
 	// A test is short, and collections would take much of it.
 	debug.SetGCPercent(400)
-	nodes := map[string]*IO{}
+	nodes := map[steppedKey]*IO{}
+	var inputs []steppedInput
 	// The tabs separate the first response from what the program has printed before.
-	for opening := "\t\t\t["; ; opening = "[" {
+	steppedEffects = append(steppedEffects[:0], "\t\t\t"...)
+	for {
+		// Each line is a copy, because a node may keep its bodies and records.
 		line, err := lines.ReadBytes('\n')
 		if err != nil {
 			return
 		}
-		steppedEffects = append(steppedEffects[:0], opening...)
-		inputs := parseInputs(line)
-		last := map[string]int{}
-		for i, input := range inputs {
-			last[input.Node] = i
+		inputs = parseInputs(inputs[:0], line)
+		steppedRespond(nodes, inputs, start)
+		// The responses to lines that have arrived together cost one write.
+		if bytes.IndexByte(Must(lines.Peek(lines.Buffered())), '\n') < 0 {
+			Must(output.Write(steppedEffects))
+			steppedEffects = steppedEffects[:0]
 		}
-		for i, input := range inputs {
-			if input.Type == "start" {
-				nodes[input.Node] = newIO(input.Node, input.Seed)
-			}
-			nodes[input.Node].step(input, start, i == last[input.Node])
-			if steppedRefusal != "" {
-				steppedEffects = steppedEffects[:len(opening)] // They may be its consequences.
-				nodes[input.Node].emit("unsupported", "what", "call", "text", steppedRefusal)
-				steppedRefusal = ""
-			}
-		}
-		Must(output.Write(append(steppedEffects, "]\n"...)))
 	}
+}
+
+// steppedRespond appends the response to one line to steppedEffects.
+func steppedRespond(nodes map[steppedKey]*IO, inputs []steppedInput, start func(*IO, Start) Node) {
+	steppedEffects = append(steppedEffects, '[')
+	opened := len(steppedEffects)
+	for i, input := range inputs {
+		key := steppedKey{name: input.Node}
+		if input.Cluster != nil {
+			key.cluster = Must(strconv.ParseInt(string(input.Cluster), 10, 64))
+		}
+		if input.Type == "start" {
+			nodes[key] = newIO(key, input.Seed)
+		}
+		io := nodes[key]
+		if input.Type == "start" && input.Cluster != nil && steppedHasClusters {
+			io.emit("clusters")
+		}
+		io.step(input, start, steppedIsLast(input.Node, inputs[i+1:]))
+		if steppedRefusal != "" {
+			steppedEffects = steppedEffects[:opened] // They may be its consequences.
+			io.emit("unsupported", "what", "call", "text", steppedRefusal)
+			steppedRefusal = ""
+		}
+	}
+	steppedEffects = append(steppedEffects, "]\n"...)
+}
+
+func steppedIsLast(name string, later []steppedInput) bool {
+	for i := range later {
+		if later[i].Node == name {
+			return false
+		}
+	}
+	return true
 }
 
 // steppedTakeStdout returns the original stdout, and points descriptor 1 at stderr.
@@ -263,11 +300,11 @@ func steppedTakeStdout() *os.File {
 	return os.NewFile(uintptr(output), "effects")
 }
 
-func newIO(name string, seed int64) *IO {
+func newIO(node steppedKey, seed int64) *IO {
 	var key [32]byte
 	binary.LittleEndian.PutUint64(key[:], uint64(seed))
 	source := rand.NewChaCha8(key)
-	return &IO{Name: name, Rand: rand.New(source), source: source, pending: map[uint64]bool{}}
+	return &IO{Name: node.name, cluster: node.cluster, Rand: rand.New(source), source: source, pending: map[uint64]bool{}}
 }
 
 func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool) {
@@ -286,7 +323,7 @@ func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool)
 		panic("this glue is for version 1 of the contract")
 	case input.Type == "start":
 		io.hasTimers = input.Timers
-		io.node = start(io, *input.Start)
+		io.node = start(io, input.Start)
 	case io.node == nil:
 	case input.Type == "tick":
 		io.node.Tick()
@@ -374,37 +411,74 @@ func isPlainString(data []byte) bool {
 	return len(data) > 1 && data[0] == '"' && data[len(data)-1] == '"' && bytes.IndexByte(data, '\\') < 0
 }
 
-// parseInputs spares ticks and messages the cost of reflection.
-func parseInputs(line []byte) (inputs []steppedInput) {
+// parseInputs spares the inputs the cost of reflection.
+func parseInputs(inputs []steppedInput, line []byte) []steppedInput {
 	for at := 1; line[at] == '{'; {
-		end := endOfValue(line, at)
-		inputs = append(inputs, parseInput(line[at:end]))
-		at = end + 1
+		input, end := parseInput(line, at)
+		inputs, at = append(inputs, input), end+1
 	}
 	return inputs
 }
 
-func parseInput(object []byte) (input steppedInput) {
-	for at := 1; at < len(object); {
-		colon := endOfValue(object, at)
-		end := endOfValue(object, colon+1)
-		switch value := object[colon+1 : end]; string(object[at:colon]) {
+// parseInput also returns the position after the object.
+func parseInput(line []byte, first int) (input steppedInput, end int) {
+	integer := func(value []byte) int64 { return Must(strconv.ParseInt(string(value), 10, 64)) }
+	for end = first; line[end] != '}'; {
+		at := end + 1
+		colon := endOfValue(line, at)
+		end = endOfValue(line, colon+1)
+		switch value := line[colon+1 : end : end]; string(line[at:colon]) {
 		case `"type"`:
-			input.Type = string(value[1 : len(value)-1])
+			input.Type = steppedWord(value)
 		case `"node"`:
-			input.Node = string(value[1 : len(value)-1])
+			input.Node = steppedWord(value)
 		case `"from"`:
-			input.From = string(value[1 : len(value)-1])
+			input.From = steppedWord(value)
 		case `"now"`:
-			input.Now = Must(strconv.ParseInt(string(value), 10, 64))
+			input.Now = integer(value)
+		case `"cluster"`:
+			input.Cluster = value
 		case `"body"`:
 			input.Body = value
+		case `"version"`:
+			input.Version = integer(value)
+		case `"timers"`:
+			input.Timers = string(value) == "true"
+		case `"seed"`:
+			input.Seed = integer(value)
+		case `"nodes"`:
+			input.Nodes = parseList(value, steppedWord)
+		case `"records"`:
+			input.Records = parseList(value, func(record []byte) json.RawMessage { return record })
+		case `"options"`:
+			input.Options = Decode[map[string]any](value)
 		default:
-			return Decode[steppedInput](object)
+			end = endOfValue(line, first)
+			return Decode[steppedInput](line[first:end]), end
 		}
-		at = end + 1
 	}
-	return input
+	return input, end + 1
+}
+
+func parseList[T any](list []byte, parse func([]byte) T) []T {
+	items := []T{}
+	for at := 1; at < len(list)-1; {
+		end := endOfValue(list, at)
+		items, at = append(items, parse(bytes.TrimSpace(list[at:end:end]))), end+1
+	}
+	return items
+}
+
+// steppedWords has the types of inputs and the names of nodes, so that reading them allocates nothing.
+var steppedWords = map[string]string{}
+
+func steppedWord(quoted []byte) string {
+	word, isKnown := steppedWords[string(quoted)]
+	if !isKnown {
+		word = Decode[string](quoted)
+		steppedWords[string(quoted)] = word
+	}
+	return word
 }
 
 // endOfValue returns the position of the comma, colon or bracket after the value at this one.

@@ -181,10 +181,11 @@ type asyncDriver struct {
 // ServeAsync runs all nodes. It calls start for each of them, and again after every crash.
 func ServeAsync(start func(*Async, Start) AsyncNode) {
 	runtime.GOMAXPROCS(1)
-	running := map[string]*asyncDriver{}
+	running := map[steppedKey]*asyncDriver{}
 	serve := func(newGroup func(*asyncDriver) goroutineGroup) {
 		Serve(func(io *IO, s Start) Node {
-			if crashed := running[io.Name]; crashed != nil {
+			key := steppedKey{io.cluster, io.Name}
+			if crashed := running[key]; crashed != nil {
 				crashed.group.Kill()
 			}
 			// IDs differ between incarnations, so that a late response matches no new call.
@@ -194,7 +195,7 @@ func ServeAsync(start func(*Async, Start) AsyncNode) {
 			// Programs use the nanoseconds as a seed.
 			d.clock = time.Date(2001, 1, 1, 0, 0, 0, io.Rand.IntN(1e6), time.UTC).UnixNano() + io.Now*1e6
 			d.group, d.wakeups = newGroup(d), []func(){func() { d.node = start(a, s) }}
-			running[io.Name] = d
+			running[key] = d
 			return d
 		})
 	}
@@ -466,6 +467,8 @@ type synctestGroup struct {
 // serveWithoutOverlay does not return. Only testing.Main gives a program the T that synctest needs.
 func serveWithoutOverlay(serve func(func(*asyncDriver) goroutineGroup)) {
 	fmt.Fprintln(os.Stderr, "This program was built without Dissent's runtime overlay; see docs/async-go.md.")
+	// Go's own scheduler does not repeat, and the goroutines of a crashed node could not be freed.
+	steppedHasClusters = false
 	// The first Notify creates the runtime's channels for signals, which must be outside all bubbles.
 	ossignal.Notify(make(chan os.Signal, 1), syscall.SIGWINCH)
 	test := func(t *testing.T) {

@@ -33,9 +33,9 @@ type dissentSent struct {
 
 var (
 	dissentTracesAll = os.Getenv("DISSENT_TRACE") == "all"
-	dissentTraces    = map[string]*dissentTrace{}
-	dissentPlaces    = map[int]string{}  // By block.
-	dissentFiles     = map[string]bool{} // Those in which a block has run.
+	dissentTraces    = map[string]*dissentTrace{} // By cluster and name.
+	dissentPlaces    = map[int]string{}           // By block.
+	dissentFiles     = map[string]bool{}          // Those in which a block has run.
 	// dissentCurrent is nil between steps and during a probe. Without the runtime overlay,
 	// a goroutine that preempts a probe therefore skips its own.
 	dissentCurrent atomic.Pointer[dissentTrace]
@@ -53,10 +53,15 @@ func dissentProbe(isWanted bool, probe func(*dissentTrace)) {
 
 // dissentStep begins the handling of an input, and returns the function that ends it.
 func dissentStep(io *IO, isLast bool) func() {
-	t := dissentTraces[io.Name]
+	key := io.Name
+	// Older glue has no such field, and gets this tracer too.
+	if cluster := reflect.ValueOf(io).Elem().FieldByName("cluster"); cluster.IsValid() {
+		key += " " + strconv.FormatInt(cluster.Int(), 10)
+	}
+	t := dissentTraces[key]
 	if t == nil || t.io != io {
 		t = &dissentTrace{io: io, hasRun: map[int]bool{}, causes: map[string]string{}}
-		dissentTraces[io.Name] = t
+		dissentTraces[key] = t
 	}
 	dissentCurrent.Store(t)
 	return func() {
