@@ -11,7 +11,7 @@ import os
 import random
 import sys
 import traceback
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from io import TextIOWrapper
 from typing import Any, Protocol
 
@@ -19,6 +19,7 @@ __all__ = ["IO", "Node", "Request", "Start", "Store", "serve"]
 
 Request = dict[str, Any]
 Start = dict[str, Any]
+_Key = tuple[int, str]  # The cluster and the name of a node.
 
 _BYTES_FIELD = "__bytes__"
 _effects: list[str] = []
@@ -57,6 +58,8 @@ def _decode_bytes(fields: dict[str, Any]) -> object:
 
 _output = _take_stdout()
 _encode = json.JSONEncoder(default=_encode_bytes).encode
+_decode = json.JSONDecoder().decode
+_decode_with_bytes = json.JSONDecoder(object_hook=_decode_bytes).decode
 
 
 def _place_in(frames: Iterable[traceback.FrameSummary]) -> str:
@@ -74,8 +77,9 @@ def _place_in(frames: Iterable[traceback.FrameSummary]) -> str:
 class IO:
     """A node's network, disk and clock. Bodies and records are JSON values, and may hold bytes."""
 
-    def __init__(self, name: str) -> None:
+    def __init__(self, name: str, cluster: int = 0) -> None:
         self.name = name
+        self._key = cluster, name
         self.now = 0  # In milliseconds.
         self._is_muted = False
         self._effects = _effects
@@ -172,16 +176,21 @@ class Store:
 
 
 def _step(
-    running: dict[str, tuple[IO, Node]], start: Callable[[IO, Start], Node], given: dict[str, Any]
+    running: dict[_Key, tuple[IO, Node]],
+    start: Callable[[IO, Start], Node],
+    key: _Key,
+    given: dict[str, Any],
 ) -> None:
-    name, kind = given["node"], given["type"]
-    io, node = running[name] if name in running and kind != "start" else (IO(name), None)
+    (cluster, name), kind = key, given["type"]
+    io, node = running[key] if key in running and kind != "start" else (IO(name, cluster), None)
     io.now = given["now"]
     try:
         if kind == "start":
+            if given.pop("cluster", None) is not None:
+                io._emit("clusters")
             if given["version"] != 1:
                 raise RuntimeError("this glue is for version 1 of the contract")
-            running[name] = io, start(io, given)
+            running[key] = io, start(io, given)
         elif node is None:
             return
         elif kind == "message":
@@ -191,16 +200,16 @@ def _step(
         elif kind != "flush" or hasattr(node, kind):
             getattr(node, kind)()
     except Exception:
-        running.pop(name, None)
+        running.pop(key, None)
         io._emit("panic", text=traceback.format_exc())
 
 
-def _traced(running: dict[str, tuple[IO, Node]], level: str) -> Callable[..., None]:
+def _traced(running: dict[_Key, tuple[IO, Node]], level: str) -> Callable[..., None]:
     """Returns _step with a trace, and adds stacks to the effects."""
     from dissent_trace import Tracer
 
-    def node_of(name: str) -> object:
-        node: Any = running[name][1] if name in running else None
+    def node_of(key: _Key) -> object:
+        node: Any = running[key][1] if key in running else None
         return node._node if type(node).__module__ == "dissent_async" else node
 
     tracer = Tracer(level, lambda effect: _effects.append(_encode(effect)), node_of)
@@ -208,24 +217,39 @@ def _traced(running: dict[str, tuple[IO, Node]], level: str) -> Callable[..., No
     return tracer.traced(_step)
 
 
+def _arrivals() -> Iterator[list[bytes]]:
+    """Yields the complete lines that have arrived together."""
+    parts: list[bytes] = []
+    while chunk := os.read(0, 1 << 16):
+        parts.append(chunk)
+        if b"\n" in chunk:
+            *lines, rest = b"".join(parts).split(b"\n")
+            parts = [rest]
+            yield lines
+
+
 def serve(start: Callable[[IO, Start], Node]) -> None:
     """Runs all nodes. It calls start(io, input) for each of them, and again after every crash."""
     output = os.fdopen(_output, "w")
-    running: dict[str, tuple[IO, Node]] = {}
-    seeds: dict[str, int] = {}
+    running: dict[_Key, tuple[IO, Node]] = {}
+    seeds: dict[_Key, int] = {}
     level = os.environ.get("DISSENT_TRACE")
     step = _traced(running, level) if level else _step
-    for line in sys.stdin.buffer:
-        batches: dict[str, list[dict[str, Any]]] = {}
-        hook = _decode_bytes if _BYTES_FIELD.encode() in line else None
-        for given in json.loads(line, object_hook=hook):
-            batches.setdefault(given["node"], []).append(given)
-        for name, batch in batches.items():
+
+    def respond(line: str) -> str:
+        batches: dict[_Key, list[dict[str, Any]]] = {}
+        for given in (_decode_with_bytes if _BYTES_FIELD in line else _decode)(line):
+            batches.setdefault((given.get("cluster", 0), given["node"]), []).append(given)
+        for key, batch in batches.items():
             # The module random then follows each node's own seed.
-            seeds[name] = batch[0]["seed"] << 32 if "seed" in batch[0] else seeds[name] + 1
-            random.seed(seeds[name])
-            for given in [*batch, {**batch[-1], "type": "flush"}]:
-                step(running, start, given)
-        output.write(f"[{','.join(_effects)}]\n")
-        output.flush()
+            seeds[key] = batch[0]["seed"] << 32 if "seed" in batch[0] else seeds[key] + 1
+            random.seed(seeds[key])
+            for given in [*batch, {"type": "flush", "now": batch[-1]["now"]}]:
+                step(running, start, key, given)
+        response = f"[{','.join(_effects)}]\n"
         _effects.clear()
+        return response
+
+    for lines in _arrivals():
+        output.write("".join([respond(line.decode()) for line in lines]))
+        output.flush()

@@ -158,15 +158,16 @@ class _Incarnation:
 
 def serve(main: Callable[[IO, Start], Node | Awaitable[Node]]) -> None:
     """Runs all nodes. main(io, start) returns a node, and is called again after every crash."""
-    loops: dict[str, Loop] = {}
+    loops: dict[tuple[int, str], Loop] = {}
 
     def start(stepped: dissent.IO, given: Start) -> _Incarnation:
         io = IO(stepped.name, given["seed"])
         io.now = stepped.now
-        if io.name in loops:
-            loops[io.name].crash()
-        loops[io.name] = Loop(io, Clock(io.now, given["seed"], given.get("timers", False)))
-        return _Incarnation(stepped, io, loops[io.name], main, given)
+        key = stepped._key
+        if key in loops:
+            loops[key].crash()
+        loops[key] = Loop(io, Clock(io.now, given["seed"], given.get("timers", False)))
+        return _Incarnation(stepped, io, loops[key], main, given)
 
     dissent_patches.install_guards()
     gc.freeze()  # The loop's collections then skip the imported modules.

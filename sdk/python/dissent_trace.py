@@ -17,6 +17,7 @@ _FRAMES = 6
 
 # A frame would keep the node's local variables alive.
 Place = tuple[CodeType, int]
+Key = tuple[int, str]  # The cluster and the name of a node.
 
 
 @functools.cache
@@ -62,24 +63,24 @@ def _described(places: list[Place]) -> list[object]:
 
 
 class Tracer:
-    """Reports effects through `emit`. `node_of` returns the running node of a name, or None."""
+    """Reports effects through `emit`. `node_of` returns the running node of a key, or None."""
 
     def __init__(
-        self, level: str, emit: Callable[[object], None], node_of: Callable[[str], object]
+        self, level: str, emit: Callable[[object], None], node_of: Callable[[Key], object]
     ) -> None:
         self._reads_state, self._emit, self._node_of = level == "all", emit, node_of
-        self._name = ""
-        self._states: dict[str, State] = {}
+        self._key: Key = (0, "")
+        self._states: dict[Key, State] = {}
         self._blocks: dict[Place, None] = {}
         self._returns: list[Place] = []  # Those since the last line, innermost first.
 
     def traced(self, step: Callable[..., None]) -> Callable[..., None]:
-        """Wraps the function that handles one input, which is its last argument."""
+        """Wraps the function whose last two arguments are a node's key and one of its inputs."""
 
         def traced_step(*args: Any) -> None:
-            self._name, kind = args[-1]["node"], args[-1]["type"]
+            self._key, kind = args[-2], args[-1]["type"]
             if kind == "start":
-                self._states[self._name] = State(None)
+                self._states[self._key] = State(None)
             sys.settrace(self._on_call)
             try:
                 step(*args)
@@ -89,7 +90,7 @@ class Tracer:
                 self._report_changes([])
             if kind == "flush":
                 blocks, self._blocks = _described(list(self._blocks)), {}
-                self._emit({"type": "blocks", "node": self._name, "blocks": blocks})
+                self._emit({"type": "blocks", "node": self._key[1], "blocks": blocks})
 
         return traced_step
 
@@ -131,18 +132,18 @@ class Tracer:
         return on_event
 
     def _has_changed(self) -> bool:
-        return self._reads_state and self._states[self._name].is_stale()
+        return self._reads_state and self._states[self._key].is_stale()
 
     def _report_changes(self, stack: list[Place]) -> None:
-        node = self._node_of(self._name)
+        node = self._node_of(self._key)
         if node is None:
             return
-        before = self._states[self._name].fields
-        self._states[self._name] = State(node)
-        after = self._states[self._name].fields
+        before = self._states[self._key].fields
+        self._states[self._key] = State(node)
+        after = self._states[self._key].fields
         changes = {
             path: after.get(path) for path in after | before if before.get(path) != after.get(path)
         }
         if changes:
-            effect = {"type": "state", "node": self._name, "changes": changes}
+            effect = {"type": "state", "node": self._key[1], "changes": changes}
             self._emit({**effect, "stack": _described(stack)})
