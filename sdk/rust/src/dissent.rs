@@ -11,7 +11,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
-use std::io::{stdin, stdout, Write};
+use std::io::{stdin, stdout, BufRead, BufReader, Write};
 use std::os::fd::AsFd;
 use std::panic::{catch_unwind, set_hook, AssertUnwindSafe, Location};
 use std::sync::{LazyLock, Mutex};
@@ -177,7 +177,9 @@ impl Io {
 
     #[track_caller]
     pub(crate) fn emit(&mut self, kind: &str, fields: &[(&str, String)]) {
-        let mut effect = format!(r#"{{"type":"{kind}","node":"{}""#, self.name);
+        let length: usize = fields.iter().map(|(_, json)| json.len() + 16).sum();
+        let mut effect = String::with_capacity(length + 48);
+        effect.extend([r#"{"type":""#, kind, r#"","node":""#, &self.name, "\""]);
         for (field, json) in fields {
             effect.extend([",\"", field, "\":", json]);
         }
@@ -308,16 +310,21 @@ pub(crate) static OUTPUT: LazyLock<Mutex<File>> = LazyLock::new(|| {
     Mutex::new(output.into())
 });
 
-/// Sends a line to Dissent, or exits if that has ended.
-pub(crate) fn print_line(line: impl std::fmt::Display) {
-    if OUTPUT
-        .lock()
-        .unwrap()
-        .write_all(format!("{line}\n").as_bytes())
-        .is_err()
-    {
+/// Complete responses. They are global because `refuse` must write them before its own.
+static UNWRITTEN: Mutex<String> = Mutex::new(String::new());
+
+/// Sends the unwritten responses and `text` to Dissent, or exits if that has ended.
+fn write_output(text: &str) {
+    let mut all = UNWRITTEN.lock().unwrap();
+    all.push_str(text);
+    if OUTPUT.lock().unwrap().write_all(all.as_bytes()).is_err() {
         std::process::exit(0);
     }
+    all.clear();
+}
+
+pub(crate) fn print_line(line: impl std::fmt::Display) {
+    write_output(&format!("{line}\n"));
 }
 
 /// The name of the stepped node that is running. It is empty in a node with threads.
@@ -385,13 +392,29 @@ pub(crate) fn refuse(what: &str, text: &str) -> ! {
     std::process::exit(2)
 }
 
+#[derive(Clone, Copy, Default, PartialEq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Kind {
+    Start,
+    Tick,
+    Message,
+    Request,
+    Synced,
+    Wake,
+    #[default]
+    Flush,
+    #[serde(other)]
+    Other,
+}
+
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Input {
-    r#type: String,
-    node: String,
+struct Input<'a> {
+    r#type: Kind,
+    cluster: Option<u64>,
+    node: &'a str,
     now: i64,
-    from: String,
+    from: &'a str,
     body: Value,
     version: u64,
     nodes: Vec<String>,
@@ -400,6 +423,9 @@ struct Input {
     seed: u64,
     timers: bool,
 }
+
+/// The nodes of one cluster, by name.
+type Cluster<N> = BTreeMap<String, (Io, Option<N>)>;
 
 thread_local!(static LAST_PANIC: Cell<String> = const { Cell::new(String::new()) });
 
@@ -412,35 +438,62 @@ pub fn serve<N: Node>(mut start: impl FnMut(&mut Io, Start) -> N) {
         eprintln!("{text}");
         LAST_PANIC.set(text);
     }));
-    let mut nodes = BTreeMap::<String, (Io, Option<N>)>::new();
+    let mut clusters = BTreeMap::<u64, Cluster<N>>::new();
+    let mut lines = BufReader::with_capacity(1 << 16, stdin());
+    let mut line = String::new();
     // The tabs separate the first response from what the program has printed before.
-    let mut separator = "\t\t\t";
-    for line in stdin().lines().map_while(Result::ok) {
-        let mut effects = Vec::new();
-        let mut inputs = parse::<Vec<Input>>(line);
-        let clocks: BTreeMap<_, _> = inputs
-            .iter()
-            .map(|input| (input.node.clone(), input.now))
-            .collect();
-        inputs.extend(clocks.into_iter().map(|(node, now)| Input {
-            r#type: "flush".into(),
-            node,
-            now,
-            ..Input::default()
-        }));
-        for input in inputs {
-            RUNNING.lock().unwrap().clone_from(&input.node);
-            let (io, node) = nodes.entry(input.node.clone()).or_default();
-            if catch_unwind(AssertUnwindSafe(|| step(io, node, input, &mut start))).is_err() {
-                io.emit("panic", &[("text", encode(LAST_PANIC.take()))]);
-                *node = None;
-            }
-            effects.append(&mut io.effects);
+    let mut response = String::from("\t\t\t");
+    while lines.read_line(&mut line).is_ok_and(|length| length > 0) {
+        let inputs: Vec<Input> = serde_json::from_str(&line).expect("unexpected JSON");
+        let number = inputs.first().and_then(|input| input.cluster);
+        let nodes = clusters.entry(number.unwrap_or(0)).or_default();
+        respond(nodes, inputs, &mut start, &mut response);
+        UNWRITTEN.lock().unwrap().push_str(&response);
+        line.clear();
+        response.clear();
+        // The responses to lines that have arrived together cost one write.
+        if !lines.buffer().contains(&b'\n') {
+            drop(stdout().flush());
+            write_output("");
         }
-        drop(stdout().flush());
-        print_line(format_args!("{separator}[{}]", effects.join(",")));
-        separator = "";
     }
+}
+
+/// Handles the inputs of one line, and appends the line of their effects to `response`.
+fn respond<N: Node>(
+    nodes: &mut Cluster<N>,
+    inputs: Vec<Input>,
+    start: &mut impl FnMut(&mut Io, Start) -> N,
+    response: &mut String,
+) {
+    let mut clocks = BTreeMap::new();
+    for input in &inputs {
+        clocks.insert(input.node, input.now);
+    }
+    let flushes = clocks.into_iter().map(|(node, now)| Input {
+        node,
+        now,
+        ..Input::default()
+    });
+    response.push('[');
+    for input in inputs.into_iter().chain(flushes) {
+        input.node.clone_into(&mut RUNNING.lock().unwrap());
+        let (io, node) = match nodes.get_mut(input.node) {
+            Some(known) => known,
+            None => nodes.entry(input.node.into()).or_default(),
+        };
+        if catch_unwind(AssertUnwindSafe(|| step(io, node, input, &mut *start))).is_err() {
+            io.emit("panic", &[("text", encode(LAST_PANIC.take()))]);
+            *node = None;
+        }
+        for effect in io.effects.drain(..) {
+            if !response.ends_with('[') {
+                response.push(',');
+            }
+            response.push_str(&effect);
+        }
+    }
+    response.push_str("]\n");
 }
 
 fn step<N: Node>(
@@ -458,16 +511,19 @@ fn step<N: Node>(
         ..
     } = input;
     io.now = now;
-    match (input.r#type.as_str(), node) {
-        ("start", node) => {
+    match (input.r#type, node) {
+        (Kind::Start, node) => {
             *io = Io {
-                name: input.node,
+                name: input.node.into(),
                 now,
                 seed: seed << 32,
                 has_timers: input.timers,
                 traced: std::env::var_os("DISSENT_TRACE").map(|_| trace::Fields::new()),
                 ..Io::default()
             };
+            if input.cluster.is_some() {
+                io.emit("clusters", &[]);
+            }
             assert!(
                 input.version == 1,
                 "this glue is for version 1 of the contract"
@@ -487,16 +543,16 @@ fn step<N: Node>(
                 eprintln!("dissent: output of any node");
             }
         }
-        ("tick", Some(node)) => node.tick(io),
-        ("message", Some(node)) => node.receive(io, &input.from, input.body),
-        ("request", Some(node)) => {
+        (Kind::Tick, Some(node)) => node.tick(io),
+        (Kind::Message, Some(node)) => node.receive(io, input.from, input.body),
+        (Kind::Request, Some(node)) => {
             let request: Request = decode(&input.body);
             io.pending.insert(request.id);
             node.request(io, request);
         }
-        ("synced", Some(node)) => node.synced(io),
-        ("wake", _) => io.timer = None,
-        ("flush", Some(node)) => node.flush(io),
+        (Kind::Synced, Some(node)) => node.synced(io),
+        (Kind::Wake, _) => io.timer = None,
+        (Kind::Flush, Some(node)) => node.flush(io),
         _ => {}
     }
 }

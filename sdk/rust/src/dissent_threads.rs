@@ -1,6 +1,7 @@
 //! The glue for a library with threads and channels: see docs/sdk-rust.md. It needs no edits.
 //! The process is one durable Maelstrom node for the workload lin-kv or consensus. Any thread may
 //! call these functions, and whatever the library prints goes to the node's log.
+//! Threads share the clocks and the scheduler of their process, so it has no clusters.
 #![allow(dead_code)]
 
 use crate::dissent::{
