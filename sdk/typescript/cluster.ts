@@ -40,22 +40,32 @@ export function withFlushes<Message, Stored>(
   return all;
 }
 
-/** Whether a promise was created or settled. Undefined until the first synchronous step. */
-let hasUsedPromise: boolean | undefined;
+/** Whether a promise was created or settled during this line. */
+let hasUsedPromise = false;
+let isWatching = false;
 
 /**
  * A handler may start work that it does not return. `run` lets that continue between two inputs, so
  * `runSync` must notice it to have the same effects.
  */
 function watchPromises(): void {
+  hasUsedPromise = false;
+  if (isWatching) return;
+  isWatching = true;
   const note = (): void => {
     hasUsedPromise = true;
   };
-  process.getBuiltinModule('node:v8').promiseHooks.createHook({ init: note, settled: note });
+  const { promiseHooks } = process.getBuiltinModule('node:v8');
+  const stop = promiseHooks.createHook({ init: note, settled: note });
+  // The hook slows down every promise, so it serves only the lines of one batch.
+  queueMicrotask(() => {
+    stop();
+    isWatching = false;
+  });
 }
 
 const needsWait = (result: unknown): boolean =>
-  hasUsedPromise === true || typeof (result as { then?: unknown } | undefined)?.then === 'function';
+  hasUsedPromise || typeof (result as { then?: unknown } | undefined)?.then === 'function';
 
 export class Cluster<Message, Stored> {
   readonly #start: Starter<Message, Stored>;
@@ -83,8 +93,7 @@ export class Cluster<Message, Stored> {
 
   /** Leaves the rest of the inputs to `run` once a handler has used a promise. */
   runSync(inputs: readonly Input<Message, Stored>[]): object[] | Promise<object[]> {
-    if (hasUsedPromise === undefined) watchPromises();
-    hasUsedPromise = false;
+    watchPromises();
     let handled = 0;
     for (const input of inputs) {
       try {

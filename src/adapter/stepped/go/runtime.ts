@@ -108,6 +108,8 @@ var (
 // DissentNode is a method so that the glue can test for it, and also compiles without it.
 func (*Frames) DissentNode(seed uint64, fail func(string, any)) any {
 	stepDriver, stepOnGosched = getg(), stepYield
+	// Each input has a new goroutine, and growing its stack would take a tenth of the time.
+	startingStackSize, debug.adaptivestackstart, debug.gcshrinkstackoff = 8 << 10, 0, 1
 	for _, reason := range [...]waitReason{
 		waitReasonSyncMutexLock, waitReasonSyncRWMutexLock, waitReasonSyncRWMutexRLock,
 		waitReasonSyncWaitGroupWait, waitReasonChanReceive, waitReasonChanSend, waitReasonSelect,
@@ -294,14 +296,20 @@ func (n *stepNode) Kill() {
 	})
 }
 
-// stepDetach reports whether nothing outside the node can wake the goroutine any more.
+// stepDetach removes the goroutine from what it waits for, and reports whether nothing can wake it.
 func stepDetach(gp *g) bool {
 	if readgstatus(gp) != _Gwaiting || gp.lockedm != 0 {
 		return false
 	}
 	switch gp.waitreason {
-	case waitReasonChanReceive, waitReasonChanSend, waitReasonSelect, waitReasonCoroutine:
+	case waitReasonCoroutine:
 		return false
+	case waitReasonChanReceive, waitReasonChanSend, waitReasonSelect:
+		// One of its channels was made outside the node, and outlives it.
+		for waiter := gp.waiting; waiter != nil; waiter = waiter.waitlink {
+			stepDequeue(&waiter.c.get().recvq, waiter)
+			stepDequeue(&waiter.c.get().sendq, waiter)
+		}
 	case waitReasonSyncMutexLock, waitReasonSyncRWMutexLock, waitReasonSyncRWMutexRLock,
 		waitReasonSyncWaitGroupWait, waitReasonSynctestWaitGroupWait:
 		for gp.waiting != nil {
@@ -312,5 +320,14 @@ func stepDetach(gp *g) bool {
 		}
 	}
 	return true
+}
+
+func stepDequeue(queue *waitq, waiter *sudog) {
+	for one := queue.first; one != nil; one = one.next {
+		if one == waiter {
+			queue.dequeueSudoG(waiter)
+			return
+		}
+	}
 }
 `;

@@ -101,7 +101,8 @@ function schedulingTests(probe: () => Probe): void {
   it('frees the goroutines of a crashed node', async () => {
     const { start, texts, act } = probe();
     const before = await texts(0, act('goroutines'));
-    await texts(0, ...['write', 'write', 'write', 'tick', 'call'].map((one) => act(one)));
+    const waits = ['write', 'write', 'write', 'tick', 'call', 'wait globally'];
+    await texts(0, ...waits.map((one) => act(one)));
     await start();
     assert.equal(await texts(0, act('goroutines')), before);
   });

@@ -57,7 +57,7 @@ func (p *asyncProbe) wait(action string) (text string) {
 	return actInRuntime(action)
 }
 
-var shared = make(chan bool)
+var shared, neverReady = make(chan bool), make(chan bool)
 
 // actInRuntime performs the actions that need the node's scheduler, and returns what to log.
 func actInRuntime(action string) string {
@@ -82,6 +82,12 @@ func actInRuntime(action string) string {
 		Must(os.StartProcess("/usr/bin/true", nil, &os.ProcAttr{}))
 	case "stdin":
 		Must(fmt.Scanln())
+	case "wait globally":
+		go func() { <-neverReady }()
+		select {
+		case <-neverReady:
+		case <-time.After(time.Hour):
+		}
 	case "thread":
 		select {
 		case <-shared:
