@@ -19,6 +19,7 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+	"unicode/utf8"
 )
 
 // Node is one incarnation of a node. With WriteAsync, it also needs a method Synced().
@@ -160,6 +161,9 @@ func Encode(value any) []byte {
 	if err != nil {
 		steppedRefuse(err.Error())
 		return []byte("null")
+	}
+	if !steppedEscapesInvalid && bytes.Contains(text, []byte("\ufffd")) && steppedHasReplaced(value) {
+		return bytes.ReplaceAll(text, []byte("\ufffd"), []byte(`\ufffd`))
 	}
 	return text
 }
@@ -377,12 +381,57 @@ func (io *IO) emit(kind string, fields ...any) {
 	steppedEffects = append(line, '}')
 }
 
-// steppedCheckUTF8 refuses JSON in which Marshal has replaced invalid bytes. It escapes U+FFFD only then.
+// steppedCheckUTF8 refuses JSON in which Encode has replaced invalid bytes. It escapes U+FFFD only then.
 func steppedCheckUTF8(text []byte) {
 	const replaced = `\ufffd`
 	if bytes.Contains(text, []byte(replaced)) && strings.Contains(strings.ReplaceAll(string(text), `\\`, ""), replaced) {
 		steppedRefuse("json: a string that is not UTF-8 (use []byte)")
 	}
+}
+
+// steppedEscapesInvalid is false from Go 1.27 on, whose Marshal writes U+FFFD itself for an invalid byte.
+var steppedEscapesInvalid = bytes.Contains(Must(json.Marshal("\xff")), []byte(`\ufffd`))
+
+// steppedHasReplaced reports whether a U+FFFD in the JSON of a value stands for an invalid byte.
+// If the value has none of its own, a method such as MarshalText has returned that byte.
+func steppedHasReplaced(value any) bool {
+	hasInvalid, hasOwn, seen := false, false, map[[2]any]bool{}
+	var visit func(reflect.Value)
+	visit = func(v reflect.Value) {
+		switch kind := v.Kind(); {
+		case kind == reflect.String:
+			hasInvalid = hasInvalid || !utf8.ValidString(v.String())
+			hasOwn = hasOwn || strings.Contains(v.String(), "\ufffd")
+		case kind == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8:
+			hasOwn = hasOwn || bytes.Contains(v.Bytes(), []byte("\ufffd"))
+		case kind == reflect.Pointer || kind == reflect.Map:
+			// Fields that JSON omits may form a cycle.
+			object := [2]any{v.Type(), v.Pointer()}
+			if seen[object] {
+				return
+			}
+			if seen[object] = true; kind == reflect.Pointer {
+				visit(v.Elem())
+				return
+			}
+			for entries := v.MapRange(); entries.Next(); {
+				visit(entries.Key())
+				visit(entries.Value())
+			}
+		case kind == reflect.Interface:
+			visit(v.Elem())
+		case kind == reflect.Slice || kind == reflect.Array:
+			for i := 0; i < v.Len(); i++ {
+				visit(v.Index(i))
+			}
+		case kind == reflect.Struct:
+			for i := 0; i < v.NumField(); i++ {
+				visit(v.Field(i))
+			}
+		}
+	}
+	visit(reflect.ValueOf(value))
+	return hasInvalid || !hasOwn
 }
 
 // encodedJSON is emitted without the validation that a json.RawMessage gets.

@@ -16,6 +16,8 @@ const delivery = (body: unknown) => ({ type: 'message', from: 'n2', body });
 
 const jsonLimits: Variant['limits'] = {
   'binary string': ['call', /not UTF-8 \(use \[\]byte\) at \w+\.go:\d+/],
+  'binary key': ['call', /not UTF-8/],
+  'binary text': ['call', /not UTF-8/],
   'struct key': ['call', /unsupported .* at \w+\.go:\d+/],
   infinity: ['call', /\+Inf at probe\.go:\d+/],
   interface: ['call', /Err of type error at probe\.go:\d+/],

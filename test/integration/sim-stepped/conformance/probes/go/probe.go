@@ -33,6 +33,10 @@ func main() {
 
 type blob struct{ Data []byte }
 
+type binaryText struct{}
+
+func (binaryText) MarshalText() ([]byte, error) { return []byte{255}, nil }
+
 var someBytes = blob{[]byte{0, 255, 10}}
 
 // actAnywhere performs the actions that need no glue, and returns what to log.
@@ -106,7 +110,11 @@ func (p *probe) act(action string, send func(any), otherwise func(string) string
 		send(someBytes)
 		p.Write(someBytes)
 	case "unicode":
-		send("\ufffd \\ufffd")
+		send([]any{"\ufffd \\ufffd", someBytes})
+	case "binary key":
+		p.Write([]any{"\ufffd", &map[string]int{"a\xffb": 1}})
+	case "binary text":
+		send(json.RawMessage(Encode(binaryText{})))
 	case "binary string":
 		send("\xff")
 	case "struct key":
