@@ -10,6 +10,7 @@ import asyncio
 import copyreg
 import datetime
 import functools
+import gc
 import os
 import random
 import signal
@@ -69,6 +70,21 @@ def _install_time() -> None:
     wall = time.CLOCK_REALTIME
     _patch(time, "clock_gettime", lambda _, kind: time.time() if kind == wall else time.monotonic())
     _patch(time, "clock_gettime_ns", lambda _, kind: int(time.clock_gettime(kind) * 1e9))
+
+
+def _install_today() -> None:
+    """Later releases of Python read the system's clock in date.today, and not time.time."""
+    patched = time.time
+    time.time = lambda: 86_400.0
+    follows = datetime.date.today().year == 1970
+    time.time = patched
+    if follows:
+        return
+    # A subclass in its place would not be the base of datetime, so this changes the class itself.
+    members = gc.get_referents(vars(datetime.date))[0]
+    dissent_loop._immortal.append(members["today"])  # Caches may still point to it.
+    members["today"] = classmethod(lambda cls: cls.fromtimestamp(time.time()))
+    (vars(sys).get("_clear_internal_caches") or vars(sys)["_clear_type_cache"])()
 
 
 def _install_datetime() -> None:
@@ -197,6 +213,7 @@ class _RLock(_Lock):
 def install() -> None:
     """Replaces the functions, before a library can import them by name."""
     _install_time()
+    _install_today()
     _install_datetime()
     _install_random()
     _install_loops()

@@ -1,6 +1,6 @@
-/** The clocks of a node: `Date`, `performance` and those of `process`. */
+/** The clocks of a node: `Date`, `Temporal`, `Intl`, `performance` and those of `process`. */
 
-import { current } from './event-loop.ts';
+import { current, type EventLoop } from './event-loop.ts';
 import { builtin, define, overlay, patch } from './patch.ts';
 
 function virtualDate(): DateConstructor {
@@ -17,14 +17,57 @@ function virtualDate(): DateConstructor {
   return virtual;
 }
 
+/** Node 26 has `Temporal`. The result is a view, because Dissent may share the original. */
+function installTemporal(): void {
+  const real = Reflect.get(globalThis, 'Temporal');
+  if (real === undefined) return;
+  const instant = (loop: EventLoop) =>
+    real.Instant.fromEpochMilliseconds(Math.floor(loop.readDate()));
+  const zoned = (loop: EventLoop, zone: unknown = real.Now.timeZoneId()) =>
+    instant(loop).toZonedDateTimeISO(zone);
+  const Now = overlay(real.Now, {
+    instant,
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (loop, zone: unknown) => zoned(loop, zone).toPlainDateTime(),
+    plainDateISO: (loop, zone: unknown) => zoned(loop, zone).toPlainDate(),
+    plainTimeISO: (loop, zone: unknown) => zoned(loop, zone).toPlainTime(),
+  });
+  define(globalThis, { Temporal: Object.create(real, { Now: { value: Now } }) });
+}
+
+/** Without an argument, a format would show the real date. */
+function installFormats(): void {
+  function dated(instance: Intl.DateTimeFormat): Intl.DateTimeFormat {
+    const [format, parts] = [instance.format.bind(instance), instance.formatToParts.bind(instance)];
+    define(instance, {
+      format: (date = Date.now()) => format(date),
+      formatToParts: (date = Date.now()) => parts(date),
+    });
+    return instance;
+  }
+  const view = Object.create(Intl);
+  define(view, {
+    DateTimeFormat: new Proxy(Intl.DateTimeFormat, {
+      apply: (real, self, args) => dated(Reflect.apply(real, self, args)),
+      construct: (real, args, type) => dated(Reflect.construct(real, args, type)),
+    }),
+  });
+  define(globalThis, { Intl: view });
+}
+
 export function installClocks(): void {
+  installTemporal();
+  installFormats();
   const real = performance;
   const origin = {
     get timeOrigin(): number {
       return current.getStore()?.originMs ?? real.timeOrigin;
     },
   };
-  const clock = overlay(real, { now: (loop) => loop.readUptime('performance.now') }, origin);
+  const now = (loop: EventLoop): number => loop.readUptime('performance.now');
+  const mark = (loop: EventLoop, name: string, options?: object) =>
+    real.mark(name, { startTime: now(loop), ...options });
+  const clock = overlay(real, { now, mark }, origin);
   define(builtin('node:perf_hooks'), { performance: clock });
   define(globalThis, { performance: clock, Date: virtualDate() });
   patch(process, {

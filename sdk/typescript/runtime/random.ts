@@ -23,5 +23,10 @@ export function installRandom(): void {
       return deliver(min + below(max - min), args.at(-1));
     },
   });
+  function randomUUIDv7(loop: EventLoop): string {
+    const time = Math.floor(loop.readDate()).toString(16).padStart(12, '0');
+    return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`;
+  }
+  if (builtin('node:crypto').randomUUIDv7) patch(builtin('node:crypto'), { randomUUIDv7 });
   define(globalThis, { crypto: overlay(crypto, { randomUUID, getRandomValues }) });
 }

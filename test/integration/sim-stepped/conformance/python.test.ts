@@ -62,6 +62,12 @@ conforms(variantOf('async', 'dissent_async.py', asyncLimits), (probe) => {
     assert.match(printed(), /still looping/);
   });
 
+  it("gives the node's date to every source of today", async () => {
+    const { start, texts, act } = probe();
+    await start();
+    assert.match(await texts(0, act('years')), /^\{2023\}$/);
+  });
+
   it('lets tasks and executors take free locks', async () => {
     const { start, texts, act } = probe();
     await start();

@@ -47,6 +47,12 @@ conforms(
       assert.match(printed(), /still looping/);
     });
 
+    it("gives the node's time to every source of the time", async () => {
+      const { start, texts, act } = probe();
+      await start();
+      assert.doesNotMatch(await texts(5, act('clocks')), /false|Error/);
+    });
+
     it('finishes 5 000 immediates, a compression and a digest within one step', async () => {
       const { start, texts, act } = probe();
       await start(0, { timers: true });
