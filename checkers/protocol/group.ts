@@ -11,6 +11,7 @@ import { getOrCreate } from '#packages/core/maps';
 import type { Matched } from '../invariants/log-event.ts';
 import { precedes } from '../invariants/rank.ts';
 import { paxosRules, raftRules } from './all.ts';
+import { Applied } from './applied.ts';
 import { Elections } from './elections.ts';
 import { type LogChange, noChange } from './leader-log.ts';
 import { PaxosState } from './paxos/state.ts';
@@ -37,6 +38,7 @@ const rulesOfReceivedEntries = [candidateLog, commitQuorum, commitOwnTerm];
 export class Group {
   readonly raft: RaftState;
   readonly paxos: PaxosState;
+  readonly applied = new Applied();
   readonly #elections: Elections;
   readonly #rules: RuleChecker;
   readonly #truncations = new Truncations();
@@ -49,8 +51,8 @@ export class Group {
 
   constructor(uncertainty: Uncertainty, rules: RuleChecker) {
     this.#elections = new Elections(uncertainty);
-    this.raft = new RaftState(this.#elections, uncertainty);
-    this.paxos = new PaxosState(this.#elections, uncertainty);
+    this.raft = new RaftState(this.#elections, uncertainty, this.applied);
+    this.paxos = new PaxosState(this.#elections, uncertainty, this.applied);
     this.#rules = rules;
   }
 

@@ -101,6 +101,33 @@ describe('the rule complete-promise', () => {
     withLearners,
   );
 
+  const progress = { apply: 'applied (?<index>\\d+) (?<value>.+)', snapshot: 'to (?<index>\\d+)' };
+  for (const [name, messages] of Object.entries({ 'one slot': perSlot, 'all slots': multi })) {
+    for (const line of ['applied # a', 'installed a snapshot up to #']) {
+      contrastFor('complete-promise', () =>
+        scriptedCluster({ messages, ...progress, toleratesMinority: true }),
+      )(`lets it omit a slot after "${line}", but no open one, for ${name}`, (cluster, isBug) => {
+        const { send, recorder } = cluster;
+        const none = { ok: true, accepted: 0, votes: [] };
+        for (const peer of ['n2', 'n3']) send('n1', peer, 'prepare', { ballot: 1, slot: 2 })(none);
+        send('n1', 'n2', 'accept', { ballot: 1, slot: 2, value: 'a' })({ ok: true }, true);
+        recorder.line('n2', line.replace('#', isBug ? '1' : '2'));
+        send('n3', 'n2', 'prepare', { ballot: 2, slot: 2 })(none);
+      });
+    }
+  }
+
+  contrastFor('complete-promise', () =>
+    scriptedCluster({ messages: multi, ...progress, toleratesMinority: true }, 5),
+  )('needs a slot that was applied without a quorum', ({ send, recorder, nodes }, isBug) => {
+    const none = { ok: true, votes: [] };
+    for (const peer of nodes.slice(1)) send('n1', peer, 'prepare', { ballot: 1 })(none);
+    send('n1', 'n2', 'accept', { ballot: 1, slot: 1, value: 'a' })({ ok: true }, true);
+    if (!isBug) send('n1', 'n3', 'accept', { ballot: 1, slot: 1, value: 'a' })({ ok: true });
+    recorder.line('n2', 'applied 1 a');
+    send('n5', 'n2', 'prepare', { ballot: 2 })(none);
+  });
+
   contrastFor('complete-promise', () =>
     scriptedCluster({ messages: withLearners, toleratesMinority: true }),
   )(

@@ -446,6 +446,16 @@ describe('the rule commit-quorum', () => {
     },
   );
 
+  contrast(
+    'counts a follower that has applied the entry on receipt, but not the leader',
+    ({ n1, elect, recorder }, isBug) => {
+      n1('n2', '11', 1)(true, true);
+      recorder.line(isBug ? 'n1' : 'n2', 'applied 2 a');
+      elect('n1', 2, '11', ['n2'])('n3', '11', 1, 2);
+    },
+    { apply: 'applied (?<index>\\d+) (?<value>.+)' },
+  );
+
   contrast('counts an acknowledgement that could not be paired', ({ n1, send }, isBug) => {
     n1('n2', '11', 1);
     send('n2', 'n1', 'reply', { term: 1, ok: !isBug });

@@ -2,6 +2,7 @@
 
 import { getOrCreate, pushTo } from '#packages/core/maps';
 import { precedes } from '../../invariants/rank.ts';
+import type { Applied } from '../applied.ts';
 import type { Election, Elections, Sufficiency } from '../elections.ts';
 import { LeaderLog, type LogChange, noChange } from '../leader-log.ts';
 import type { Step } from '../step.ts';
@@ -35,6 +36,7 @@ export class PaxosState {
   /** The slots that the current message is the first to announce as chosen. */
   announced: readonly string[] = [];
   readonly uncertainty: Uncertainty;
+  readonly #applied: Applied;
   /** The empty name stands for all slots. */
   readonly #slots = new Map<string, Slot>();
   /** By node and slot: the acceptance with the highest ballot. */
@@ -47,7 +49,8 @@ export class PaxosState {
   /** Whether a message about one slot may also tell which others are accepted or chosen. */
   #spansSlots = false;
 
-  constructor(elections: Elections, uncertainty: Uncertainty) {
+  constructor(elections: Elections, uncertainty: Uncertainty, applied: Applied) {
+    this.#applied = applied;
     this.elections = elections;
     this.uncertainty = uncertainty;
   }
@@ -60,7 +63,10 @@ export class PaxosState {
     return this.elections.count(this.elections.votersOf(node));
   }
 
-  /** The acceptors of which any node may have heard. A `learner` also knows its own acceptance. */
+  /**
+   * The acceptors of which any node may have heard. A `learner` also knows its own acceptance, as
+   * does a node that has applied the slot.
+   */
   acceptors({ first, requests, acceptances }: Proposal, learner?: string): string[] {
     const nodes = new Set([first.from, ...acceptances.keys()]);
     for (const [node, request] of requests) {
@@ -70,8 +76,8 @@ export class PaxosState {
       );
       const mayHaveHeard = (one = request.from): boolean =>
         this.uncertainty.mayHaveHeard(one, request.arrivedAfter, node);
-      if (node === learner || isReported || mayHaveHeard() || mayHaveHeard(learner))
-        nodes.add(node);
+      const isOwn = node === learner || this.#hasApplied(node, first.slot);
+      if (isOwn || isReported || mayHaveHeard() || mayHaveHeard(learner)) nodes.add(node);
     }
     return [...nodes];
   }
@@ -210,9 +216,14 @@ export class PaxosState {
     this.announced = slots.filter((name) => !this.slot(name).isDecided);
   }
 
+  #hasApplied(node: string, slot: string | undefined): boolean {
+    return this.#applied.covers(node, Number(slot));
+  }
+
   /** A node may discard what it accepted for a chosen slot, and a proposer may skip that slot. */
   #mayKnowChosen(node: string, { slot }: Step): boolean {
     if (!this.mayBeChosen(slot)) return false;
+    if (this.#hasApplied(node, slot)) return true;
     const { learners, proposals } = this.slot(slot);
     const [earliest] = proposals.values();
     const since = earliest?.first.number ?? 0;

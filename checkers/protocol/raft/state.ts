@@ -4,6 +4,7 @@
  */
 
 import { getOrCreate, pushTo } from '#packages/core/maps';
+import type { Applied } from '../applied.ts';
 import type { Elections, Sufficiency } from '../elections.ts';
 import { LeaderLog, type LogChange } from '../leader-log.ts';
 import type { Arrival } from '../rule.ts';
@@ -83,6 +84,7 @@ export class RaftState {
   hasContiguousAppend = false;
   /** Those that may have committed more than `committed`. */
   recent: Leadership[] = [];
+  readonly #applied: Applied;
   #firstTerm = Infinity;
   /** Some designs report success for every append without entries. */
   #rejectsHeartbeats = false;
@@ -95,7 +97,8 @@ export class RaftState {
   /** The most that an acknowledgement in flight can mean. */
   readonly #bounds = new WeakMap<Step, number>();
 
-  constructor(elections: Elections, uncertainty: Uncertainty) {
+  constructor(elections: Elections, uncertainty: Uncertainty, applied: Applied) {
+    this.#applied = applied;
     this.elections = elections;
     this.uncertainty = uncertainty;
   }
@@ -180,12 +183,16 @@ export class RaftState {
     return append?.ballot === ballot && term <= Number(ballot) ? append : undefined;
   }
 
-  /** The nodes that a leader may know to have this index. A `follower` also knows its own log. */
+  /**
+   * The nodes that a leader may know to have this index. A `follower` also knows its own log, and
+   * one that has applied the index may have told others.
+   */
   holders({ first, followers }: Leadership, index: number, follower?: string): string[] {
     const nodes = [first.from];
     for (const [node, progress] of followers) {
       const isOwn =
-        node === follower && Math.max(progress.received.index, progress.reported.index) >= index;
+        (node === follower || this.#applied.covers(node, index)) &&
+        Math.max(progress.received.index, progress.reported.index) >= index;
       if (node !== first.from && (isOwn || progress.mayMatch(index, this.uncertainty)))
         nodes.push(node);
     }

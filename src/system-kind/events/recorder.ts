@@ -158,6 +158,8 @@ export class EventRecorder {
     const { count = 0, first = { node, ...event } } = this.matches.get(ev) ?? {};
     this.matches.set(ev, { count: count + 1, first });
     noteProgress(this.progress, node, event);
+    if (ev === 'apply' || ev === 'snapshotInstalled')
+      this.#reader?.applied(node, Number(event.index), group);
     if (ballot !== undefined) this.#lastBallots.set(`${node} ${group}`, ballot);
     const role = ev === roleEvents.leader ? this.#elect(node, event, count + 1) : undefined;
     if (ev === roleEvents.follower || ev === roleEvents.candidate) {
