@@ -4,10 +4,13 @@
  */
 
 import { catalogue, type InvariantId } from '#packages/core/invariant-catalogue';
+import { memoized } from '#packages/core/memoized';
 import type { LogEvent, Matched, Scope } from './log-event.ts';
 import { precedes, type Rank, ranksOf } from './rank.ts';
 
-export const invariantName = (id: InvariantId): string => `${id} ${catalogue[id].name}`;
+export const invariantName: (id: InvariantId) => string = memoized(
+  (id) => `${id} ${catalogue[id as InvariantId].name}`,
+);
 
 /** Entries that are applied out of order often go on to violate `state-machine-safety`. */
 export const applyOrder = invariantName('I7');

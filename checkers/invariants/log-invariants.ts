@@ -7,7 +7,7 @@
 
 import { type Excuse, excuse, sumOfExcuses } from '#packages/core/excuse';
 import { catalogue } from '#packages/core/invariant-catalogue';
-import { pushTo } from '#packages/core/maps';
+import { getOrCreate, pushTo } from '#packages/core/maps';
 import { DecidedSlots } from './decided-slots.ts';
 import { Deliveries } from './deliveries.ts';
 import { type Disturbance, lastCalmStart } from './disturbances.ts';
@@ -130,13 +130,14 @@ export class LogInvariants {
   observe(event: LogEvent): void {
     if (event.violation) return this.#violate(event);
     this.#checkDelivery(event);
+    const { ev } = event;
     const node = this.#stateOf(event.node);
-    if (event.ev === 'started') this.#restart(node, event);
-    if (event.ev === 'started' || event.ev === 'snapshotInstalled') {
+    if (ev === 'started') this.#restart(node, event);
+    if (ev === 'started' || ev === 'snapshotInstalled') {
       this.#rollbacks.observe(event, [...node.applied.values()]);
       node.applied.clear();
     }
-    const erasedBy = this.#erasureBefore(event);
+    const erasedBy = node.erasedBy && this.#erasureBefore(event);
     for (const fact of factsOf(event)) {
       if (fact.rule.per !== 'cluster' && erasedBy) {
         this.exempt.set(event.node, erasedBy.kind);
@@ -145,17 +146,15 @@ export class LogInvariants {
           this.#inNode(node, fact);
         continue;
       }
-      const name = nameOf(fact);
-      const tally = this.tallies.get(name) ?? new Tally();
-      this.tallies.set(name, tally);
+      const tally = getOrCreate(this.tallies, nameOf(fact), () => new Tally());
       tally.add(fact, this.#check(node, fact));
     }
     this.#decided.observe(event);
     this.#secondVotes.observe(event);
     if (erasedBy) return;
-    const { won = [], conflict } = node.terms.observe(event, node.kept) ?? {};
-    node.pending.push(...won);
-    if (conflict) this.#report(...conflict);
+    const terms = node.terms.observe(event, node.kept);
+    if (terms) node.pending.push(...terms.won);
+    if (terms?.conflict) this.#report(...terms.conflict);
   }
 
   #erasureBefore({ node, timeNs }: LogEvent): Disturbance | undefined {
@@ -228,7 +227,7 @@ export class LogInvariants {
   }
 
   #stateOf(node: string): NodeState {
-    const state = this.#nodes.get(node) ?? {
+    return getOrCreate(this.#nodes, node, () => ({
       kept: new Map(),
       current: new Map(),
       applied: new Map(),
@@ -237,9 +236,7 @@ export class LogInvariants {
       erasedBy: this.#disturbances.find(
         ({ effect, nodes }) => effect === 'erases' && nodes.includes(node),
       ),
-    };
-    this.#nodes.set(node, state);
-    return state;
+    }));
   }
 
   #compare(records: Records, fact: Fact): boolean {

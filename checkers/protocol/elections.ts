@@ -7,6 +7,7 @@
 import { getOrCreate } from '#packages/core/maps';
 import { precedes } from '../invariants/rank.ts';
 import type { Step } from './step.ts';
+import { Table } from './table.ts';
 import type { Uncertainty } from './uncertainty.ts';
 
 export interface Election {
@@ -30,15 +31,16 @@ const nobody: ReadonlySet<string> = new Set();
 
 export class Elections {
   readonly #uncertainty: Uncertainty;
-  readonly #all = new Map<string, Election>();
+  /** By candidate and ballot, and then by slot. */
+  readonly #all = new Table<Map<string, Election>>();
   /** By proposer and ballot: the acceptors that have promised it for any slot. */
-  readonly #promisers = new Map<string, Set<string>>();
+  readonly #promisers = new Table<Set<string>>();
   /** By voter and term: the first candidate that it voted for. */
-  readonly #votes = new Map<string, string>();
+  readonly #votes = new Table<string>();
   /** By candidate: the last vote that has reached it, for any term. */
   readonly lastVotes = new Map<string, Step>();
   /** By candidate and voter: the term of the last request that has arrived. */
-  readonly #lastAsked = new Map<string, string>();
+  readonly #lastAsked = new Table<string>();
   /** By candidate: the most nodes that it has asked at once. */
   readonly #widest = new Map<string, ReadonlySet<string>>();
   /** The same before anything was replicated, when all nodes have the same configuration. */
@@ -52,17 +54,18 @@ export class Elections {
 
   /** One without a slot covers all slots. */
   of(node: string, ballot: string, slot?: string): Election | undefined {
-    const key = `${node} ${ballot}\n`;
-    return this.#all.get(key + (slot ?? '')) ?? this.#all.get(key);
+    const slots = this.#all.get(node, ballot);
+    return slots?.get(slot ?? '') ?? slots?.get('');
   }
 
   sent(step: Step): void {
     const { kind, from, to, ballot, slot = '' } = step;
     if (kind === 'appendEntries' || kind === 'accept') this.#isFounded = true;
     if (kind === 'vote' || kind === 'requestVote')
-      getOrCreate(this.#votes, `${from} ${ballot}`, () => (kind === 'vote' ? to : from));
+      this.#votes.getOrCreate(from, ballot, () => (kind === 'vote' ? to : from));
     if (kind !== 'requestVote' && kind !== 'prepare') return;
-    const { asked } = getOrCreate(this.#all, `${from} ${ballot}\n${slot}`, () => ({
+    const slots = this.#all.getOrCreate(from, ballot, () => new Map());
+    const { asked } = getOrCreate(slots, slot, () => ({
       first: step,
       asked: new Set([from]),
       requests: new Map(),
@@ -80,10 +83,9 @@ export class Elections {
       const grants = this.of(to, ballot, slot)?.grants;
       if (grants?.has(from) === false) grants.set(from, step);
       if (kind === 'vote') this.lastVotes.set(to, step);
-      if (slot !== undefined)
-        getOrCreate(this.#promisers, `${to} ${ballot}`, () => new Set()).add(from);
+      if (slot !== undefined) this.#promisers.getOrCreate(to, ballot, () => new Set()).add(from);
     } else if (kind === 'requestVote' || kind === 'prepare') {
-      if (kind === 'requestVote') this.#lastAsked.set(`${from} ${to}`, ballot);
+      if (kind === 'requestVote') this.#lastAsked.set(from, to, ballot);
       const { requests } = this.of(from, ballot, slot) as Election;
       const known = getOrCreate(requests, to, () => []);
       const last = known.at(-1);
@@ -95,7 +97,7 @@ export class Elections {
   /** Whether a vote may respond to a request of a higher term than it states. */
   mayBeStale({ kind, from, to, ballot, request }: Step): boolean {
     if (kind !== 'vote' || request !== undefined) return false;
-    return precedes(ballot, this.#lastAsked.get(`${to} ${from}`) ?? ballot);
+    return precedes(ballot, this.#lastAsked.get(to, from) ?? ballot);
   }
 
   /** Pass the result to `count`. */
@@ -107,25 +109,31 @@ export class Elections {
   /** A lower bound for every configuration, since any node may lag behind a membership change. */
   count(voters: ReadonlySet<string>): number {
     const { reconfigured } = this.#uncertainty;
-    return reconfigured.size === 0 ? voters.size : voters.difference(reconfigured).size;
+    let count = voters.size;
+    for (const node of reconfigured) if (voters.has(node)) count -= 1;
+    return count;
   }
 
   /** The node itself, and all whose grant may have reached it. */
   supporters(node: string, election: Election | undefined): string[] {
-    const unmapped = [...(election?.requests ?? [])]
-      .filter(([voter, [first]]) => !election?.grants.has(voter) && this.#mayBeGranted(first))
-      .map(([voter]) => voter);
+    const nodes = [node];
+    if (election === undefined) return nodes;
+    const { first, asked, requests, grants } = election;
+    const add = (voter: string): unknown => nodes.includes(voter) || nodes.push(voter);
+    for (const voter of grants.keys()) add(voter);
+    if (this.#uncertainty.isAssuming)
+      for (const [voter, steps] of requests)
+        if (!grants.has(voter) && this.#mayBeGranted(steps[0])) add(voter);
     // An acceptor may extend its promise to all later slots, and is then not asked again.
-    const earlier =
-      election &&
-      this.#promisers.get(`${node} ${election.first.ballot}`)?.difference(election.asked);
-    return [
-      ...new Set([node, ...(election?.grants.keys() ?? []), ...unmapped, ...(earlier ?? [])]),
-    ];
+    for (const voter of this.#promisers.get(node, first.ballot) ?? nobody)
+      if (!asked.has(voter)) add(voter);
+    return nodes;
   }
 
   /** A phase has completed with at most `count` nodes. One alone may be due to a mapping. */
   completed(phase: Phase, count: () => number): void {
+    // No later count could lower it.
+    if (this.#smallest[phase] === 2) return;
     const size = this.#uncertainty.assuming(count);
     if (size > 1) this.#smallest[phase] = Math.min(this.#smallest[phase], size);
   }
@@ -157,7 +165,7 @@ export class Elections {
   #mayBeGranted(request: Step | undefined): boolean {
     if (request === undefined) return false;
     const { from, to, ballot, arrivedAfter } = request;
-    const isFree = (this.#votes.get(`${to} ${ballot}`) ?? from) === from;
+    const isFree = (this.#votes.get(to, ballot) ?? from) === from;
     return isFree && this.#uncertainty.mayHaveHeard(from, arrivedAfter, to);
   }
 }

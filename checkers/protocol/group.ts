@@ -22,16 +22,13 @@ import { Truncations } from './raft/truncations.ts';
 import type { Arrival } from './rule.ts';
 import type { RuleChecker } from './rule-checker.ts';
 import { Statements } from './statements.ts';
-import { type Entry, isPaxos, type MessageKey, requestKinds, type Step } from './step.ts';
+import { type Entry, isPaxos, requestKinds, type Step } from './step.ts';
+import { Table } from './table.ts';
 import type { Uncertainty } from './uncertainty.ts';
 
-/** An acceptor may respond to the learners, but a vote goes to its candidate. */
-const arrivalKey = (
-  kind: MessageKey | undefined,
-  from: string,
-  to: string,
-  ballot: string,
-): string => `${kind} ${kind === 'requestVote' ? from : ''} ${to} ${ballot}\n`;
+function lower(table: Table<number>, row: string, column: string, value: number): void {
+  if (value < (table.get(row, column) ?? Infinity)) table.set(row, column, value);
+}
 
 const rulesOfReceivedEntries = [candidateLog, commitQuorum, commitOwnTerm];
 
@@ -44,8 +41,12 @@ export class Group {
   readonly #truncations = new Truncations();
   /** By node, for its current process. */
   readonly #statements = new Map<string, Statements>();
-  /** Of the first copy of each request, since a node may repeat its response to that one. */
-  readonly #arrivals = new Map<string, number>();
+  /**
+   * Of the first copy of each request, since a node may repeat its response to that one. By kind
+   * and receiver, and then by ballot and slot. An acceptor may respond to the learners, but a vote
+   * goes to its candidate, which takes the place of the slot.
+   */
+  readonly #arrivals = new Table<Table<number>>();
   /** By node: the highest term or ballot of the appends and proposals that have arrived. */
   readonly #highest = new Map<string, string>();
 
@@ -62,7 +63,8 @@ export class Group {
 
   /** How many messages had been sent when the first request arrived that this may respond to. */
   requestedAfter({ kind, from, to, ballot, slot = '' }: Step): number | undefined {
-    const known = this.#arrivals.get(arrivalKey(requestKinds[kind], to, from, ballot) + slot);
+    const requests = this.#arrivals.get(requestKinds[kind] ?? kind, from);
+    const known = requests?.get(ballot, kind === 'vote' ? to : slot);
     if (known !== undefined || kind !== 'accepted') return known;
     // A proposer tells the learners of its own acceptance, for which no request is seen.
     return this.paxos.slot(slot).proposals.get(ballot)?.first.from === from ? 0 : undefined;
@@ -111,10 +113,9 @@ export class Group {
     if (requestKinds[kind] !== undefined) return;
     if ((kind === 'appendEntries' || kind === 'accept') && !this.#hasSeenHigher(to, step))
       this.#highest.set(to, ballot);
-    const key = arrivalKey(kind, from, to, ballot);
-    for (const one of slot === undefined ? [key] : [key, key + slot])
-      if (arrivedAfter < (this.#arrivals.get(one) ?? Infinity))
-        this.#arrivals.set(one, arrivedAfter);
+    const requests = this.#arrivals.getOrCreate(kind, to, () => new Table());
+    lower(requests, ballot, kind === 'requestVote' ? from : '', arrivedAfter);
+    if (slot !== undefined) lower(requests, ballot, slot, arrivedAfter);
   }
 
   #hasSeenHigher(node: string, { ballot }: Step): boolean {

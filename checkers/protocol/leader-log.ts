@@ -46,6 +46,7 @@ export class LeaderLog {
   /** The version that this message of the leader carries or follows. */
   sentIn({ number }: Step, index: number): ShownEntry | undefined {
     const versions = this.versionsAt(index);
+    if (versions.length < 2) return versions[0];
     return versions.findLast(({ step }) => step.number <= number) ?? versions[0];
   }
 
@@ -66,20 +67,20 @@ export class LeaderLog {
       added.push(entry);
     }
     if (added.length === 0 && commit <= this.#commit) return noChange;
-    const late = added.filter(({ index }) => index <= this.#commit);
-    return { added, committed: [...late, ...this.#advance(commit)] };
+    const committed = added.filter(({ index }) => index <= this.#commit);
+    if (commit > this.#commit) this.#advance(commit, committed);
+    return { added, committed };
   }
 
   /** Visits the new range or the backlog, whichever is shorter. */
-  #advance(commit: number): ShownEntry[] {
-    const [first, length] = [this.#commit + 1, commit - this.#commit];
-    this.#commit = Math.max(this.#commit, commit);
-    const indexes =
-      length <= this.#uncommitted.size
-        ? Array.from({ length }, (_, i) => first + i)
-        : [...this.#uncommitted.keys()].filter((index) => index <= commit);
-    const committed = indexes.flatMap((index) => this.#uncommitted.get(index) ?? []);
-    for (const index of indexes) this.#uncommitted.delete(index);
-    return committed;
+  #advance(commit: number, committed: ShownEntry[]): void {
+    const take = (index: number): void => {
+      for (const entry of this.#uncommitted.get(index) ?? []) committed.push(entry);
+      this.#uncommitted.delete(index);
+    };
+    if (commit - this.#commit <= this.#uncommitted.size)
+      for (let index = this.#commit + 1; index <= commit; index += 1) take(index);
+    else for (const index of this.#uncommitted.keys()) if (index <= commit) take(index);
+    this.#commit = commit;
   }
 }

@@ -18,6 +18,11 @@ interface Violated {
   readonly found: Violation;
 }
 
+interface Enabled {
+  readonly rule: ProtocolRule<RuleState>;
+  readonly tally: RuleTally;
+}
+
 export interface RuleState {
   readonly uncertainty: Uncertainty;
   /** Updates the state with what unmapped messages may have told, before a second check. */
@@ -81,7 +86,8 @@ export class RuleChecker {
   readonly #tallies: ReadonlyMap<string, RuleTally>;
   readonly #uncertainty: Uncertainty;
   readonly #isMappingSound: () => boolean;
-  readonly #kinds = new Set<MessageKey>();
+  /** By each kind of message that was sent: the enabled rules that check it. */
+  readonly #byKind = new Map<MessageKey, readonly Enabled[]>();
   /** By rule and node, because a damaged disk excuses only its own node. */
   readonly #violated = new Set<string>();
   /** The violations that a wrong mapping could explain, until that mapping has matched. */
@@ -98,10 +104,7 @@ export class RuleChecker {
     step: Step,
     state: State,
   ): void {
-    this.#kinds.add(step.kind);
-    for (const rule of rules) {
-      const tally = rule.on.includes(step.kind) && this.#tallies.get(rule.name);
-      if (!tally) continue;
+    for (const { rule, tally } of this.#byKind.get(step.kind) ?? this.#enable(rules, step.kind)) {
       this.#uncertainty.assumesFixedMembers = true;
       const finding = rule.check(step, state);
       this.#uncertainty.assumesFixedMembers = false;
@@ -123,6 +126,15 @@ export class RuleChecker {
     for (const { rule } of this.#held)
       this.#excuse(this.#tallies.get(rule.name) as RuleTally, excuse('unmatched-mapping'));
     return Object.fromEntries(this.#tallies);
+  }
+
+  #enable(rules: readonly ProtocolRule<RuleState>[], kind: MessageKey): readonly Enabled[] {
+    const enabled = rules.flatMap((rule) => {
+      const tally = rule.on.includes(kind) && this.#tallies.get(rule.name);
+      return tally ? { rule, tally } : [];
+    });
+    this.#byKind.set(kind, enabled);
+    return enabled;
   }
 
   /** The mapped messages do not justify the step, but a membership change or other messages may. */
@@ -164,7 +176,7 @@ export class RuleChecker {
   }
 
   #release(nowNs: number): void {
-    const due = this.#held.filter(({ rule }) => !rule.counts || this.#kinds.has(rule.counts));
+    const due = this.#held.filter(({ rule }) => !rule.counts || this.#byKind.has(rule.counts));
     if (due.length === 0 || !this.#isMappingSound()) return;
     this.#held = this.#held.filter((one) => !due.includes(one));
     for (const one of due) {

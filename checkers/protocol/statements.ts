@@ -7,12 +7,14 @@ import type { Matched } from '../invariants/log-event.ts';
 import { precedes } from '../invariants/rank.ts';
 import type { LogChange, ShownEntry } from './leader-log.ts';
 import type { Step } from './step.ts';
+import { Table } from './table.ts';
 
 /** Of one process in one group. */
 export class Statements {
-  readonly #made = new Set<string>();
+  /** By kind and ballot, or slot: the other details of what it has stated. */
+  readonly #made = new Table<Set<string>>();
   /** By ballot and slot. */
-  readonly #proposed = new Map<string, string>();
+  readonly #proposed = new Table<string, string | undefined>();
   #highestTerm = '';
 
   /** `mayBeStale`: see `Matched`. */
@@ -45,12 +47,13 @@ export class Statements {
       case 'accept':
         return this.#propose(step, change);
       case 'decide':
-        return this.#decide(index, value ?? this.#proposed.get(`${ballot}\n${index}`));
+        return this.#decide(index, value ?? this.#proposed.get(ballot, index));
     }
   }
 
-  #isNew(...parts: (string | undefined)[]): boolean {
-    return this.#made.size < this.#made.add(parts.join('\n')).size;
+  #isNew(kind: string, subject = '', detail = ''): boolean {
+    const made = this.#made.getOrCreate(kind, subject, () => new Set());
+    return made.size < made.add(detail).size;
   }
 
   #raiseTerm(term: string): void {
@@ -70,7 +73,7 @@ export class Statements {
   }
 
   #append(ballot: string, { added, committed }: LogChange): Matched[] {
-    const elected = this.#isNew('leader', ballot)
+    const events: Matched[] = this.#isNew('leader', ballot)
       ? [{ ev: 'becomeLeader', ballot, isDurable: true }]
       : [];
     const eventOf = (ev: string, { index, term, value }: ShownEntry): Matched => ({
@@ -80,19 +83,17 @@ export class Statements {
       entryTerm: String(term),
       value,
     });
-    return [
-      ...elected,
-      ...added.map((entry) => eventOf('entrySent', entry)),
-      ...committed.map((entry) => eventOf('commit', entry)),
-    ];
+    for (const entry of added) events.push(eventOf('entrySent', entry));
+    for (const entry of committed) events.push(eventOf('commit', entry));
+    return events;
   }
 
   #propose({ ballot, slot: index, value }: Step, { committed }: LogChange): Matched[] {
-    const key = `${ballot}\n${index}`;
-    const isNew = value !== undefined && this.#proposed.get(key) !== value;
-    if (isNew) this.#proposed.set(key, value);
-    const proposed = isNew ? [{ ev: 'proposed', ballot, index, value }] : [];
-    return [...proposed, ...committed.flatMap((one) => this.#decide(String(one.index), one.value))];
+    const isNew = value !== undefined && this.#proposed.get(ballot, index) !== value;
+    if (isNew) this.#proposed.set(ballot, index, value);
+    const events: Matched[] = isNew ? [{ ev: 'proposed', ballot, index, value }] : [];
+    for (const one of committed) events.push(...this.#decide(String(one.index), one.value));
+    return events;
   }
 
   #decide(index: string | undefined, value: string | undefined): Matched[] {

@@ -75,6 +75,8 @@ export interface Step extends Omit<Content, 'entries'> {
   readonly isSuccess: boolean;
   /** How many messages had been sent when its first copy arrived. */
   arrivedAfter: number | undefined;
+  /** Of an acknowledgement: the highest index that it can mean. */
+  mayAcknowledge: number;
 }
 
 const reportsMax = 4;

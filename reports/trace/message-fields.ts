@@ -32,8 +32,14 @@ export function fieldsOf(message: unknown, limits = { values: 2000, characters: 
       const items = value.slice(0, left).map((one) => convert(one, depth + 1));
       return items.length < value.length ? [...items, '…'] : items;
     }
-    const entries = Object.entries(value).slice(0, limits.values);
-    return Object.fromEntries(entries.map(([name, one]) => [name, convert(one, depth + 1)]));
+    const names = Object.keys(value);
+    // A copy is much faster than a new object, and keeps a field named `__proto__`.
+    const copy: Record<string, unknown> =
+      names.length > limits.values
+        ? Object.fromEntries(Object.entries(value).slice(0, limits.values))
+        : { ...value };
+    for (const name of names.slice(0, limits.values)) copy[name] = convert(copy[name], depth + 1);
+    return copy;
   };
   return convert(message, 0);
 }

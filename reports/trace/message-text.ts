@@ -1,6 +1,7 @@
 /** Names decoded messages, and formats their fields on one line. */
 
 import { isUtf8 } from 'node:buffer';
+import { memoized } from '#packages/core/memoized';
 import { plain, shorten } from '../kit/text.ts';
 import type { DecodedMessage } from './event-log.ts';
 
@@ -58,21 +59,32 @@ function shortText(value: unknown): string | undefined {
   return typeof text === 'string' && text.length <= 60 && text.trim() ? plain(text) : undefined;
 }
 
+const roleOfField = memoized((name) =>
+  typeField.test(name) ? 'type' : tagField.test(name) ? 'tag' : 'other',
+);
+
+function namedByIdentifier(
+  record: Readonly<Record<string, unknown>>,
+  role: 'type' | 'tag',
+): DecodedMessage | undefined {
+  for (const name of Object.keys(record)) {
+    if (roleOfField(name) !== role || !isName(asText(record[name]))) continue;
+    const { [name]: type, ...fields } = record;
+    return { label: asText(type) as string, fields };
+  }
+  return undefined;
+}
+
 function namedByField(record: Readonly<Record<string, unknown>>): DecodedMessage | undefined {
-  const entries = Object.entries(record);
-  const byIdentifier = (pattern: RegExp): DecodedMessage | undefined => {
-    const type = entries.find(([name, one]) => isName(asText(one)) && pattern.test(name));
-    if (type === undefined) return undefined;
-    const fields = Object.fromEntries(entries.filter((one) => one !== type));
-    return { label: asText(type[1]) as string, fields };
-  };
-  const named = byIdentifier(typeField);
+  const named = namedByIdentifier(record, 'type');
   if (named) return named;
   const label = shortText(
-    entries.find(([name, one]) => typeField.test(name) && shortText(one))?.[1],
+    Object.entries(record).find(
+      ([name, one]) => roleOfField(name) === 'type' && shortText(one),
+    )?.[1],
   );
   // A type such as `1a` stays among the fields, because a mapping may select it with `when`.
-  return label === undefined ? byIdentifier(tagField) : { label, fields: record };
+  return label === undefined ? namedByIdentifier(record, 'tag') : { label, fields: record };
 }
 
 /** The fields in which an envelope holds its message. */
@@ -106,7 +118,7 @@ export function namedMessage(value: unknown, depth = 0): DecodedMessage | undefi
 
 /** Within a variant, such a field is the command's and not the message's. */
 const hasType = (record: object): boolean =>
-  Object.keys(record).some((name) => typeField.test(name) || tagField.test(name));
+  Object.keys(record).some((name) => roleOfField(name) !== 'other');
 
 /** The first item of a tuple may be a node or a service, but these words name a message. */
 const phaseName =
@@ -127,22 +139,30 @@ function namedList(items: readonly unknown[], depth: number): DecodedMessage | u
 
 const depthMax = 12;
 
+const spaced = (a: string, b: string): string => (a && b ? `${a} ${b}` : a || b);
+
 function valueText(value: unknown, itemsMax: number, depth: number): string {
   if (typeof value === 'string') {
     return isName(value) ? value : JSON.stringify(shorten(value, 40 * itemsMax));
   }
   if (typeof value !== 'object' || value === null) return String(value);
   if (depth > depthMax) return '…';
-  const inner = (one: unknown): string => valueText(one, itemsMax, depth + 1);
   if (Array.isArray(value)) {
-    const more = value.length > itemsMax ? [`… ${value.length - itemsMax} more`] : [];
-    return `[${[...value.slice(0, itemsMax).map(inner), ...more].join(', ')}]`;
+    const items = value.slice(0, itemsMax).map((one) => valueText(one, itemsMax, depth + 1));
+    if (value.length > itemsMax) items.push(`… ${value.length - itemsMax} more`);
+    return `[${items.join(', ')}]`;
   }
   // Terms and indexes matter more than the entries that would push them out of sight.
-  const isLong = (one: unknown): number =>
-    Number(typeof one === 'object' || (typeof one === 'string' && one.length > 20));
-  const entries = Object.entries(value).sort(([, a], [, b]) => isLong(a) - isLong(b));
-  const text = entries.map(([name, one]) => `${name}=${inner(one)}`).join(' ');
+  let short = '';
+  let long = '';
+  for (const name of Object.keys(value)) {
+    const one: unknown = (value as Record<string, unknown>)[name];
+    const field = `${name}=${valueText(one, itemsMax, depth + 1)}`;
+    if (typeof one === 'object' || (typeof one === 'string' && one.length > 20))
+      long = spaced(long, field);
+    else short = spaced(short, field);
+  }
+  const text = spaced(short, long);
   return depth === 0 ? text : `{${text}}`;
 }
 

@@ -6,6 +6,7 @@ import type { Applied } from '../applied.ts';
 import type { Election, Elections, Sufficiency } from '../elections.ts';
 import { LeaderLog, type LogChange, noChange } from '../leader-log.ts';
 import type { Step } from '../step.ts';
+import { Table } from '../table.ts';
 import type { Uncertainty } from '../uncertainty.ts';
 
 export interface Proposal {
@@ -45,7 +46,7 @@ export class PaxosState {
   readonly #prepared = new Map<string, Election[]>();
   readonly #promised = new Set<string>();
   /** By node and ballot. */
-  readonly #logs = new Map<string, LeaderLog>();
+  readonly #logs = new Table<LeaderLog>();
   /** Whether a message about one slot may also tell which others are accepted or chosen. */
   #spansSlots = false;
 
@@ -159,7 +160,7 @@ export class PaxosState {
     getOrCreate(this.slot(slot).proposals, ballot, create);
     if (commit === undefined) return noChange;
     this.#spansSlots = true;
-    const log = getOrCreate(this.#logs, `${from} ${ballot}`, () => new LeaderLog());
+    const log = this.#logs.getOrCreate(from, ballot, () => new LeaderLog());
     const entries = value === undefined ? [] : [{ index: Number(slot), term: undefined, value }];
     // The field may be the last chosen slot, or the first that is not chosen.
     const change = log.show(step, entries, commit - 1);

@@ -27,6 +27,7 @@ export class HighWater {
   }
 
   firstReaching(index: number): Step | undefined {
+    if (index > this.index) return undefined;
     return this.#marks[this.#count((mark) => mark.index < index)]?.step;
   }
 
@@ -63,6 +64,7 @@ export class Progress {
   /** Whether the leader may know that the follower has this index. */
   mayMatch(index: number, uncertainty: Uncertainty): boolean {
     if (this.delivered.index >= index) return true;
+    if (!uncertainty.isAssuming) return false;
     const request = this.received.firstReaching(index);
     if (request && uncertainty.mayHaveHeard(request.from, request.arrivedAfter, request.to))
       return true;

@@ -9,6 +9,7 @@ import type { Elections, Sufficiency } from '../elections.ts';
 import { LeaderLog, type LogChange } from '../leader-log.ts';
 import type { Arrival } from '../rule.ts';
 import type { Entry, Step } from '../step.ts';
+import { Table } from '../table.ts';
 import type { Uncertainty } from '../uncertainty.ts';
 import { HighWater, type Mark, Progress } from './progress.ts';
 import { Witnesses } from './witnesses.ts';
@@ -32,7 +33,7 @@ class Replica {
   /** By previous index: the older ones among those, which are not searched at every message. */
   readonly parked = new Map<number, Step[]>();
   /** By sender and previous index: the first such append. Null if there were several terms. */
-  readonly appendsAfter = new Map<string, Step | null>();
+  readonly appendsAfter = new Table<Step | null, number | undefined>();
   /** By follower: its last acknowledgement that arrived after this node had left that term. */
   readonly outdated = new Map<string, Arrival>();
   readonly snapshots = new HighWater();
@@ -88,14 +89,12 @@ export class RaftState {
   #firstTerm = Infinity;
   /** Some designs report success for every append without entries. */
   #rejectsHeartbeats = false;
-  readonly #leaderships = new Map<string, Map<string, Leadership>>();
+  readonly #leaderships = new Table<Leadership>();
   readonly #replicas = new Map<string, Replica>();
   /** A snapshot cannot have an index before this message. */
   readonly #firstSent = new Map<number, number>();
   /** By index. They are what a snapshot contains. */
   readonly #committedTerms = new Map<number, number | undefined>();
-  /** The most that an acknowledgement in flight can mean. */
-  readonly #bounds = new WeakMap<Step, number>();
 
   constructor(elections: Elections, uncertainty: Uncertainty, applied: Applied) {
     this.#applied = applied;
@@ -108,7 +107,7 @@ export class RaftState {
   }
 
   leadership(node: string, term: string): Leadership | undefined {
-    return this.#leaderships.get(node)?.get(term);
+    return this.#leaderships.get(node, term);
   }
 
   /** Of the leader to which this responds. A response may have its sender's previous term. */
@@ -130,6 +129,7 @@ export class RaftState {
       return !term || !lastTerm || (index === lastIndex ? term === lastTerm : term <= lastTerm);
     }
     // Any unmapped message may be a snapshot.
+    if (!this.uncertainty.isAssuming) return false;
     const since = this.#firstSent.get(index) ?? 0;
     return this.mayBeCommitted(index) && this.uncertainty.mayHaveHeard(node, since);
   }
@@ -178,7 +178,7 @@ export class RaftState {
   /** The append that was rejected or, if that is uncertain, the earliest that it can be. */
   rejectedBy({ from, to, ballot, prevIndex, request }: Step): Step | undefined {
     const { appendsAfter, term } = this.replica(from);
-    const append = request ?? appendsAfter.get(`${to} ${prevIndex}`);
+    const append = request ?? appendsAfter.get(to, prevIndex);
     // Otherwise the cause may be the leader's term, and not its log.
     return append?.ballot === ballot && term <= Number(ballot) ? append : undefined;
   }
@@ -259,7 +259,7 @@ export class RaftState {
     while (waiting.length > 0) {
       const at = waiting.findIndex((one) => this.#fits(one));
       if (at < 0) break;
-      for (const step of waiting.splice(at, 1)) this.#accept(step);
+      this.#accept((at === waiting.length - 1 ? waiting.pop() : waiting.splice(at, 1)[0]) as Step);
     }
     const hasAccepted = waiting.length < length;
     if (waiting.length <= waitingMax) return hasAccepted;
@@ -296,7 +296,7 @@ export class RaftState {
     this.#raiseTerm(to, ballot);
     if (kind === 'appended') {
       const progress = this.leadershipFor(step)?.followers.get(from);
-      progress?.delivered.raise(this.#bounds.get(step) ?? 0, step);
+      progress?.delivered.raise(step.mayAcknowledge, step);
       const { term, outdated } = this.replica(to);
       if (Number(step.request?.ballot ?? ballot) < term) outdated.set(from, arrival);
     }
@@ -315,10 +315,9 @@ export class RaftState {
       replica.snapshots.raise(lastIndex ?? Infinity, step);
       progress.received.raise(lastIndex ?? 0, step);
     } else if (prevIndex !== undefined) {
-      const key = `${from} ${prevIndex}`;
-      const known = replica.appendsAfter.get(key);
+      const known = replica.appendsAfter.get(from, prevIndex);
       if (known?.ballot !== ballot)
-        replica.appendsAfter.set(key, known === undefined ? step : null);
+        replica.appendsAfter.set(from, prevIndex, known === undefined ? step : null);
       replica.waiting.push(step);
       progress.latest = step;
     }
@@ -346,7 +345,7 @@ export class RaftState {
       inherited: 0,
       followers: new Map(),
     };
-    getOrCreate(this.#leaderships, from, () => new Map()).set(ballot, created);
+    this.#leaderships.set(from, ballot, created);
     const election = elections.of(from, ballot);
     elections.completed('election', () => elections.supporters(from, election).length);
     if (this.#firstTerm === Infinity) this.#firstTerm = term;
@@ -402,7 +401,7 @@ export class RaftState {
       lastIndex !== undefined && !request ? lastIndex : Math.max(claimed, received.index);
     acknowledged.raise(claimed, step);
     reported.raise(bound, step);
-    this.#bounds.set(step, bound);
+    step.mayAcknowledge = bound;
   }
 
   #reject(step: Step): void {

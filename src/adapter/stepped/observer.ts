@@ -158,8 +158,10 @@ export class NodeObserver {
     if (!sink && !record && !onActivity) return undefined;
     const receipts: Receipt[] = [];
     for (const fields of sink || onActivity ? unbatched(opened(body.value)) : []) {
-      const message = { from, to, label: 'message', fields, ...namedMessage(fields) };
-      if (message.label !== 'message') onActivity?.(from, `the message "${message.label}"`);
+      const named = namedMessage(fields);
+      const label = named?.label ?? 'message';
+      const message = { from, to, label, fields: named ? named.fields : fields };
+      if (label !== 'message') onActivity?.(from, `the message "${label}"`);
       if (sink) receipts.push(sink(message));
     }
     let delivered = record && this.#record(from, to, body);

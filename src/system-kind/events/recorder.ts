@@ -4,6 +4,7 @@ import { rejectionIn } from '#checkers/invariants/deliveries';
 import { invariantName } from '#checkers/invariants/facts';
 import type { Captured, DeclaredPattern, LogEvent, Matched } from '#checkers/invariants/log-event';
 import { precedes } from '#checkers/invariants/rank';
+import { memoizedByIdentity } from '#packages/core/memoized';
 import type { TraceWriter } from '#packages/core/trace-writer';
 import { type Mapped, showsLeaders, yieldOf } from '../messages/mapping.ts';
 import type { MessageSink } from '../messages/message.ts';
@@ -55,6 +56,23 @@ interface Leadership {
   readonly lastBallot: string;
 }
 
+const declaredPattern = memoizedByIdentity((pattern: Pattern): DeclaredPattern => {
+  const { key, event, isOptional, isPreset } = pattern;
+  return [
+    key,
+    event.ev,
+    { invariants: invariantsOf(pattern, invariantName), isOptional, isPreset },
+  ];
+});
+
+const declaredMapping = memoizedByIdentity((mapped: Mapped): DeclaredPattern => {
+  const invariants = yieldOf(mapped).invariants.map(invariantName);
+  return [mapped.key, '', { invariants, isOptional: mapped.isOptional, isPreset: false }];
+});
+
+/** A trace never keeps or changes the object that it gets, so that needs no copy. */
+type Fields = Matched & Readonly<Record<string, unknown>>;
+
 export class EventRecorder {
   readonly logsLeaders: boolean;
   /** By event. */
@@ -63,6 +81,8 @@ export class EventRecorder {
   readonly #options: RecorderOptions;
   readonly #ofLines: readonly Pattern[];
   readonly #reported: ReadonlyMap<string, Matched>;
+  /** The events that have a pattern. */
+  readonly #ofPatterns: ReadonlySet<string>;
   readonly #traces = new Map<string, TraceWriter>();
   readonly #starts = new Map<string, number>();
   /** By node: the term in which polls saw it lead. */
@@ -85,6 +105,7 @@ export class EventRecorder {
     this.#reported = new Map(
       patterns.filter(({ key }) => reported.includes(key)).map(({ key, event }) => [key, event]),
     );
+    this.#ofPatterns = new Set(patterns.map(({ event }) => event.ev));
     this.logsLeaders = hasPattern(options.patterns, 'leader');
   }
 
@@ -100,18 +121,7 @@ export class EventRecorder {
     this.#traces.get(node)?.close();
     const trace = this.#options.openTrace(node, incarnation);
     this.#traces.set(node, trace);
-    const declared = patterns.map((pattern): DeclaredPattern => {
-      const { key, event, isOptional, isPreset } = pattern;
-      return [
-        key,
-        event.ev,
-        { invariants: invariantsOf(pattern, invariantName), isOptional, isPreset },
-      ];
-    });
-    for (const one of mapped) {
-      const invariants = yieldOf(one).invariants.map(invariantName);
-      declared.push([one.key, '', { invariants, isOptional: one.isOptional, isPreset: false }]);
-    }
+    const declared = [...patterns.map(declaredPattern), ...mapped.map(declaredMapping)];
     trace.event({ ev: 'started', ...(declared.length > 0 && { persistMs, declared }) });
     if (mapped.length > 0 && this.#reader === undefined)
       trace.event({
@@ -149,7 +159,7 @@ export class EventRecorder {
   /** An event that needs no parsing. `line` describes it to people, and to the other patterns. */
   report(node: string, key: string, captured: Captured, line: string): void {
     const common = this.#reported.get(key);
-    if (common !== undefined) this.#record(node, { ...common, line, ...captured });
+    if (common !== undefined) this.#record(node, Object.assign({}, common, { line }, captured));
     if (this.#ofLines.length > 0) this.line(node, line);
   }
 
@@ -165,7 +175,8 @@ export class EventRecorder {
     if (ev === roleEvents.follower || ev === roleEvents.candidate) {
       this.#depose(group, (one) => one.node === node);
     }
-    this.#traces.get(node)?.event({ ...event, ...role, ...origin });
+    const fields = role || origin ? { ...event, ...role, ...origin } : event;
+    this.#traces.get(node)?.event(fields as Fields);
   }
 
   /** Call it before the nodes start. Undefined if no messages are mapped. */
@@ -198,12 +209,12 @@ export class EventRecorder {
 
   #sent(node: string, event: Matched): void {
     const { ev, ballot = '', group } = event;
-    const { patterns, parsesRoles } = this.#options;
+    const { parsesRoles } = this.#options;
     const trace = this.#traces.get(node);
     const isRole = ev === roleEvents.leader || ev === roleEvents.candidate;
-    if ((isRole && parsesRoles) || patterns.some((one) => one.event.ev === ev))
-      return trace?.event({ ...event, isSecondary: true });
-    if (this.logsLeaders || !this.readsLeaders) return trace?.event({ ...event });
+    if ((isRole && parsesRoles) || this.#ofPatterns.has(ev))
+      return trace?.event(Object.assign(event as Fields, { isSecondary: true }));
+    if (this.logsLeaders || !this.readsLeaders) return trace?.event(event as Fields);
     if (ev === 'voteGranted' || ev === 'termReported') {
       const ended = this.#depose(
         group,
@@ -211,7 +222,7 @@ export class EventRecorder {
       );
       if (ended.length > 0) trace?.event({ ev: 'stepDown', group });
     }
-    if (ev !== roleEvents.leader) return trace?.event({ ...event });
+    if (ev !== roleEvents.leader) return trace?.event(event as Fields);
     this.#lastBallots.set(`${node} ${group}`, ballot);
     trace?.event({ ...event, ...this.#elect(node, event, ++this.#sentElections) });
   }
@@ -222,7 +233,7 @@ export class EventRecorder {
     const report = `${role} ${term} ${shard}`;
     const isRepeated = role === 'leader' && this.#parsed.get(node) === report;
     this.#parsed.set(node, report);
-    if (isRepeated || this.#options.patterns.some(({ event }) => event.ev === ev)) return;
+    if (isRepeated || this.#ofPatterns.has(ev)) return;
     this.#traces.get(node)?.event({ ev, term, shard });
   }
 

@@ -1,6 +1,7 @@
 /** Applies one mapping to messages, and notices the fields that none of them has. */
 
 import { type Content, type Entry, emptyValue } from '#checkers/protocol/step';
+import { memoized } from '#packages/core/memoized';
 import { shorten } from '#reports/kit/text';
 import { abridged } from '../events/patterns.ts';
 import type { Problem } from '../events/problems.ts';
@@ -35,23 +36,67 @@ interface Field {
   /** Whether any message had it. */
   wasFound: boolean;
   /** Why the first attempt to read it failed. */
-  failure?: string;
+  failure: string | undefined;
 }
 
-type Condition = readonly [field: Field, holds: (value: unknown) => boolean, wanted: unknown];
+interface Condition {
+  readonly field: Field;
+  readonly holds: (value: unknown) => boolean;
+  readonly wanted: unknown;
+}
 
-const fieldAt = (path: string, mayStayZero: boolean, ...place: string[]): Field => ({
-  place,
-  path,
+const syntaxOf = memoized((path) => ({
   steps: stepsOf(path),
   offset: withoutOffset(path)[1],
   omittedValue: withoutOffset(path)[2],
   mayBeOmitted: withoutOffset(path.replace(descending, ''))[0].endsWith('?'),
   isDescending: descending.test(path),
-  mayStayZero,
-  wasRead: false,
-  wasFound: false,
-});
+}));
+
+function fieldAt(path: string, mayStayZero: boolean, ...place: string[]): Field {
+  const { steps, offset, omittedValue, mayBeOmitted, isDescending } = syntaxOf(path);
+  return {
+    place,
+    path,
+    steps,
+    offset,
+    omittedValue,
+    mayBeOmitted,
+    isDescending,
+    mayStayZero,
+    wasRead: false,
+    wasFound: false,
+    failure: undefined,
+  };
+}
+
+/** The same shape for every mapping keeps the reads of these fields fast. */
+const noFields: Readonly<Record<FieldRole, Field[] | undefined>> = {
+  group: undefined,
+  term: undefined,
+  prevIndex: undefined,
+  prevTerm: undefined,
+  commit: undefined,
+  followerCommit: undefined,
+  index: undefined,
+  lastIndex: undefined,
+  lastTerm: undefined,
+  acceptedBallot: undefined,
+  entryBallot: undefined,
+  entries: undefined,
+  entryIndex: undefined,
+  entryTerm: undefined,
+  entryValue: undefined,
+  ballot: undefined,
+  slot: undefined,
+  value: undefined,
+};
+
+const hexBytes = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+
+/** `toString(16)` is slow beyond 31 bits. */
+const checksumText = (sum: number): string =>
+  `#${hexBytes[sum >>> 24]}${hexBytes[(sum >>> 16) & 0xff]}${hexBytes[(sum >>> 8) & 0xff]}${hexBytes[sum & 0xff]}`;
 
 /** These may be zero throughout a run with one election. */
 const oftenZero: readonly FieldRole[] = [
@@ -93,7 +138,9 @@ function failureOf({ mayBeOmitted }: Field, root: unknown, value: unknown): stri
 
 export class Matcher {
   readonly mapped: Mapped;
-  readonly #fields: Partial<Record<FieldRole, Field[]>> = {};
+  readonly #fields = { ...noFields };
+  /** Those of the conditions, and then the others. */
+  readonly #all: Field[];
   readonly #conditions: readonly Condition[];
   /** The last embedded message, which the paths of all fields may lead through. */
   #embedded: readonly [encoded: unknown, value: unknown] | undefined;
@@ -105,6 +152,12 @@ export class Matcher {
   constructor(mapped: Mapped) {
     const { kind, mapping } = mapped;
     this.mapped = mapped;
+    this.#conditions = Object.entries(mapping.when ?? {}).map(([path, wanted]) => ({
+      field: fieldAt(path, true, 'when', path),
+      holds: (value) => isWanted(value, wanted),
+      wanted,
+    }));
+    this.#all = this.#conditions.map(({ field }) => field);
     for (const role of rolesOf(kind)) {
       const paths = mapping[role];
       const mayStayZero =
@@ -113,18 +166,12 @@ export class Matcher {
         (kind === 'promise' && role !== 'slot') ||
         (kind === 'rejected' && role !== 'term');
       if (paths === undefined || (role === 'slot' && mapped.isSingleDecree)) continue;
-      const parts = [paths]
-        .flat()
-        .flatMap((one) => (indexRoles.includes(role) ? addendsOf(one) : one));
-      this.#fields[role === 'group' && mapped.isSingleDecree ? 'slot' : role] = parts.map((one) =>
-        fieldAt(one, mayStayZero, role),
-      );
+      const parts =
+        typeof paths !== 'string' ? paths : indexRoles.includes(role) ? addendsOf(paths) : [paths];
+      const fields = parts.map((one) => fieldAt(one, mayStayZero, role));
+      this.#fields[role === 'group' && mapped.isSingleDecree ? 'slot' : role] = fields;
+      this.#all.push(...fields);
     }
-    this.#conditions = Object.entries(mapping.when ?? {}).map(([path, wanted]) => [
-      fieldAt(path, true, 'when', path),
-      (value) => isWanted(value, wanted),
-      wanted,
-    ]);
   }
 
   /** Undefined unless the conditions hold, and the message has every field that identifies it. */
@@ -134,7 +181,7 @@ export class Matcher {
   }
 
   #contentOf(message: unknown): Content | undefined {
-    for (const [field, holds] of this.#conditions)
+    for (const { field, holds } of this.#conditions)
       if (!this.#read(field, message, holds)) return undefined;
     const fields = this.#fields;
     const group = this.#identifier(fields.group, message);
@@ -167,14 +214,14 @@ export class Matcher {
   /** Whether the conditions hold that are not Boolean, and so tell the type of a message. */
   hasTags(message: unknown): boolean {
     return this.#conditions.every(
-      ([{ steps }, holds, wanted]) =>
+      ({ field: { steps }, holds, wanted }) =>
         typeof wanted === 'boolean' || holds(valueAt(message, steps, this.#open)),
     );
   }
 
   /** Whether the message has those, and denies a Boolean condition. */
   isRefusal(message: unknown): boolean {
-    const isDenied = this.#conditions.some(([{ steps }, holds]) => {
+    const isDenied = this.#conditions.some(({ field: { steps }, holds }) => {
       const value = valueAt(message, steps, this.#open);
       return value !== undefined && !holds(value);
     });
@@ -186,7 +233,7 @@ export class Matcher {
     const { prevIndex = [], prevTerm = [], commit = [], entries } = this.#fields;
     // While the log is empty, there is no position that these could state.
     const positions = entries && !this.#hasSeenEntry ? [...prevIndex, ...prevTerm, ...commit] : [];
-    return [...this.#conditions.map(([field]) => field), ...Object.values(this.#fields).flat()]
+    return this.#all
       .filter(({ wasRead, failure }) => !wasRead && failure !== undefined)
       .filter((field) => !(field.mayBeOmitted && positions.includes(field)))
       .map(({ place, path, failure }) => [
@@ -246,7 +293,8 @@ export class Matcher {
     const itemsOf = (value: unknown): readonly unknown[] | undefined =>
       keyedEntries(value) ?? listOf(value);
     for (const entry of this.#read(entries?.[0], message, itemsOf) ?? []) {
-      const [slot, ballot] = [entryIndex, entryBallot].map((one) => this.#identifier(one, entry));
+      const slot = this.#identifier(entryIndex, entry);
+      const ballot = this.#identifier(entryBallot, entry);
       if (slot && ballot) reports.set(slot, ballot);
     }
     const needed = acceptedBallot
@@ -279,7 +327,7 @@ export class Matcher {
     const parts = fields?.map((field) => this.#read(field, root, checksumOf));
     if (parts === undefined || parts.every((part) => part === undefined)) return undefined;
     if (parts.every((part) => !part)) return emptyValue;
-    return `#${checksumOf(parts).toString(16).padStart(8, '0')}`;
+    return checksumText(checksumOf(parts));
   }
 
   #read<T>(field: Field | undefined, root: unknown, convert: (value: unknown) => T): T | undefined {

@@ -1,5 +1,6 @@
 /** Mappings for the messages of Raft libraries. */
 
+import { memoized } from '#packages/core/memoized';
 import { isRecord } from '#reports/trace/message-text';
 import type { MessageMappings } from './mapping.ts';
 import type { SentMessage } from './message.ts';
@@ -81,11 +82,13 @@ export const libraryOf = (messages: unknown): RaftLibrary | undefined =>
 
 type Fields = Readonly<Record<string, unknown>>;
 
+const plainName = memoized((name) => name.toLowerCase().replaceAll('_', ''));
+
 /** JSON, gob and generated code spell the same fields differently. */
-const respelled = (value: unknown): Fields =>
-  Object.fromEntries(
-    Object.entries(value ?? {}).map(([name, one]) => [name.toLowerCase().replaceAll('_', ''), one]),
-  );
+function respelled(value: unknown, fields: Record<string, unknown> = {}): Fields {
+  for (const name of Object.keys(value ?? {})) fields[plainName(name)] = (value as Fields)[name];
+  return fields;
+}
 
 function standardized(library: RaftLibrary, fields: Fields): Fields {
   const {
@@ -108,7 +111,7 @@ function standardized(library: RaftLibrary, fields: Fields): Fields {
     commit,
     reject,
     ...(reject === true && { rejectHint: fields['rejecthint'] }),
-    entries: Array.isArray(entries) ? entries.map((one) => ({ data: '', ...respelled(one) })) : [],
+    entries: Array.isArray(entries) ? entries.map((one) => respelled(one, { data: '' })) : [],
     ...(Boolean(metadata['index']) && { snapshot: { metadata } }),
   };
 }

@@ -20,8 +20,8 @@ function firstIn(fields: unknown, paths: readonly (readonly string[])[]): string
 }
 
 export class RequestIds {
-  readonly #inRequests: readonly string[][];
-  readonly #inResponses: readonly string[][];
+  readonly #inRequests: readonly (readonly string[])[];
+  readonly #inResponses: readonly (readonly string[])[];
   /** The types of responses, if requests and responses have their ID in the same field. */
   readonly #responses: readonly Matcher[] | undefined;
 

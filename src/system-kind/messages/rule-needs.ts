@@ -3,6 +3,7 @@
 import { paxosRules, raftRules } from '#checkers/protocol/all';
 import type { RuleDescription } from '#checkers/protocol/rule';
 import { isPaxos } from '#checkers/protocol/step';
+import { memoizedByIdentity } from '#packages/core/memoized';
 import type { Miss } from '#packages/core/observation';
 import type { Mapped } from './mapping.ts';
 
@@ -31,10 +32,14 @@ function rulesFor(all: readonly Mapped[]): RuleDescription[] {
   ].filter(({ appliesWith = [] }) => lacking(appliesWith, all).length === 0);
 }
 
-export const checkedRules = (all: readonly Mapped[], skipped: readonly string[] = []): string[] =>
+const enabledRules = memoizedByIdentity((all: readonly Mapped[]) =>
   rulesFor(all)
-    .filter((rule) => !skipped.includes(rule.name) && lacking(rule.needs, all).length === 0)
-    .map(({ name }) => name);
+    .filter((rule) => lacking(rule.needs, all).length === 0)
+    .map(({ name }) => name),
+);
+
+export const checkedRules = (all: readonly Mapped[], skipped: readonly string[] = []): string[] =>
+  enabledRules(all).filter((name) => !skipped.includes(name));
 
 /** The rules that are blind if no acknowledgement tells which entries it covers. */
 export function unplacedRules(): Record<string, Miss> {

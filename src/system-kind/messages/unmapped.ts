@@ -2,6 +2,7 @@
 
 import { requestKinds } from '#checkers/protocol/step';
 import { getOrCreate } from '#packages/core/maps';
+import { memoized } from '#packages/core/memoized';
 import type { Selector } from './mapping.ts';
 import type { Matcher } from './matcher.ts';
 import type { SentMessage } from './message.ts';
@@ -13,8 +14,9 @@ import { fieldsIn, meets } from './values.ts';
  */
 const statelessType =
   /^(read|write|cas|txn)(_ok)?$|^forward|^KVServer\.|^Msg(Prop|ReadIndex|HeartbeatResp|TransferLeader)|pre[-_]?vote|timeout[-_]?now/i;
-export const isStatelessType = (type: string): boolean => statelessType.test(type);
+export const isStatelessType = memoized((type) => statelessType.test(type));
 const refusalType = /reject|(?<![a-z])nack|refus|denied|preempt/i;
+const isRefusalType = memoized((type) => refusalType.test(type));
 
 export class UnmappedTypes {
   readonly #stateless: readonly Selector[];
@@ -70,7 +72,7 @@ export class UnmappedTypes {
 
   /** Of a message that is paired with no mapped request. */
   isRefusal({ label, fields }: SentMessage): boolean {
-    if (refusalType.test(label)) return true;
+    if (isRefusalType(label)) return true;
     return this.#responses.some((matcher) => {
       const { kind, mapping } = matcher.mapped;
       const { type } = mapping;

@@ -1,19 +1,26 @@
 /** Reads the fields of decoded messages, whichever of JSON, MessagePack and protobuf they were. */
 
-import { crc32 } from 'node:zlib';
+import { memoized } from '#packages/core/memoized';
 import { isLong } from '#reports/trace/message-fields';
 import { parseJson } from '#reports/trace/message-text';
+import { crc32 } from './crc32.ts';
 
 const textOf = ({ buffer, byteOffset, length }: Uint8Array): string =>
   Buffer.from(buffer, byteOffset, length).toString();
 
+/** False if `opened` would return the value itself. */
+export const mayBeEmbedded = (value: unknown): boolean =>
+  typeof value === 'string'
+    ? value[0] === '{' || value[0] === '[' || value.startsWith('eyJ')
+    : value instanceof Uint8Array && (value[0] === 0x7b || value[0] === 0x5b);
+
 /** An envelope may hold its message as JSON in a string, in bytes or, from Go, in base64. */
 export function opened(value: unknown): unknown {
-  if (value instanceof Uint8Array)
-    return value[0] === 0x7b || value[0] === 0x5b ? opened(textOf(value)) : value;
-  if (typeof value !== 'string') return value;
-  const text = value.startsWith('eyJ') ? Buffer.from(value, 'base64').toString() : value;
-  return ((text[0] === '{' || text[0] === '[') && parseJson(text)) || value;
+  if (!mayBeEmbedded(value)) return value;
+  if (typeof value !== 'string') return opened(textOf(value as Uint8Array));
+  return (
+    parseJson(value.startsWith('eyJ') ? Buffer.from(value, 'base64').toString() : value) || value
+  );
 }
 
 /** The two fields of `prev_index + count`, or else the only one. */
@@ -29,8 +36,9 @@ export function withoutOffset(path: string): [path: string, offset: number, omit
 /** Marks a part of a ballot in which the lower value wins. */
 export const descending = / desc$/;
 
-export const stepsOf = (path: string): string[] =>
-  withoutOffset(path.replace(descending, ''))[0].replace(/\?$/, '').split('.');
+export const stepsOf = memoized((path): readonly string[] =>
+  withoutOffset(path.replace(descending, ''))[0].replace(/\?$/, '').split('.'),
+);
 
 /** Undefined if there is no such field. */
 export function valueAt(root: unknown, steps: readonly string[], open = opened): unknown {
@@ -79,10 +87,18 @@ const depthMax = 32;
  * omits those that are empty or zero. Neither changes its checksum.
  */
 export function checksumOf(given: unknown, depth = 0): number {
-  const value = opened(given);
+  if (!mayBeEmbedded(given)) return checksumOfOpened(given, depth);
+  if (depth > 0) return checksumOfOpened(opened(given), depth);
+  return checksumOfEmbedded(typeof given === 'string' ? given : textOf(given as Uint8Array));
+}
+
+/** A leader sends each entry to every follower, and often again. */
+const checksumOfEmbedded = memoized((text) => checksumOfOpened(opened(text), 0));
+
+function checksumOfOpened(value: unknown, depth: number): number {
   if (!value || depth > depthMax) return 0;
-  if (value instanceof Uint8Array) return crc32(value);
   if (typeof value === 'number' && value === value >>> 0) return value;
+  if (value instanceof Uint8Array) return crc32(value);
   const text = scalarText(value);
   if (text !== undefined) return /^\d{1,9}$/.test(text) ? Number(text) : crc32(text);
   let sum = 0;
@@ -90,8 +106,8 @@ export function checksumOf(given: unknown, depth = 0): number {
     for (const item of value) sum = Math.imul(sum + 1, 0x01000193) ^ checksumOf(item, depth + 1);
     return sum >>> 0;
   }
-  for (const [name, field] of Object.entries(value)) {
-    const own = checksumOf(field, depth + 1);
+  for (const name of Object.keys(value)) {
+    const own = checksumOf((value as Record<string, unknown>)[name], depth + 1);
     if (own !== 0) sum += crc32(name, own);
   }
   return sum >>> 0;
