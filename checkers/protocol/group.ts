@@ -57,7 +57,9 @@ export class Group {
     this.#rules = rules;
   }
 
-  started(node: string): void {
+  /** `after`: how many messages have been sent. */
+  started(node: string, after: number): void {
+    this.raft.replica(node).startedAfter = after;
     this.#statements.delete(node);
   }
 

@@ -31,6 +31,7 @@ export class Statements {
       case 'appendEntries':
       case 'installSnapshot':
         return this.#append(ballot, change);
+      case 'preVote':
       case 'rejected':
         return [];
       case 'appended':

@@ -3,6 +3,7 @@
 export type MessageKey =
   | 'requestVote'
   | 'vote'
+  | 'preVote'
   | 'appendEntries'
   | 'appended'
   | 'rejected'
@@ -98,6 +99,8 @@ function fieldsOf(step: Step): Record<string, string | number | undefined> {
     }
     case 'appended':
       return { term, index: lastIndex ?? step.request?.lastIndex };
+    case 'preVote':
+      return { term: term || undefined, lastIndex, lastTerm };
     case 'requestVote':
     case 'vote':
     case 'rejected':

@@ -16,6 +16,7 @@ function raftpb(send) {
       step(from, to, { type: 5, term, index, logTerm: Math.min(index, 1) });
       step(to, from, { type: 6, term });
     },
+    preVote: (from, index) => step(from, 'n1', { type: 17, term: 2, index, logTerm: 1 }),
     append(to, index, rejectHint?) {
       const log = { index, logTerm: Math.min(index, 1), entries: [{ term: 1 }], commit: index };
       step('n1', to, { type: 3, term: 1, ...log });
@@ -30,6 +31,8 @@ const hashicorp = (send) => ({
     const request = { Term, LastLogIndex, LastLogTerm: Math.min(LastLogIndex, 1) };
     send(from, to, 'RequestVote', request)({ Granted: true });
   },
+  preVote: (from, LastLogIndex) =>
+    send(from, 'n1', 'RequestPreVote', { Term: 2, LastLogIndex, LastLogTerm: 1 }),
   append(to, index, LastLog = 0) {
     const respond = send('n1', to, 'AppendEntries', {
       Term: 1,
@@ -44,11 +47,11 @@ const hashicorp = (send) => ({
 
 /** n1 leads, n2 has two entries, and n3 has one. */
 function founded(spelling, send) {
-  const { campaign, append } = spelling(send);
+  const { campaign, preVote, append } = spelling(send);
   for (const to of ['n2', 'n3']) campaign('n1', to, 1, 0);
   for (const to of ['n2', 'n3']) append(to, 0);
   append('n2', 1);
-  return { campaign, append };
+  return { campaign, preVote, append };
 }
 
 const spellings = { etcd: raftpb, 'raft-rs': raftpb, 'hashicorp-raft': hashicorp };
@@ -68,6 +71,9 @@ for (const [messages, spelling] of Object.entries(spellings)) {
     );
     contrastFor('candidate-log', create)('finds a false candidacy', ({ campaign }, isBug) =>
       campaign(isBug ? 'n3' : 'n2', 'n1', 2, 2),
+    );
+    contrastFor('candidate-log', create)('finds a false pre-vote', ({ preVote }, isBug) =>
+      preVote(isBug ? 'n3' : 'n2', 2),
     );
   });
 }

@@ -19,6 +19,9 @@ export const endsBefore = (
 export const statesLog = ({ lastIndex, lastTerm }: Step): boolean =>
   lastIndex !== undefined && lastTerm !== undefined;
 
+export const candidacyText = ({ kind, ballot }: Step): string =>
+  kind === 'preVote' ? 'asked for pre-votes' : `campaigned in term ${ballot}`;
+
 export const otherIndex =
   'A mapped index is a length or a next index: subtract one, as in `log_length - 1`.';
 
@@ -79,17 +82,21 @@ export const upToDateVote: ProtocolRule<RaftState> = {
 export const candidateLog: ProtocolRule<RaftState> = {
   name: 'candidate-log',
   source: 'Raft, 5.4.1',
-  on: ['requestVote'],
+  on: ['requestVote', 'preVote'],
   needs: ['requestVote.lastIndex', 'appendEntries.entries'],
   causes: [otherIndex, 'Entries also travel in a message that is not mapped.'],
-  check({ from, ballot, lastIndex = 0, lastTerm = 0 }, state) {
+  check(step, state) {
+    const { kind, from, ballot, lastIndex = 0, lastTerm = 0 } = step;
     if (!state.hasShownLog || lastIndex <= state.initial || lastTerm <= 0) return undefined;
     // Only a request that is composed after the election can have an entry of its own term.
-    const isPremature = lastTerm >= Number(ballot) && state.replica(from).term < Number(ballot);
+    const isPremature =
+      kind === 'requestVote' &&
+      lastTerm >= Number(ballot) &&
+      state.replica(from).term < Number(ballot);
     if (!isPremature && state.mayHave(from, lastIndex, lastTerm)) return 'holds';
     const received = state.replica(from).leadership?.followers.get(from)?.received.last;
     return {
-      text: `${from} campaigned in term ${ballot} with a log that ends at ${entryText(lastIndex, lastTerm)}, but never received that entry`,
+      text: `${from} ${candidacyText(step)} with a log that ends at ${entryText(lastIndex, lastTerm)}, but never received that entry`,
       evidence: [received?.step],
     };
   },

@@ -2,7 +2,7 @@
 
 import type { Arrival, Finding, ProtocolRule } from '../rule.ts';
 import type { Step } from '../step.ts';
-import { endsBefore, entryText, otherIndex, statesLog } from './election-rules.ts';
+import { candidacyText, endsBefore, entryText, otherIndex, statesLog } from './election-rules.ts';
 import type { Mark } from './progress.ts';
 import type { RaftState } from './state.ts';
 
@@ -73,13 +73,26 @@ function checkRetention(step: Step, state: RaftState): Finding {
   return prevIndex > 0 && prevIndex === progress?.acknowledged.index ? 'holds' : undefined;
 }
 
+/**
+ * A pre-vote does not end its sender's term, so a thread may send it after later acknowledgements
+ * in that term. Those of an earlier process or an earlier term precede it. It may state either the
+ * current term or the next.
+ */
+const heldBeforePreVote = (
+  { from, ballot }: Step,
+  state: RaftState,
+): ReturnType<RaftState['mustHave']> =>
+  state.mustHave(from, Number(ballot) - 1) ??
+  state.mustHave(from, Infinity, state.replica(from).startedAfter);
+
 function checkCandidacy(step: Step, state: RaftState): Finding {
-  const { from, ballot, lastIndex, lastTerm } = step;
-  const held = state.mustHave(from, Number(ballot));
+  const { kind, from, ballot, lastIndex, lastTerm } = step;
+  const held =
+    kind === 'preVote' ? heldBeforePreVote(step, state) : state.mustHave(from, Number(ballot));
   if (!held || !statesLog(step)) return undefined;
   if (!endsBefore(step, held)) return 'holds';
   return {
-    text: `${from} acknowledged ${entryText(held.index, held.term)}, but then campaigned in term ${ballot} with a log that ends at ${entryText(lastIndex, lastTerm)}`,
+    text: `${from} acknowledged ${entryText(held.index, held.term)}, but then ${candidacyText(step)} with a log that ends at ${entryText(lastIndex, lastTerm)}`,
     evidence: [held.step],
     arrivals: truncationAfter(held, lastIndex, state),
   };
@@ -122,7 +135,7 @@ function checkRejection(step: Step, state: RaftState): Finding {
 export const acknowledgedDurable: ProtocolRule<RaftState> = {
   name: 'acknowledged-durable',
   source: 'Raft, 5.3 and Figure 2',
-  on: ['requestVote', 'appended', 'rejected'],
+  on: ['requestVote', 'preVote', 'appended', 'rejected'],
   needs: ['appendEntries.entries', 'appended.when', 'requestVote.lastIndex|rejected'],
   causes: [
     '`rejected` also matches a follower that is only busy, or its `lastIndex` is only a hint.',

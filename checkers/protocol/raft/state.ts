@@ -39,6 +39,8 @@ class Replica {
   readonly snapshots = new HighWater();
   /** How many messages had been sent when its last snapshot arrived. */
   snapshotAt = 0;
+  /** How many messages had been sent when its current process started. */
+  startedAfter = 0;
   /** Of the highest term from which an append or a snapshot has reached it. */
   leadership: Leadership | undefined;
   /** The highest term of the messages that it has sent or received. */
@@ -136,13 +138,18 @@ export class RaftState {
 
   /**
    * The last entry that the node must have had when it entered this term. A later leader may have
-   * replaced any entry, and a node that leaves the cluster may erase its log.
+   * replaced any entry, and a node that leaves the cluster may erase its log. Only the messages up
+   * to `number` count.
    */
-  mustHave(node: string, term: number): (Mark & { readonly term: number }) | undefined {
+  mustHave(
+    node: string,
+    term: number,
+    number = Infinity,
+  ): (Mark & { readonly term: number }) | undefined {
     const { leadership } = this.replica(node);
     if (!leadership || !(leadership.term < term) || this.uncertainty.reconfigured.has(node))
       return undefined;
-    const mark = this.mustMatch(leadership, node);
+    const mark = this.mustMatch(leadership, node, number);
     const own = mark && leadership.log.at(mark.index)?.term;
     return mark && own ? { ...mark, term: own } : undefined;
   }
@@ -280,6 +287,7 @@ export class RaftState {
   /** Call it after the rules. */
   sent(step: Step): void {
     const { kind, from, ballot, commit = 0 } = step;
+    if (kind === 'preVote') return;
     this.#raiseTerm(from, ballot);
     if (kind === 'appended') this.#acknowledge(step);
     else if (kind === 'rejected') this.#reject(step);

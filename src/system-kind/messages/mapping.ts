@@ -58,6 +58,7 @@ interface MessageKind {
 export const messageKinds: Readonly<Record<MessageKey, MessageKind>> = {
   requestVote: { required: ['term'], optional: ['lastIndex', 'lastTerm'] },
   vote: { required: [], optional: ['term'], respondsTo: requestKinds.vote },
+  preVote: { required: ['lastIndex', 'lastTerm'], optional: ['term'], isRare: true },
   appendEntries: {
     required: ['term'],
     optional: [
@@ -205,6 +206,7 @@ export function yieldOf({ kind, mapping }: Mapped): {
     }
     case 'appended':
       return { events: ['conflictTruncated'], invariants: ['I8'] };
+    case 'preVote':
     case 'rejected':
     case 'installSnapshot':
       return { events: [], invariants: [] };

@@ -22,6 +22,7 @@ function raftpb(library: RaftLibrary): MessageMappings {
   return {
     requestVote: { ...vote, lastIndex: 'index', lastTerm: 'logTerm' },
     vote: { ...voteResponse, when: { reject: false } },
+    preVote: { ...of(17), lastIndex: 'index', lastTerm: 'logTerm' },
     appendEntries: [
       {
         ...append,
@@ -58,6 +59,7 @@ export const messagePresets: Readonly<Record<MessagePreset, MessageMappings>> = 
   'hashicorp-raft': {
     requestVote: { type: 'RequestVote', ...hashicorpLog },
     vote: { when: { Granted: true } },
+    preVote: { type: 'RequestPreVote', ...hashicorpLog },
     appendEntries: {
       type: 'AppendEntries',
       term: 'Term',

@@ -126,6 +126,7 @@ function omissions(mapped: Mapped, { kinds, hasGroups, proposesValues, all }: Ov
       mapping.lastIndex &&
       !mapping.lastTerm &&
       'has `lastIndex`, which needs `lastTerm`',
+    kind === 'preVote' && !kinds.has('requestVote') && 'needs the real request, `requestVote`',
     kind === 'prepare' && !kinds.has('promise') && 'needs its response, `promise`',
     kind === 'accept' &&
       !mapping.value &&

@@ -56,6 +56,22 @@ describe('a mapping that is inferred from behaviour', () => {
     assert.match(paired.headline, allRules);
   });
 
+  it('maps the pre-votes of a type or a flag, if they state a log', () => {
+    const of = (ofPreVote) => {
+      const ask = (facts) => ({ ...plain.ask(facts), ...(facts.isPre && ofPreVote) });
+      const vote = (facts) => ({ ...plain.vote(facts), ...(facts.isPre && { type: 'PreVoted' }) });
+      return propose(raft({ ask, vote }, { hasPreVotes: true })).preVote;
+    };
+    const fields = { term: 'term', lastIndex: 'lastIndex', lastTerm: 'lastTerm' };
+    assert.deepEqual(of({ type: 'PreVote' }), { type: 'PreVote', ...fields });
+    assert.deepEqual(of({ trial: true }), {
+      type: 'RequestVote',
+      when: { 'trial?': true },
+      ...fields,
+    });
+    assert.equal(of({ type: 'PreVote', lastIndex: 0, lastTerm: 0 }), undefined);
+  });
+
   it('finds a match index that is a sum, and the index of a rejected append', () => {
     const { appended, rejected, headline } = propose(
       raft({

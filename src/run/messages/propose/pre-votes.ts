@@ -1,14 +1,17 @@
-/** Tells a pre-vote from a vote where both have one type. */
+/** Finds the pre-votes, and tells them from votes where both have one type. */
 
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { meets } from '../../../system-kind/messages/values.ts';
+import { matchesOf } from './matches.ts';
 import {
   fieldNamed,
   isBoolean,
   type MessageType,
   marked,
   pathsIn,
+  responseWord,
   type Sample,
+  samplesOf,
   sole,
 } from './samples.ts';
 
@@ -81,4 +84,43 @@ export function realVoteIn(votes: MessageType, campaign: MessageType, real: When
     return !request && asked !== undefined && !meets(asked.message.fields, real);
   };
   return votes.samples.some(isUnpairedPreVoteResponse) ? null : undefined;
+}
+
+/** Returns the field whose presence selects a variant of a `oneof`, with its dot, if any. */
+function variantIn({ when = {} }: MessageMapping): string {
+  const field = Object.keys(when).find((path) => when[path] === '*');
+  return field === undefined ? '' : `${field}.`;
+}
+
+/** Returns the mapping of the real request, with the selector and the variant of another type. */
+function retyped(real: MessageMapping, { selector }: MessageType): MessageMapping {
+  const [from, to] = [variantIn(real), variantIn(selector)];
+  const moved = (path: MessageMapping['term']): MessageMapping['term'] =>
+    typeof path === 'string' && path.startsWith(from) ? to + path.slice(from.length) : path;
+  const [term, lastIndex, lastTerm] = [real.term, real.lastIndex, real.lastTerm].map(moved);
+  return { ...selector, group: moved(real.group), term, lastIndex, lastTerm };
+}
+
+/** Returns the mapping of the real request with its flag reversed, if it has one. */
+function reversed(real: MessageMapping): MessageMapping[] {
+  const flag = Object.entries(real.when ?? {}).findLast(([, value]) => isBoolean(value));
+  return flag ? [{ ...real, when: { ...real.when, [flag[0]]: !flag[1] } }] : [];
+}
+
+/**
+ * Returns the mapping of the pre-votes, if they state their log in the same fields as the `real`
+ * request. Only those fields were compared with the logs, and some designs leave them empty.
+ */
+export function preVoteMapping(
+  real: MessageMapping,
+  types: readonly MessageType[],
+): MessageMapping | undefined {
+  if (real.lastIndex === undefined) return undefined;
+  const samples = samplesOf(types);
+  const statesLog = (mapping: MessageMapping): boolean =>
+    matchesOf('preVote', mapping, samples).some(
+      ({ content: { lastIndex = 0, lastTerm = 0 } }) => lastIndex > 0 && lastTerm > 0,
+    );
+  const named = types.filter(({ name }) => preVoteName.test(name) && !responseWord.test(name));
+  return sole([...named.map((type) => retyped(real, type)), ...reversed(real)].filter(statesLog));
 }

@@ -3,7 +3,7 @@
 import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
 import { respondsTo, usualFlagIn } from './behaviour.ts';
 import type { NoteField } from './matches.ts';
-import { preVoteName, realRequestIn, realVoteIn } from './pre-votes.ts';
+import { preVoteMapping, preVoteName, realRequestIn, realVoteIn } from './pre-votes.ts';
 import { logIn, prevIndexName } from './raft-log.ts';
 import { Positions } from './raft-positions.ts';
 import { termIn } from './raft-terms.ts';
@@ -161,11 +161,15 @@ const etcdNames: Readonly<Record<string, string>> = {
   6: 'msgvoteresp',
   7: 'msgsnap',
   8: 'msgheartbeat',
+  17: 'msgprevote',
 };
 
 function withEtcdName(type: MessageType): MessageType {
   const isEtcd = fieldNamed(type.fields, [/^rejecthint$/]) !== undefined;
-  return { ...type, name: (isEtcd && /^\d$/.test(type.name) && etcdNames[type.name]) || type.name };
+  return {
+    ...type,
+    name: (isEtcd && /^\d+$/.test(type.name) && etcdNames[type.name]) || type.name,
+  };
 }
 
 function appendMapping(type: MessageType, note: NoteField): MessageMapping {
@@ -231,7 +235,16 @@ function withPositions(
 
 /** Guesses which message types and fields are those of Raft. */
 export function raftMappings(all: readonly MessageType[], note: NoteField): MessageMappings {
-  const types = all.map(withEtcdName).filter(({ name }) => !preVoteName.test(name));
+  const types = all.map(withEtcdName);
+  const { requestVote, vote, ...others } = mappingsWithoutPreVotes(
+    types.filter(({ name }) => !preVoteName.test(name)),
+    note,
+  );
+  const [real] = [requestVote].flat();
+  return { requestVote, vote, preVote: real && preVoteMapping(real, types), ...others };
+}
+
+function mappingsWithoutPreVotes(types: readonly MessageType[], note: NoteField): MessageMappings {
   const requests = types.filter((one) => termIn(one) !== undefined && !isResponse(one));
   const has = ({ fields }: MessageType, patterns: readonly RegExp[]): boolean =>
     fieldNamed(fields, patterns, Boolean) !== undefined;
