@@ -3,6 +3,7 @@
  * matter there. If that leads to a second value, `slot-agreement` is violated.
  */
 
+import { getOrCreate } from '#packages/core/maps';
 import type { Fact } from './facts.ts';
 import type { LogEvent } from './log-event.ts';
 
@@ -17,7 +18,7 @@ interface Slot {
 const responses = new Set(['promised', 'accepted']);
 
 const keyOf = ({ message, group, index }: LogEvent): string =>
-  `${message && 'sent'}\n${group}\n${index}`;
+  `${message ? 's' : 'l'}${group ?? ''}\n${index}`;
 
 /** A decision that was sent may spread through messages that are not mapped. */
 const mayKnow = ({ chosen, learners }: Slot, { node, message }: LogEvent): boolean =>
@@ -28,14 +29,15 @@ export class DecidedSlots {
 
   /** Call it after the event's own facts were checked. */
   observe(event: LogEvent): void {
-    const { ev, node, message, index, ballot, value } = event;
+    const { ev, message } = event;
     const isRelevant = ev === 'chosen' || (message && (ev === 'proposed' || responses.has(ev)));
-    if (!isRelevant || index === undefined) return;
-    const slot: Slot = this.#slots.get(keyOf(event)) ?? {
-      learners: new Set(),
-      proposed: new Map(),
-    };
-    this.#slots.set(keyOf(event), slot);
+    if (!isRelevant || event.index === undefined) return;
+    const { node, ballot, value } = event;
+    const slot = getOrCreate(
+      this.#slots,
+      keyOf(event),
+      (): Slot => ({ learners: new Set(), proposed: new Map() }),
+    );
     if (ev === 'chosen') {
       slot.chosen ??= value;
       slot.learners.add(node);

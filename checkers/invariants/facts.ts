@@ -4,6 +4,7 @@
  */
 
 import { catalogue, type InvariantId } from '#packages/core/invariant-catalogue';
+import { getOrCreate } from '#packages/core/maps';
 import { memoized } from '#packages/core/memoized';
 import type { LogEvent, Matched, Scope } from './log-event.ts';
 import { precedes, type Rank, ranksOf } from './rank.ts';
@@ -200,8 +201,10 @@ function explainCustom(a: LogEvent, b: LogEvent): string {
     : `${what} decreased from ${a.value} at ${a.node} to ${b.value} at ${b.node}`;
 }
 
-function rulesOf({ ev, rule: form, per = 'cluster', message }: LogEvent): readonly Rule[] {
+function rulesOf(event: LogEvent): readonly Rule[] {
+  const { ev, rule: form, message } = event;
   if (form === undefined) return (message && messageRules.get(ev)) ?? rules.get(ev) ?? [];
+  const { per = 'cluster' } = event;
   const rule: Rule = {
     form,
     per,
@@ -223,18 +226,35 @@ export interface Fact {
   readonly rank: Rank | undefined;
 }
 
+/** By event. Short keys are much faster to build and to hash, so they have these in place of names. */
+const eventNumbers = new Map<string, number>();
+
+function keyOf(rule: Rule, event: LogEvent, rank: Rank | undefined): string {
+  const name = rule.against ?? rule.among ?? event.ev;
+  const number = getOrCreate(eventNumbers, name, () => eventNumbers.size);
+  // Logs and messages may spell the same node, ballot or value differently.
+  let key = `${number}${event.message ? 's' : 'l'}${rank?.format ?? ''}\n${event.group ?? ''}`;
+  // A missing field equals an empty key: a promise without a slot covers all slots.
+  if (rule.key.length === 0) key += '\n';
+  for (const field of rule.key) key += `\n${event[field] ?? ''}`;
+  return key;
+}
+
+function states(event: LogEvent, rule: Rule): boolean {
+  for (const field of rule.needs) if (event[field] === undefined) return false;
+  return rule.appliesTo?.(event) ?? true;
+}
+
+const noRank = [undefined];
+
 export function factsOf(event: LogEvent): Fact[] {
   const facts: Fact[] = [];
   for (const rule of rulesOf(event)) {
-    if (rule.needs.some((field) => event[field] === undefined)) continue;
-    if (!(rule.appliesTo?.(event) ?? true)) continue;
+    if (!states(event, rule)) continue;
     const value = event[rule.value] ?? '';
-    const ranks = rule.form === 'monotonic' ? ranksOf(value) : [];
-    // Logs and messages may spell the same node, ballot or value differently.
-    const kind = `${event.message ? 'sent' : ''}\n${rule.against ?? rule.among ?? event.ev}`;
-    const own = `${event.group ?? ''}\n${rule.key.map((field) => event[field]).join('\n')}`;
-    for (const rank of ranks.length > 0 ? ranks : [undefined])
-      facts.push({ rule, event, key: `${kind}\n${rank?.format ?? ''}\n${own}`, value, rank });
+    const ranks = rule.form === 'monotonic' ? ranksOf(value) : noRank;
+    for (const rank of ranks.length > 0 ? ranks : noRank)
+      facts.push({ rule, event, key: keyOf(rule, event, rank), value, rank });
   }
   return facts;
 }

@@ -7,7 +7,7 @@
 
 import { type Excuse, excuse, sumOfExcuses } from '#packages/core/excuse';
 import { catalogue } from '#packages/core/invariant-catalogue';
-import { getOrCreate, pushTo } from '#packages/core/maps';
+import { getOrCreate } from '#packages/core/maps';
 import { DecidedSlots } from './decided-slots.ts';
 import { Deliveries } from './deliveries.ts';
 import { type Disturbance, lastCalmStart } from './disturbances.ts';
@@ -188,7 +188,7 @@ export class LogInvariants {
     this.checked.add(rule.invariant ? catalogue[rule.invariant].name : event.ev);
     if (rule.per === 'cluster') return this.#compare(this.#cluster, fact);
     if (rule.invariant !== 'I7') return this.#inNode(node, fact);
-    const own = { ...fact, key: `${fact.key}\n${event.source}` };
+    const own = { rule, event, key: `${fact.key}${event.source ?? ''}`, value: fact.value, rank };
     const isCompared = this.#compareWith(node.applied.get(own.key), own);
     keep(node.applied, own);
     this.#checkRollback(own);
@@ -240,12 +240,15 @@ export class LogInvariants {
   }
 
   #compare(records: Records, fact: Fact): boolean {
-    const known = records.get(fact.key) ?? [];
-    const isCompared = known.length > 0;
+    const known = records.get(fact.key);
+    if (known === undefined) {
+      if (!fact.rule.against) records.set(fact.key, [fact]);
+      return false;
+    }
     const earlier = firstContradicted(known, fact);
     if (earlier && isInOrder(earlier, fact)) this.#report(earlier, fact);
-    if (!fact.rule.against && isStronger(fact, known.at(-1))) pushTo(records, fact.key, fact);
-    return isCompared;
+    if (!fact.rule.against && isStronger(fact, known.at(-1))) known.push(fact);
+    return true;
   }
 
   #inNode({ current, kept, pending }: NodeState, fact: Fact): boolean {

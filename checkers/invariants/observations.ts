@@ -24,7 +24,7 @@ export class Tally {
   #last: LogEvent | undefined;
   #lastCompared: LogEvent | undefined;
   /** By node, for its log and its messages. */
-  readonly #previous = new Map<string, Fact>();
+  readonly #previous = { logged: new Map<string, Fact>(), sent: new Map<string, Fact>() };
 
   /** The facts of a line arrive together, its leading rank first. */
   add(fact: Fact, isCompared: boolean): void {
@@ -43,9 +43,9 @@ export class Tally {
     this.lines += 1;
     if (event.message !== undefined) this.fromMessages += 1;
     if (rank === undefined || this.hasMixedFormats) return;
-    const source = event.message ? `${event.node} sent` : event.node;
-    const previous = this.#previous.get(source) ?? fact;
-    this.#previous.set(source, fact);
+    const byNode = event.message ? this.#previous.sent : this.#previous.logged;
+    const previous = byNode.get(event.node) ?? fact;
+    byNode.set(event.node, fact);
     if (previous.rank?.format === rank.format) return;
     if (previous.event.group !== event.group || previous.event.key !== event.key) return;
     this.hasMixedFormats = true;

@@ -51,8 +51,9 @@ export class WonTerms {
     event: LogEvent,
     kept: ReadonlyMap<string, Fact>,
   ): { won: Fact[]; conflict?: readonly [earlier: Fact, later: Fact] } | undefined {
+    if (!Object.hasOwn(verbs, event.ev)) return undefined;
     const { ev, ballot, message, line = '' } = event;
-    if (ballot === undefined || event.isPaxos || !Object.hasOwn(verbs, ev)) return undefined;
+    if (ballot === undefined || event.isPaxos) return undefined;
     if (ev === 'becomeLeader') return this.#win(event, kept);
     if (!message && preVote.test(line)) return undefined;
     const fact = factOf(event, ev);

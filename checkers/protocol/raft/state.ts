@@ -263,6 +263,7 @@ export class RaftState {
           replica.unpark([index]);
     }
     const { length } = waiting;
+    if (length === 0) return false;
     while (waiting.length > 0) {
       const at = waiting.findIndex((one) => this.#fits(one));
       if (at < 0) break;

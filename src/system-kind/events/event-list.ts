@@ -28,7 +28,8 @@ export class EventList {
     const event: TraceWriter['event'] = (fields) => {
       seq += 1;
       const stamp = { timeNs: nowNs(), node, incarnation, seq, lateNs };
-      const stamped = Object.assign(stamp, fields, seq === 1 && sent.length > 0 && { sent });
+      const stamped = Object.assign(stamp, fields);
+      if (seq === 1 && sent.length > 0) Object.assign(stamped, { sent });
       this.all.push(stamped);
       onEvent(stamped);
     };
