@@ -82,7 +82,7 @@ export interface QuickRunner extends Disposable {
   /** Resolves with the kind of failure that it suspects, and the actions that were executed. */
   run(
     actions: readonly Action[],
-    checks: { readonly hasRules: boolean; readonly endsCalm: boolean },
+    options: { readonly endsCalm: boolean },
   ): Promise<{ readonly name: string; readonly actions: readonly Action[] } | undefined>;
 }
 

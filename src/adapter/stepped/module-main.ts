@@ -67,18 +67,19 @@ const loaded = await load(process.argv[2] ?? '');
 const handle = lineHandlerOf(loaded, true, onTurn);
 
 /** Runs the episodes of a search in this process. The glue may have a path without promises. */
-async function search(line: string): Promise<string> {
+async function search(line: string): Promise<void> {
   const { runBatch } = await import('./explorer/in-module.ts');
   flushCompileCache();
   const step = stepOf(loaded);
   isSearching = true;
-  const results = await runBatch(withSeededRandom(Object(step).sync ?? step), JSON.parse(line));
+  for await (const result of runBatch(withSeededRandom(Object(step).sync ?? step), JSON.parse(line)))
+    respond(`[${JSON.stringify(result)}]\n`);
   isSearching = false;
-  return `${JSON.stringify(results)}\n`;
 }
 
 // The cache is otherwise written at exit, and this process is killed.
 flushCompileCache();
 for await (const line of createInterface({ input: process.stdin }))
-  respond(await (line.startsWith('{') ? search : handle)(line));
+  if (line.startsWith('{')) await search(line);
+  else respond(await handle(line));
 process.exit(0);

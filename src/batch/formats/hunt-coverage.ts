@@ -1,6 +1,7 @@
 /** What a hunt has tested and seen, in forms that can be merged in any order. */
 
 import { z } from 'zod';
+import type { Explored } from '../../system-kind/episode.ts';
 import { type Claim, claimKinds, sumOfClaims, sumOfCounts } from '#packages/core/claim';
 import { type ExcuseName, excuseTable } from '#packages/core/excuse';
 import type { Miss } from '#packages/core/observation';
@@ -117,6 +118,11 @@ const fallbackSchema = z.strictObject({
 });
 export type Fallback = z.infer<typeof fallbackSchema>;
 
+const sumOfExplored = (a: Explored | undefined, b: Explored | undefined): Explored => ({
+  episodes: (a?.episodes ?? 0) + (b?.episodes ?? 0),
+  inputs: (a?.inputs ?? 0) + (b?.inputs ?? 0),
+});
+
 export const untimedFallback: Fallback = { tests: 1, ms: 0, plainMs: 0 };
 
 const fallbacksSchema = z.partialRecord(
@@ -155,6 +161,8 @@ export const coverageFields = {
   protocol: protocolSchema.optional(),
   /** The tests of the step loop that could not share one ordinary process. */
   fallbacks: fallbacksSchema.optional(),
+  /** Stepped nodes: the episodes that the tests and their searches have run, and their inputs. */
+  explored: z.strictObject({ episodes: z.int(), inputs: z.int() }).optional(),
   /** With `--coverage`: the lines and functions of the program's own source. */
   source: sourceSchema.optional(),
   /** Every signature that a test showed. */
@@ -257,6 +265,7 @@ export function sumOfCoverage(a: HuntCoverage, b: HuntCoverage): HuntCoverage {
   return {
     ...(claims && { claims }),
     ...((a.fallbacks ?? b.fallbacks) && { fallbacks: sumOfFallbacks(a.fallbacks, b.fallbacks) }),
+    ...((a.explored ?? b.explored) && { explored: sumOfExplored(a.explored, b.explored) }),
     ...(tested.length > 0 && { tested: Object.fromEntries(tested) }),
     ...((a.outcomes ?? b.outcomes) && { outcomes: sumOfOutcomes(a.outcomes, b.outcomes) }),
     ...(crashPoints.length > 0 && { crashPoints }),

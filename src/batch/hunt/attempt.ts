@@ -7,6 +7,7 @@ import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Sighting } from '../../run/triggers/observer.ts';
 import type { Suspicion } from '../../run/triggers/suspicions.ts';
 import type { Feature } from '../../sim/feature.ts';
+import type { Explored } from '../../system-kind/episode.ts';
 import type { Fallbacks } from '../formats/hunt-coverage.ts';
 import type { ElectionTimeout } from './protocol-depth.ts';
 import type { Repro } from './repro/repro.ts';
@@ -47,6 +48,7 @@ export interface Attempt<O extends Outcome = Outcome> {
   readonly features?: readonly Feature[] | undefined;
   readonly sightings?: readonly Sighting[] | undefined;
   readonly suspicions?: readonly Suspicion[] | undefined;
+  readonly explored?: Explored | undefined;
   readonly fallbacks?: Fallbacks | undefined;
   /** With `coversLines`: what its worker has reached so far. */
   readonly source?: SourceCoverage | undefined;

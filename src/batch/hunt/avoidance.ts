@@ -57,7 +57,8 @@ export function avoiding(
   if (avoided.length === 0) return planned;
   const random = independentStream(planned.seed, 'avoidance');
   if (random.below(unchangedOneIn) === 0) return planned;
-  const kindsIn = ({ schedule }: TestSpec): string[] => schedule.map(({ fault }) => fault.kind);
+  const kindsIn = ({ schedule, episode }: TestSpec): readonly string[] =>
+    episode?.faults ?? schedule.map(({ fault }) => fault.kind);
   const risksOf = (spec: TestSpec): Avoided => {
     const own = traitsOf(spec, kindsIn(spec));
     return avoided.filter((traits) => traits.every((one) => own.includes(one)));
@@ -73,6 +74,12 @@ export function avoiding(
   const needed = kindsIn(best).filter((kind) => risky.includes(faultTrait(kind)));
   if (needed.length === 0) return best;
   const dropped = pick(random, needed);
+  const { episode } = best;
+  if (episode) {
+    const faults = episode.faults.filter((kind) => kind !== dropped);
+    const spares = faults.includes('membership') ? episode.spares : 0;
+    return faults.length === 0 ? best : { ...best, episode: { ...episode, faults, spares } };
+  }
   const schedule = best.schedule.filter(({ fault }) => fault.kind !== dropped);
   if (schedule.length === 0) return best;
   return { ...best, schedule, nemesis: best.nemesis.filter((kind) => kind !== dropped) };

@@ -202,6 +202,7 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
     ...(outcomes && verdict !== 'known' && { outcomes }),
     signatures: signaturesOf([seed], symptomsIn(attempt.verdict), Object.keys(faults)),
     seeds: [line],
+    ...(attempt.explored && { explored: attempt.explored }),
     ...(attempt.fallbacks && { fallbacks: attempt.fallbacks }),
     ...(attempt.source && { source: attempt.source }),
   };

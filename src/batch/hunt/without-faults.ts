@@ -2,13 +2,17 @@
 
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
+import type { Episode } from '../../system-kind/episode.ts';
 import { showing } from './known/match.ts';
 import type { Repro } from './repro/repro.ts';
 import type { SimulatedOptions } from './run-simulated.ts';
-import type { Run } from './runner.ts';
+import { asPlayed, type Run } from './runner.ts';
 
 /** Without faults, the execution differs. */
 const slackMs = 500;
+
+/** The stored actions lose messages too, so the adversary must choose others. */
+const faultless = ({ seed, ms }: Episode): Episode => ({ seed, ms, faults: [], links: 'reliable', spares: 0 });
 
 /**
  * Reruns a failed test without faults and final checks, until shortly after `shownMs`, when its
@@ -22,11 +26,12 @@ export async function withoutFaults(
   if (failed.schedule.length === 0) return undefined;
   const time = Math.min(failed.time, Math.ceil(shownMs + slackMs) / 1000);
   // Final checks are faults too.
-  const spec = { ...failed, time, schedule: [], nemesis: [], finalChecks: [] };
+  const episode = failed.episode && { episode: faultless(failed.episode) };
+  const spec = { ...failed, ...episode, time, schedule: [], nemesis: [], finalChecks: [] };
   const shown = async (options: SimulatedOptions) =>
     showing(failure.signature, await run(spec, options));
   // Most failures need their faults, and an early one needs no final phase to tell.
   if (time < failed.time && !(await shown({ skipsFinalPhase: true }))) return undefined;
   const outcome = await shown({ hash: true });
-  return outcome && { spec, outcome };
+  return outcome && asPlayed({ spec, outcome });
 }

@@ -13,7 +13,7 @@ import {
 } from '../hunt/repro/calibration.ts';
 import { reproOf } from '../hunt/repro/repro.ts';
 import { inconclusive } from '../hunt/run-simulated.ts';
-import type { Run } from '../hunt/runner.ts';
+import { asPlayed, type Run } from '../hunt/runner.ts';
 import {
   calibrations,
   contendersOf,
@@ -90,7 +90,7 @@ class ShrinkSteps {
     );
     const { recurred = 0 } = runs;
     const outcome = found.get(recurred);
-    if (outcome !== undefined) return { spec: variationOf(repro, recurred), outcome };
+    if (outcome !== undefined) return asPlayed({ spec: variationOf(repro, recurred), outcome });
     throw noLongerFails(repro, 1 + this.#runs, stored);
   }
 

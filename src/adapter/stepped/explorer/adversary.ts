@@ -31,6 +31,9 @@ const limits = { deliveriesPerStride: 2000, actionsPerBeat: 100, followUps: 20, 
 /** In election timeouts. Until an update succeeds, faults end after `hostile`, and the episode after `eased`. */
 const firstUpdate = { hostile: 6, eased: 20 };
 
+/** An episode of any length expects this many moves at random times. */
+const fewestMoves = 3;
+
 export class Adversary implements Policy {
   readonly #world: World;
   readonly #profile: Profile;
@@ -153,7 +156,7 @@ export class Adversary implements Policy {
 
   #planMoves(beats: number): void {
     const [plan, dice, { moveRate, operatorRate, tenure }] = [this.#plan, this.#dice, this.#profile];
-    if (dice.chance(moveRate * beats)) {
+    if (dice.chance(Math.max(moveRate, (fewestMoves * plan.beatMs) / this.#lengthMs) * beats)) {
       const target = dice.pick(dice.chance(0.5) ? plan.servers : plan.nodes);
       this.#moveAt(dice.fraction())?.make(this.#means, target);
     }

@@ -72,6 +72,7 @@ export class Host implements Disposable {
 
   /** Returns the results in the order of the tasks. They end early if the program has failed. */
   async run(tasks: readonly Task[]): Promise<readonly Result[]> {
+    if (tasks.length === 0) return [];
     const isWide = this.#hasClusters && tasks.length > 1 && this.#known.keepsClustersApart !== false;
     const results =
       'module' in this.#stepped.program
@@ -89,9 +90,9 @@ export class Host implements Disposable {
     const { setup, rules } = this.#shared;
     const batch: Batch = { setup, events: this.#stepped.events, continuesPast: rules.continuesPast, tasks };
     try {
-      const [line = ''] = await this.#session.exchange([JSON.stringify(batch)]);
-      const results: unknown = JSON.parse(line);
-      if (Array.isArray(results)) return results;
+      const lines = await this.#session.exchange([JSON.stringify(batch)], tasks.length);
+      // Any other line reports a mistake in the module.
+      if (lines.every((line) => line.startsWith('['))) return lines.flatMap((line): Result[] => JSON.parse(line));
     } catch (error) {
       if (!(error instanceof ProcessLost)) throw error;
     }

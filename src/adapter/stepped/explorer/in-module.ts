@@ -1,6 +1,6 @@
 /**
  * Runs the episodes of a search in a module's own process, where a step is a function call. The
- * harness sends a `Batch` as one line, and gets a line with the results.
+ * harness sends a `Batch` as one line, and gets a line for each result.
  */
 
 import { type DeclaredEvents, sourcesOf } from '../sources.ts';
@@ -70,16 +70,16 @@ async function runEpisode(step: Step, episode: QuickEpisode): Promise<Result> {
 
 let sources: { readonly text: string; readonly value: Shared['rules']['sources'] } | undefined;
 
-export async function runBatch(step: Step, batch: Batch): Promise<Result[]> {
+export async function* runBatch(step: Step, batch: Batch): AsyncGenerator<Result> {
   const { setup, events, continuesPast, tasks } = batch;
   const text = JSON.stringify(events);
   if (sources?.text !== text) sources = { text, value: sourcesOf(events) };
   const shared = { setup, workload: workloadIn(setup), rules: { sources: sources.value, continuesPast } };
-  const results: Result[] = [];
+  let hasStalled = false;
   for (const task of tasks) {
-    // A stall costs several episodes, and one is enough.
-    const hasStalled = results.some(({ suspect }) => suspect?.name === stall);
-    results.push(await runEpisode(step, new QuickEpisode(shared, hasStalled ? { ...task, endsCalm: false } : task)));
+    // A stall costs as much as several episodes, and one is enough.
+    const result = await runEpisode(step, new QuickEpisode(shared, hasStalled ? { ...task, endsCalm: false } : task));
+    hasStalled ||= result.suspect?.name === stall;
+    yield result;
   }
-  return results;
 }

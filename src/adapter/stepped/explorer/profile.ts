@@ -47,9 +47,6 @@ export interface Profile {
 /** Of these kinds, one makes delays a part of the test. */
 const delaying = ['partition', 'slow-link', 'loss', 'flapping', 'bandwidth'];
 
-/** An episode of any length expects this many moves at random times. */
-const fewestMoves = 2;
-
 function drawMoves(dice: Dice, setup: Setup): Pick<Profile, 'moves' | 'depositions'> {
   const possible = Object.values(moves).filter((move) => move.isPossible(setup));
   const drawn = possible.filter(({ share = 0.6 }) => dice.chance(share));
@@ -65,8 +62,7 @@ function drawMoves(dice: Dice, setup: Setup): Pick<Profile, 'moves' | 'depositio
 
 export function drawProfile(setup: Setup, key: number): Profile {
   const dice = new Dice(key);
-  const { faults, links, ms } = setup.episode;
-  const timeouts = ms / setup.electionTimeoutMs;
+  const { faults, links } = setup.episode;
   const delays = Number(faults.some((kind) => delaying.includes(kind)));
   // A long stride is like a pause of all nodes.
   const stride = dice.pick(delays || faults.includes('pause') ? [1, 2, 3, 4, 6] : [1, 2]);
@@ -74,7 +70,7 @@ export function drawProfile(setup: Setup, key: number): Profile {
   return {
     key,
     reactions: dice.between(0.05, 0.5),
-    moveRate: Math.max(dice.between(0.2, 2), fewestMoves / timeouts) / beatsPerTimeout,
+    moveRate: dice.between(0.2, 2) / beatsPerTimeout,
     operatorRate: dice.sometimes(operates ? 0.8 : 0, 0.2, 3) / beatsPerTimeout,
     eagerness: dice.sometimes(0.7, 0.3, 0.85),
     tenure: dice.sometimes(setup.isLeaderless ? 0 : 0.7, 2, 20),

@@ -68,8 +68,8 @@ export function explorerOf(stepped: SteppedSystem): Explorer {
     quickRunner(test, { seed, profile = seed, absent }) {
       const host = hostOf(stepped, test);
       return {
-        async run(actions: readonly Action[], { hasRules, endsCalm }) {
-          const [result] = await host.run([{ seed, profile, actions, absent: absent ?? [], hasRules, endsCalm }]);
+        async run(actions: readonly Action[], { endsCalm }) {
+          const [result] = await host.run([{ seed, profile, actions, absent: absent ?? [], hasRules: true, endsCalm }]);
           return result?.suspect;
         },
         [Symbol.dispose]: () => host[Symbol.dispose](),

@@ -1,4 +1,4 @@
-/** A search's use of the program's process: it sends several lines, and waits for as many. */
+/** A search's use of the program's process: it sends several lines, and waits for their responses. */
 
 import { maxLineLength } from '../contract.ts';
 import { type Borrowed, borrowProcess } from '../loop/programs.ts';
@@ -21,10 +21,10 @@ export class Session implements Disposable {
   }
 
   /** Rejects with ProcessLost. The next call then starts another process. */
-  exchange(lines: readonly string[]): Promise<string[]> {
+  exchange(lines: readonly string[], count = lines.length): Promise<string[]> {
     this.#borrowed ??= this.#borrow();
-    this.#wait = { ...Promise.withResolvers<string[]>(), count: lines.length };
-    this.#borrowed.process.write(`${lines.join('\n')}\n`, lines.length);
+    this.#wait = { ...Promise.withResolvers<string[]>(), count };
+    this.#borrowed.process.write(`${lines.join('\n')}\n`, count);
     return this.#wait.promise;
   }
 

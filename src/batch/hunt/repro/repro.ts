@@ -12,9 +12,10 @@ import { readDocument } from '../../../run/folder/document.ts';
 import { threadCount } from '../../../run/load/spare-clients.ts';
 import { notDeterministic } from '../../../run/programs/run-program.ts';
 import { withDefaults } from '../../../run/spec/build-spec.ts';
+import { spareNames } from '../../../run/spec/spares.ts';
 import { describeIssues, outlineOf, specSchema } from '../../../run/spec/spec.ts';
 import { algorithmOf, systems } from '../../../systems/index.ts';
-import type { Run } from '../runner.ts';
+import { asPlayed, type Run } from '../runner.ts';
 import type { ScriptedTest } from '../shrink/shrink.ts';
 import { amplifiedSchema, calibrationSchema } from './calibration.ts';
 import { projectPathsOf, withProjectFiles } from './project-files.ts';
@@ -108,8 +109,8 @@ export const operationsIn = (run: Run): number =>
 /** Returns the seed and the size of a failed test before shrinking. */
 export const originOf = (run: Run): Repro['origin'] => ({
   seed: run.spec.seed,
-  faults: run.spec.schedule.length,
-  operations: operationsIn(run),
+  faults: asPlayed(run).spec.schedule.length,
+  operations: operationsIn(asPlayed(run)),
   tried: 0,
 });
 
@@ -120,7 +121,8 @@ export const originOf = (run: Run): Repro['origin'] => ({
 export const notRepeated = { runs: 1, failed: 1 };
 
 /** The repro of a failed run. */
-export function reproOf(run: Run, origin: Repro['origin']): Repro {
+export function reproOf(failed: Run, origin: Repro['origin']): Repro {
+  const run = asPlayed(failed);
   const { spec, outcome } = run;
   const { verdict, traceHash, build, host } = outcome;
   if (verdict.kind !== 'failed') {
@@ -213,9 +215,13 @@ export function readSimulatedRepro(path: string): Repro {
 
 /**
  * Returns the repro's test for a real cluster: without simulator options, and with its release
- * pinned.
+ * pinned. Of an episode, only the faults and the operations remain.
  */
 export function realTestOf(repro: Pick<Repro, 'spec' | 'build'>): Repro['spec'] {
-  const { sim: _, ...spec } = pinnedSpec(repro);
-  return { ...spec, world: 'real' };
+  const { sim: _, episode, ...spec } = pinnedSpec(repro);
+  // A schedule can name only the initial members.
+  const spares = (episode && spareNames(repro.spec)) ?? [];
+  const namesSpare = (entry: object): boolean =>
+    JSON.stringify(entry).match(/\bn\d+\b/g)?.some((node) => spares.includes(node)) === true;
+  return { ...spec, schedule: spec.schedule.filter((entry) => !namesSpare(entry)), world: 'real' };
 }

@@ -69,6 +69,8 @@ export const failuresMeasured = 8;
  */
 export function contendersOf(smallest: Run, unshrunk: Amplified): Contender[] {
   const { spec } = smallest;
+  // A variation of an episode is a search already.
+  if (spec.episode) return [{}];
   const clients = Math.max(unshrunk.clients, spec.nodes);
   const larger = [
     withFormerFaults(spec, unshrunk, relevantKinds(spec, unshrunk)),
@@ -102,7 +104,7 @@ export function generatorOf(
 ): ((seed: number) => Contender) | undefined {
   const nemesis = relevantKinds(spec, unshrunk);
   // A built-in algorithm's faults must fit the options that are generated with them.
-  if (nemesis.length === 0 || algorithmOf(spec.system) !== undefined) return undefined;
+  if (nemesis.length === 0 || algorithmOf(spec.system) !== undefined || spec.episode) return undefined;
   const subject = {
     ...pickFields(spec, ['system', 'systemFile', 'systemOptions', 'workload', 'nodes']),
     ...withoutUndefined(pickFields(spec, ['workloadFile', 'faultFiles', 'regions'])),
@@ -116,8 +118,8 @@ export function generatorOf(
     let small = seed;
     while (scaleOf(small) > 1) small += calibrationRunsMax + 1;
     try {
-      const { time, schedule, clients, rate } = drawTest(subject, small);
-      return { amplified: { ...parts, time, schedule, clients, rate } };
+      const { time, schedule, clients, rate, episode } = drawTest(subject, small);
+      return episode ? {} : { amplified: { ...parts, time, schedule, clients, rate } };
     } catch (error) {
       // An edited repro may have faults or a workload that no hunt would combine.
       if (error instanceof BadInput) return {};
@@ -155,7 +157,8 @@ function healthyUntilMs({ verdict, evidence, ends, endNs }: SimulatedOutcome): n
 
 /**
  * As `measured`, with the scenarios and events that the runs reached, which need `findsPoints`. A
- * built-in algorithm has none, because its repro fixes its thresholds and timeouts.
+ * built-in algorithm has none, because its repro fixes its thresholds and timeouts. Nor has an
+ * episode, whose search is not recorded.
  */
 export async function* calibrations(
   repro: Repro,
@@ -163,7 +166,8 @@ export async function* calibrations(
   run: RunAhead,
   simulate: Simulate,
 ): AsyncGenerator<Calibration> {
-  if (algorithmOf(repro.spec.system)) return yield* measured(repro, given, failsIn(repro, run));
+  if (algorithmOf(repro.spec.system) || repro.spec.episode)
+    return yield* measured(repro, given, failsIn(repro, run));
   const start: Calibration =
     given.scenarios && given.events ? given : { amplified: given.amplified, runs: 0, failed: 0 };
   const observer = new ScenarioObserver(repro.spec);

@@ -23,8 +23,9 @@ import {
   scripted,
 } from '../repro/repro.ts';
 import type { Rate } from '../repro/reproduction-rate.ts';
-import type { Run } from '../runner.ts';
+import { asPlayed, type Run } from '../runner.ts';
 import { amplifications } from './amplify.ts';
+import { shrinkEpisode } from './episode.ts';
 import { removeStalls } from './goroutines.ts';
 import { guesses } from './guesses.ts';
 import { race } from './race.ts';
@@ -103,7 +104,7 @@ export const shrinkFailure = <O extends Outcome>(
   failed: Run<O>,
   candidates: Candidates<O>,
   limits: ShrinkLimits,
-): Promise<Repro> => new FailureShrinker(failed, candidates, limits).repro();
+): Promise<Repro> => new FailureShrinker(asPlayed(failed), candidates, limits).repro();
 
 class FailureShrinker<O extends Outcome> {
   readonly #original: Run<O>;
@@ -142,8 +143,7 @@ class FailureShrinker<O extends Outcome> {
   }
 
   async repro(): Promise<Repro> {
-    const start = await this.#firstScript();
-    if (start !== undefined) await this.#shrink(start);
+    await (this.#original.spec.episode ? this.#shrinkEpisode() : this.#shrinkSchedule());
     if (stallsItself(this.#smallest.spec)) await this.#removeStalls();
     const { spec } = this.#smallest;
     const recorded = await this.#candidates.record?.(spec, this.#smallest.outcome.traceHash);
@@ -152,6 +152,19 @@ class FailureShrinker<O extends Outcome> {
     const again = await this.#amplify(await this.#failureRate(spec));
     const amplified = this.#smallest.spec !== spec && ({ amplified: true } as const);
     return { ...reproOf(this.#smallest, this.#origin()), again, ...amplified };
+  }
+
+  #shrinkEpisode(): Promise<void> {
+    return shrinkEpisode({
+      smallest: () => this.#smallest,
+      fails: (test) => this.#fails(test, undefined, () => this.#isOutOfTime(0)),
+      isOver: () => this.#isSearchOver(),
+    });
+  }
+
+  async #shrinkSchedule(): Promise<void> {
+    const start = await this.#firstScript();
+    if (start !== undefined) await this.#shrink(start);
   }
 
   async #firstScript(): Promise<ScriptedTest | undefined> {
@@ -267,7 +280,7 @@ class FailureShrinker<O extends Outcome> {
       if (same === undefined && this.#leftMs() <= 0) return this.#candidates.discard?.(outcome);
       this.#runs += 1;
       this.#limits.onRun?.(this.#runs);
-      yield { spec, outcome: same ?? outcome, isSame: same !== undefined };
+      yield { ...asPlayed({ spec, outcome: same ?? outcome }), isSame: same !== undefined };
     }
   }
 

@@ -182,6 +182,6 @@ export function withOrigin(
   seed: number,
 ): Repro {
   const shownNs = 1e6 * shownMsOf(outcome, repro.failure.by);
-  const former = repro.spec !== spec && { unshrunk: unshrunkParts(spec, shownNs) };
+  const former = repro.spec !== spec && !spec.episode && { unshrunk: unshrunkParts(spec, shownNs) };
   return { ...repro, ...former, origin: { ...repro.origin, seed } };
 }

@@ -7,7 +7,9 @@
 import { pickFields } from '#packages/core/fields';
 import { fraction, independentStream, type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import type { Episode } from '../../../system-kind/episode.ts';
 import { algorithmOf } from '../../../systems/index.ts';
+import { electionTimeoutOf } from '../generate/space.ts';
 import { type Amplified, type Calibration, withParts } from '../repro/calibration.ts';
 import { withAllStalls, withOtherSites } from './goroutines.ts';
 
@@ -121,6 +123,8 @@ const keepsSeed = ({ spec, unshrunk, calibration }: Varied, number: number): boo
  */
 export function variationOf(varied: Varied, number: number): TestSpec {
   const random = independentStream(number, 'variation');
+  const { episode } = varied.spec;
+  if (episode) return episodeVariation(varied.spec, episode, random);
   if (keepsSeed(varied, number)) return reshaped(varied.spec, number, random);
   const larger = largerTest(varied, number);
   // An edit changes the start too, so a rate must not depend on one.
@@ -134,6 +138,24 @@ export function variationOf(varied: Varied, number: number): TestSpec {
   }
   // The recorded sites may still hold, but a measured rate must not rely on them.
   return reshaped(varied.calibration || number % 2 === 0 ? moved : reseeded, number, random);
+}
+
+/** For a module, as in a hunt. */
+const episodesPerVariation = 24;
+/** In election timeouts. The test's own episode must reach what the failure needs, to be evidence. */
+const ownEpisodeTimeouts = 8;
+
+/**
+ * A search in which the adversary has the rates and reactions that led to the failure. They refer
+ * to the shapes of steps, so they reach the same situation after an edit has changed all timing.
+ * The search also replays the repro's actions on nodes with other random numbers.
+ */
+function episodeVariation(test: TestSpec, { actions, ...episode }: Episode, random: Random): TestSpec {
+  const { operations: _, ...spec } = withOtherSites(withAllStalls(test), fraction(random));
+  const seed = random.below(2 ** 31);
+  const time = Math.min(episode.ms, ownEpisodeTimeouts * electionTimeoutOf(spec)) / 1000;
+  const search = { episodes: episodesPerVariation, like: actions };
+  return { ...spec, seed, time, schedule: [], episode: { ...episode, seed, search } };
 }
 
 function reshaped(spec: TestSpec, number: number, random: Random): TestSpec {
