@@ -10,7 +10,7 @@ const tracer: { emitted(effect: object): void } | undefined = Reflect.get(global
 
 export function emit(io: IO, effect: object): void {
   tracer?.emitted(effect);
-  io[outbox].push(effect);
+  io[outbox]?.push(effect);
 }
 
 export type Unsupported = 'socket' | 'file' | 'thread' | 'call';
@@ -20,7 +20,8 @@ export class IO<Message = unknown, Stored = unknown> {
   readonly name: string;
   /** In milliseconds. */
   now = 0;
-  readonly [outbox]: object[];
+  /** Optional, so that the mocks which users have written for this type still compile. */
+  readonly [outbox]?: object[];
 
   constructor(name: string, effects: object[] = []) {
     this.name = name;

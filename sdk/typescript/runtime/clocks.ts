@@ -23,14 +23,14 @@ function installTemporal(): void {
   if (real === undefined) return;
   const instant = (loop: EventLoop) =>
     real.Instant.fromEpochMilliseconds(Math.floor(loop.readDate()));
-  const zoned = (loop: EventLoop, zone: unknown = real.Now.timeZoneId()) =>
+  const zoned = (loop: EventLoop, zone = real.Now.timeZoneId()) =>
     instant(loop).toZonedDateTimeISO(zone);
   const Now = overlay(real.Now, {
     instant,
     zonedDateTimeISO: zoned,
-    plainDateTimeISO: (loop, zone: unknown) => zoned(loop, zone).toPlainDateTime(),
-    plainDateISO: (loop, zone: unknown) => zoned(loop, zone).toPlainDate(),
-    plainTimeISO: (loop, zone: unknown) => zoned(loop, zone).toPlainTime(),
+    plainDateTimeISO: (loop, zone?: string) => zoned(loop, zone).toPlainDateTime(),
+    plainDateISO: (loop, zone?: string) => zoned(loop, zone).toPlainDate(),
+    plainTimeISO: (loop, zone?: string) => zoned(loop, zone).toPlainTime(),
   });
   define(globalThis, { Temporal: Object.create(real, { Now: { value: Now } }) });
 }
