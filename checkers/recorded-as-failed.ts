@@ -1,6 +1,7 @@
 /** Explains an anomaly that would vanish if one operation recorded as failed had taken effect. */
 
 import { recordedAsFailed } from 'porcupine-ts/history';
+import { BadInput } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
 import type { Anomaly, CheckContext, Checker, CheckResult } from './checker.ts';
 
@@ -19,9 +20,15 @@ export const explainedByFailures = (checker: Checker): Checker => ({
     const { anomalies = [] } = result;
     if (result.valid !== false || anomalies.length === 0) return result;
     const judge = async (history: History, timeLimitMs: number) => {
-      const { valid, provesNothing, isSuspect } = await checker.check({ history, timeLimitMs });
-      if (valid === false) return 'illegal';
-      return valid === true || provesNothing === true || isSuspect === true ? 'ok' : 'unknown';
+      try {
+        const { valid, provesNothing, isSuspect } = await checker.check({ history, timeLimitMs });
+        if (valid === false) return 'illegal';
+        return valid === true || provesNothing === true || isSuspect === true ? 'ok' : 'unknown';
+      } catch (error) {
+        // A write of the initial value may be allowed only as long as it counts as failed.
+        if (error instanceof BadInput) return 'unknown';
+        throw error;
+      }
     };
     const causes = await recordedAsFailed(
       context.history,

@@ -52,7 +52,7 @@ function line({ invoke, completion }: Pair, isWhole: boolean): string {
     completion?.type === 'ok'
       ? `from ${when(invoke, completion)} to ${when(completion, invoke)}${isWhole ? '' : ', whatever it read'}`
       : completion?.type === 'fail'
-        ? `failed at ${when(completion)}`
+        ? `invoked at ${when(invoke, completion)}, failed at ${when(completion, invoke)}`
         : `from ${when(invoke)} on, indeterminate`;
   return `  ${what.join(' ')} by process ${processOf(invoke)}, ${outcome}`;
 }

@@ -46,7 +46,7 @@ function unwrittenBeginnings(transactions: readonly Transaction[]): (key: unknow
   };
 }
 
-/** An initial element that is also appended would not identify its writer. */
+/** An initial element that is also appended would not identify its writer, unless that failed. */
 function refuseWritten(
   invoke: Operation,
   steps: readonly Step[],
@@ -72,7 +72,8 @@ export function withoutBeginnings(
     options.initFromFirstRead === true
       ? unwrittenBeginnings(transactions)
       : (key: unknown): List => asList(initOf(options, key));
-  for (const { invoke, steps } of transactions) refuseWritten(invoke, steps, beginningOf);
+  for (const { invoke, steps, status } of transactions)
+    if (status !== 'fail') refuseWritten(invoke, steps, beginningOf);
   const lost: LostBeginning[] = [];
   const shorter = transactions.map((one, id): Transaction => {
     if (!one.isAnswered) return one;

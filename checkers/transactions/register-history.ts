@@ -128,7 +128,8 @@ export class RegisterHistory {
         const name = step[1];
         const value = step[2];
         const key = this.elements.keyOf(name);
-        if (isNil(value) || this.#isInitial(key, value)) {
+        // A failed write of the initial value leaves no doubt about what a read of it saw.
+        if (isNil(value) || (status !== 'fail' && this.#isInitial(key, value))) {
           throw new BadInput(
             `${whichOperation(invoke)}: writes ${show(value ?? null)} to ${show(name)}. Allowed: any value but nil, and initial values that are never written, so that a read identifies its writer.`,
           );

@@ -1,7 +1,7 @@
 /** `dissent check`: reads a history file, validates it and checks it against a model. */
 
 import { basename } from 'node:path';
-import { unrecordedReads, withoutUnrecordedReads } from 'porcupine-ts/history';
+import { earlyReads, unrecordedReads, withoutUnrecordedReads } from 'porcupine-ts/history';
 import { refuseUnwritable, writePage } from 'porcupine-ts/page-file';
 import type { Anomaly, CheckContext, Checker, CheckResult } from '#checkers/checker';
 import { type LateEffects, lateEffects } from '#checkers/late-effects';
@@ -139,7 +139,7 @@ export async function checkFile(options: CheckFileOptions): Promise<CheckFileRes
     unlessUnrecorded(events, settings, check),
   );
   const all = await withLostWrites(result, history, settings);
-  const hinted = await withMissingInit(all, history, settings, timeLimitMs);
+  const hinted = await withInitialValues(all, { ...read, history }, settings, timeLimitMs);
   const explained = unlessTooFew(withNumberOrText(hinted, history), history, minSuccesses);
   const { valid, ...details } = explained;
   const unwritten =
@@ -226,29 +226,47 @@ async function checkOrRefuse(
 /** The time limit of checking again with an inferred initial value. */
 const recheckLimitMs = 5000;
 
-/** Adds a hint to the first anomaly if some `--init` would make the history valid. */
-async function withMissingInit(
-  result: CheckResult,
+/** A hint, if some `--init` would make the history valid. */
+async function initHint(
   history: History,
   settings: CheckModelOptions,
   timeLimitMs: number,
-): Promise<CheckResult> {
-  const [first, ...others] = result.anomalies ?? [];
+): Promise<string | undefined> {
   const option = checkModels.get(settings.model)?.options['init'];
   const hasInit = settings.init !== undefined || settings.initFromFirstRead === true;
-  if (result.valid !== false || first === undefined || option === undefined || hasInit)
-    return result;
-  const limit = Math.min(recheckLimitMs, timeLimitMs);
-  const sentence = await missingInit(settings.model, history, async (init) => {
+  if (option === undefined || hasInit) return undefined;
+  const context = { history, timeLimitMs: Math.min(recheckLimitMs, timeLimitMs) };
+  return missingInit(settings.model, history, async (init) => {
     if (!option.accepts(init)) return false;
-    const { valid } = await checkerFor({ ...settings, init }).check({
-      history,
-      timeLimitMs: limit,
-    });
-    return valid === true;
+    try {
+      return (await checkerFor({ ...settings, init }).check(context)).valid === true;
+    } catch (error) {
+      // Models of transactions refuse an initial value that is also written.
+      if (error instanceof BadInput) return false;
+      throw error;
+    }
   });
-  if (sentence === undefined) return result;
-  return { ...result, anomalies: [withCause(first, sentence), ...others] };
+}
+
+/** Explains reads that precede every write of their value, and suggests an initial value. */
+async function withInitialValues(
+  result: CheckResult,
+  { history, lacksRealTime }: ReadHistory,
+  settings: CheckModelOptions,
+  timeLimitMs: number,
+): Promise<CheckResult> {
+  const { anomalies = [] } = result;
+  if (result.valid !== false || anomalies.length === 0 || lacksRealTime === true) return result;
+  const witnesses = anomalies.map(({ operations }) => operations);
+  const early = earlyReads(settings, history, witnesses);
+  const hint = await initHint(history, settings, timeLimitMs);
+  return {
+    ...result,
+    anomalies: anomalies.map((anomaly, i) => {
+      const sentences = [early[i], i === 0 ? hint : undefined].filter((one) => one !== undefined);
+      return sentences.length === 0 ? anomaly : withCause(anomaly, sentences.join(' '));
+    }),
+  };
 }
 
 /** Adds a hint to the first anomaly if a number was read back as a string. */

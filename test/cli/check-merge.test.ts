@@ -38,7 +38,7 @@ describe('check with one file per client', () => {
   async function check(expected: number, texts: string[], ...more: string[]) {
     const names = texts.map((_, i) => `c${i + 1}`);
     for (const [i, text] of texts.entries()) writeFileSync(join(cwd, names[i]), text);
-    const args = ['check', ...names, ...more, '--model', 'register'];
+    const args = ['check', ...names, ...more, '--model', 'cas-register'];
     const { all, exitCode } = await dissentInProcess(args, { cwd });
     assert.equal(exitCode, expected, all);
     return all;
@@ -61,12 +61,86 @@ describe('check with one file per client', () => {
     });
   }
 
-  it('interprets a record by those of all files', async () => {
-    const succeeded = [...operation('put', 1, 10, 20), ...operation('get', 1, 50, 60)];
-    await check(0, [
-      jsonl(succeeded.map((one) => ({ ...one, ok: true }))),
-      jsonl(operation('put', 2, 30, 40)),
-    ]);
+  describe('a write that makes a read of another file stale', () => {
+    const having = (fields, records) =>
+      records.map((one) => (one.type === 'invoke' ? one : { ...one, ...fields }));
+    const first = (fields, records = operation) =>
+      having(fields, [...records('put', 1, 10, 20), ...records('get', 1, 50, 60)]);
+    const second = (fields, records = operation) => having(fields, records('put', 2, 30, 40));
+    const cas = (fields) => having(fields, operation('cas', [1, 2], 30, 40));
+    const returns = (...args) =>
+      events(...args).map((one) => (one.type === 'ok' ? { ...one, type: 'return' } : one));
+    const [ok, flag] = [{ status: 'ok' }, { ok: true }];
+
+    for (const [title, texts, ...more] of [
+      ['in a table without the status column', [csv(first(ok)), csv(second({}))]],
+      ['with the column in another case', [csv(first(ok)), csv(second({ Status: 'ok' }))]],
+      ['with a flag for a status', [jsonl(first(ok)), jsonl(second(flag))]],
+      ['with one of two fields', [jsonl(first({ ...ok, ...flag })), jsonl(second(ok))]],
+      ['with an empty error', [jsonl(first(flag)), jsonl(second({ err: null }))]],
+      ['with a word as its response', [jsonl(first(flag)), jsonl(second({ result: 'ok' }))]],
+      ['as a cas with its own field', [jsonl(first(flag)), jsonl(cas(ok))]],
+      ['as the map says', [jsonl(first(flag)), jsonl(second({}))], '--map', 'ok:=ok'],
+      [
+        'as an event with a status',
+        [jsonl(first(flag, returns)), jsonl(second(ok, returns))],
+        '--map',
+        'type:return=ok',
+      ],
+    ])
+      it(`succeeded ${title}`, async () => {
+        await check(1, texts, ...more);
+        await check(1, texts.toReversed(), ...more);
+      });
+
+    const omitted = /c2:\d: the outcome of this "\w+" is in doubt: c1:\d states a success.*:=ok/s;
+    for (const [title, texts, why, ...more] of [
+      ['without the flag', [jsonl(first(flag)), jsonl(second({}))], omitted],
+      ['with an empty cell', [csv(first(ok)), csv(second({ status: '' }))], omitted],
+      [
+        'as a cas with only the status of two fields',
+        [jsonl(first({ ...ok, ...flag })), jsonl(cas(ok))],
+        omitted,
+      ],
+      [
+        'as an event without the flag',
+        [jsonl(first(flag, returns)), jsonl(second({}, returns))],
+        omitted,
+        '--map',
+        'type:return=ok',
+      ],
+      [
+        'with an unknown word',
+        [csv(first(ok)), csv(second({ status: 'fine' }))],
+        /c2:2: unknown status "fine".*no "put" of this file/s,
+      ],
+      [
+        'with false as its response',
+        [jsonl(first({})), jsonl(second({ result: false }))],
+        /c2:1: unknown status false/,
+      ],
+      [
+        'with another name for its end',
+        [jsonl(first({})), jsonl(second({ end: undefined, t1: 40, ...ok }))],
+        /c2:1: no operation of this file has an end.*t1=end/s,
+      ],
+    ])
+      it(`is refused ${title}`, async () => assert.match(await check(254, texts, ...more), why));
+
+    it('is indeterminate if its own file or the map says so, or if it never returned', async () => {
+      const other = having(flag, operation('put', 1, 1, 2));
+      await check(0, [jsonl(first(flag)), jsonl([...other, ...second({})])]);
+      await check(0, [jsonl(first(flag)), jsonl(second({}))], '--map', 'ok:=info');
+      await check(0, [jsonl(first(flag)), jsonl(second({ error: 'timeout' }))]);
+      await check(0, [jsonl(first(flag)), jsonl(second({ end: undefined }))]);
+    });
+  });
+
+  it('does not take a read of 0 for a miss because another file has `found`', async () => {
+    const found = [...operation('put', 0, 10, 20), ...operation('get', 0, 30, 40)];
+    const first = csv(found.map((one) => ({ ...one, found: true })));
+    await check(0, [first, csv(operation('get', 0, 50, 60))]);
+    assert.match(await check(254, [first, jsonl(operation('get', 0, 50, 60))]), /found:=ok/);
   });
 
   it('warns of shared processes and of clocks that each begin at 0', async () => {

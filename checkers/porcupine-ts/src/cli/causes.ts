@@ -3,7 +3,7 @@
  * missing `--init`, or operations recorded as failed whose effect was observed.
  */
 
-import { missingInit, numberOrText, pairs, recordedAsFailed } from '../history/index.ts';
+import { earlyReads, missingInit, numberOrText, pairs, recordedAsFailed } from '../history/index.ts';
 import type { Operation } from '../history/operation.ts';
 import { type Checked, type CheckSettings, checkEvents } from './judge.ts';
 import { type Subject, subject } from './subjects.ts';
@@ -50,9 +50,11 @@ export async function causesOf(
           return recheck.verdict === 'ok';
         })
       : undefined;
+  const early = earlyReads({ model, init }, events.history, witnesses);
   return failures.map((failure, i) =>
     [
       i === 0 ? numberOrText(events.history, witnesses[0] ?? []) : undefined,
+      early[i],
       i === 0 ? forgotten : undefined,
       failure,
     ].filter((sentence) => sentence !== undefined),

@@ -19,6 +19,9 @@ interface Period {
 /** Each file has its own range of line numbers, so that one number locates a record. */
 const linesPerFile = 2 ** 32;
 
+/** Tells the files of a merged history apart. It is 0 for a single file. */
+export const fileNumberOf = (line: number): number => Math.floor(line / linesPerFile);
+
 /** Milliseconds since 1970 are above this, and so are all finer units. */
 const minEpochTime = 1e12;
 /** Units of time differ by a factor of at least 1000. */
@@ -33,6 +36,7 @@ export class ClientFiles implements Files {
   /** The first file in which each client appeared. */
   readonly #homes = new Map<Client, string>();
   readonly #latest = new Map<Client, Time>();
+  readonly #tables = new Set<string>();
   #sharedClient: Client | undefined;
   #recordKind: 'events' | 'whole operations' | undefined;
 
@@ -48,6 +52,15 @@ export class ClientFiles implements Files {
 
   placeOf(line: number): string {
     return `${this.#fileAt(line)}:${line % linesPerFile}`;
+  }
+
+  noteTable(file: string): void {
+    this.#tables.add(file);
+  }
+
+  /** Whether this line is in a table, whose records all have the same fields. */
+  isTable(line: number): boolean {
+    return this.#tables.has(this.#fileAt(line));
   }
 
   /** The event with its time and a unique process. Throws BadInput if it cannot be ordered. */
@@ -123,7 +136,7 @@ export class ClientFiles implements Files {
   }
 
   #fileAt(line: number): string {
-    return this.#files[Math.floor(line / linesPerFile)] as string;
+    return this.#files[fileNumberOf(line)] as string;
   }
 
   #unique(given: Client, line: number): Client {

@@ -4,6 +4,8 @@
  */
 
 import { isNil } from '../unknown-values.ts';
+import type { ClientFiles } from './client-files.ts';
+import { type Affirmation, omittedInDoubt } from './omissions.ts';
 import type { Warning } from './collector.ts';
 import { codeOf, mapFlag } from './field-map.ts';
 import { isConditional, isRead, isUpdate } from './functions.ts';
@@ -11,9 +13,9 @@ import { combined, flagOf, isOutcomeName, type Outcome, outcomeOf } from './outc
 import type { Field, FieldSorter } from './record-fields.ts';
 import { endOf } from './responses.ts';
 import { badLine, type Files, placeOf, show } from './source.ts';
-import { applies, Statuses } from './statuses.ts';
+import { applies, Statuses, useOf } from './statuses.ts';
 import type { Draft } from './ticks.ts';
-import { type Fields, plainName } from './whole.ts';
+import { type Fields, isZero, plainName } from './whole.ts';
 
 const standardNames: ReadonlySet<string> = new Set(
   'index time type process f key value error node due'.split(' '),
@@ -44,17 +46,29 @@ interface Ambiguous {
   readonly isExplicit: boolean;
 }
 
+/** A completion without a success flag. */
+interface Unflagged {
+  readonly op: Draft;
+  readonly line: number;
+  readonly hasStatus: boolean;
+}
+
 export class EventOutcomes {
   readonly #file: string | Files;
   readonly #sorter: FieldSorter;
   readonly #statuses: Statuses;
-  /** Functions with a completion whose success flag is true. */
+  /** By function, and by its plain name, each success flag that is true in some completion. */
+  readonly #flags = new Map<string, Map<string, Affirmation>>();
+  /** By `useOf`: the functions with such a completion in a file. */
   readonly #affirmed = new Set<string>();
-  readonly #unflagged: Draft[] = [];
+  /** By `useOf`: the cas of each file that flags some update. */
+  readonly #flagged = new Set<string>();
+  readonly #unflagged: Unflagged[] = [];
   readonly #unsuccessful: Ambiguous[] = [];
   readonly #warnings = new Map<string, Warning>();
+  #hasFlagBesideStatus = false;
 
-  constructor(file: string | Files, sorter: FieldSorter) {
+  constructor(file: string | ClientFiles, sorter: FieldSorter) {
     this.#file = file;
     this.#sorter = sorter;
     this.#statuses = new Statuses(file, sorter.mapping, []);
@@ -79,13 +93,28 @@ export class EventOutcomes {
     );
     const outcomes = mapping.codesOfOmitted(event).filter(isOutcomeName);
     const flag = fields.find((one) => isSuccessFlag(one) && codeOf(one.value) !== '');
-    if (flag === undefined && outcomes.length === 0 && !isExplicit) this.#unflagged.push(op);
-    if (flagOf(flag?.value) === true) this.#affirmed.add(f);
+    const hasStatus = fields.some((one) => one.meaning === 'outcome' && codeOf(one.value) !== '');
+    if (flag === undefined && outcomes.length === 0 && !isExplicit)
+      this.#unflagged.push({ op, line, hasStatus });
+    if (flag !== undefined && flagOf(flag.value) === true) {
+      this.#affirm(f, { field: flag, line });
+      this.#hasFlagBesideStatus ||= hasStatus;
+    }
     for (const field of fields) {
       const outcome = this.#statuses.mapped(field) ?? this.#stated({ op, field, line, isExplicit });
       if (outcome !== undefined) outcomes.push(outcome);
     }
     if (outcomes.length > 0) settle(op, combined(outcomes));
+  }
+
+  #affirm(f: string, affirmation: Affirmation): void {
+    const { field, line } = affirmation;
+    const flags = this.#flags.get(f) ?? new Map<string, Affirmation>();
+    this.#flags.set(f, flags);
+    if (!flags.has(plainName(field.name))) flags.set(plainName(field.name), affirmation);
+    this.#affirmed.add(useOf(f, line));
+    // A recorder that flags its writes also flags a cas, even if none succeeded.
+    if (isUpdate(f)) this.#flagged.add(useOf('cas', line));
   }
 
   /** The outcome that an unmapped field implies; undefined keeps the event's type. */
@@ -137,7 +166,7 @@ export class EventOutcomes {
     const { op, field, line, isExplicit } = ambiguous;
     const f = functionOf(op);
     const what = `${show(field.name)} is false for this ${show(op.f)}`;
-    if (this.#affirmed.has(f)) {
+    if (this.#affirmed.has(useOf(f, line)) || this.#flags.get(f)?.has(plainName(field.name))) {
       settle(op, 'unsuccessful');
       this.#warn(
         ambiguous,
@@ -155,17 +184,30 @@ export class EventOutcomes {
     }
   }
 
+  /** Go's `omitempty` drops false, but another file may have another recorder. */
+  #settleUnflagged({ op, line, hasStatus }: Unflagged): void {
+    const f = functionOf(op);
+    const use = useOf(f, line);
+    if (this.#affirmed.has(use) || this.#flagged.has(use)) {
+      op.type = 'info';
+      return;
+    }
+    // Beside `swapped`, a status says only that the server answered.
+    if (hasStatus && !(isConditional(f) && this.#hasFlagBesideStatus)) return;
+    if (isRead(f) && !isZero(op.value)) return;
+    for (const [other, flags] of this.#flags) {
+      const [first] = flags.values();
+      if (first !== undefined && (other === f || (f === 'cas' && isUpdate(other))))
+        throw omittedInDoubt(this.#file, { f, line }, first);
+    }
+  }
+
   /** Settles the outcomes that depend on the whole file. */
   finish(): readonly Warning[] {
     for (const ambiguous of this.#unsuccessful) {
       if (ambiguous.op.type === 'ok') this.#settleUnsuccessful(ambiguous);
     }
-    // Go's `omitempty` drops false. A recorder that flags its writes also flags a cas, even if none
-    // succeeded.
-    if ([...this.#affirmed].some(isUpdate)) this.#affirmed.add('cas');
-    for (const op of this.#unflagged) {
-      if (op.type === 'ok' && this.#affirmed.has(functionOf(op))) op.type = 'info';
-    }
+    for (const one of this.#unflagged) if (one.op.type === 'ok') this.#settleUnflagged(one);
     return [...this.#warnings.values()];
   }
 }

@@ -28,6 +28,7 @@
  */
 
 export type { Warning } from './collector.ts';
+export { earlyReads } from './early-reads.ts';
 export { type FieldMap, parseFieldMap } from './field-map.ts';
 export { looksIndependent } from './independent.ts';
 export { serializeHistory, serializeOperation } from './jsonl.ts';

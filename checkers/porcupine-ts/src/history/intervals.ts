@@ -6,7 +6,7 @@
  * They are listed by client, so they are sorted by time.
  */
 
-import type { ClientFiles } from './client-files.ts';
+import { type ClientFiles, fileNumberOf } from './client-files.ts';
 import type { Collected, Collector, RawOperation, Warning } from './collector.ts';
 import { EtcdRequests, isEtcdRequest } from './etcd.ts';
 import { mapFlag } from './field-map.ts';
@@ -18,7 +18,8 @@ import { Responses } from './responses.ts';
 import { badLine, nameOf, show } from './source.ts';
 import { isTimeless, timeOf } from './times.ts';
 import { checkUnread } from './unread-fields.ts';
-import { type Effect, type Fields, plainNames } from './whole.ts';
+import { type Effect, type Fields, isZero, plainNames } from './whole.ts';
+import { outcomeOf } from './outcomes.ts';
 
 /** Go programs record an operation that never returned with a huge return time. */
 const never = 2n ** 62n;
@@ -59,7 +60,8 @@ export class Intervals {
   readonly #sorter: FieldSorter;
   #pending: Pending[] = [];
   #hasFractions = false;
-  #hasEnds = false;
+  /** The files in which some record has an end, by number. */
+  readonly #withEnds = new Set<number>();
   #numberedField: string | undefined;
 
   constructor(file: string | ClientFiles, sorter: FieldSorter) {
@@ -70,7 +72,7 @@ export class Intervals {
   add(record: Fields, fields: Sorted, line: number): void {
     const span = this.#spanOf(fields, line);
     this.#hasFractions ||= isFraction(span.call) || isFraction(span.returned);
-    this.#hasEnds ||= (fields.end ?? fields.duration) !== undefined;
+    if ((fields.end ?? fields.duration) !== undefined) this.#withEnds.add(fileNumberOf(line));
     if (isEtcdRequest(record['Input'] ?? record['input'])) {
       const push = (effects: readonly Effect[]): void => this.#push(span, effects);
       const { input, output } = plainNames(record);
@@ -121,11 +123,15 @@ export class Intervals {
   /** Turns the pending records into effects. Throws BadInput where that would take a guess. */
   #interpret(): readonly Warning[] {
     const requests = this.#pending.map(({ request }) => request);
-    const [first] = requests;
-    if (first !== undefined && !this.#hasEnds) {
+    const first = requests.find(
+      (one) =>
+        !this.#withEnds.has(fileNumberOf(one.line)) && (this.#withEnds.size === 0 || mayHaveEnded(one)),
+    );
+    if (first !== undefined) {
       const { unread } = first.fields;
+      const what = this.#withEnds.size === 0 ? 'has an end, so any history would pass' : 'of this file has an end, so all would be indeterminate';
       throw badLine(this.#file, first.line, {
-        problem: `no operation has an end, so any history would pass${listUnread(unread)}`,
+        problem: `no operation ${what}${listUnread(unread)}`,
         allowed: 'a field such as "end" beside the start',
         next: `Name the field with ${mapFlag(`${unread[0]?.name ?? 'FIELD'}=end`)} (or duration, in the unit of the start)`,
       });
@@ -185,6 +191,15 @@ export class Intervals {
     return warnings;
   }
 }
+
+/** A client that crashed in its first operation rightly has no end in its file. */
+const mayHaveEnded = ({ fields: { unread, outcomes, result } }: Request): boolean =>
+  !isZero(result?.value) ||
+  unread.some(({ value }) => timeOf(value) !== undefined) ||
+  outcomes.some(
+    ({ meaning, value }) =>
+      ['outcome', 'success', 'swapped'].includes(meaning ?? '') && !isZero(value) && outcomeOf(value) === 'ok',
+  );
 
 const sum = (a: Time, b: Time): Time =>
   typeof a === 'bigint' ? a + BigInt(Math.ceil(Number(b))) : a + Number(b);

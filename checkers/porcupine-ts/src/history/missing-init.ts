@@ -1,41 +1,21 @@
 /** Suggests a forgotten `--init`: an initial value that would make the history valid. */
 
 import { canonical as identity } from '../canonical.ts';
-import { listOf } from '../unknown-values.ts';
+import { isObject } from '../unknown-values.ts';
+import { collections, lists, oldValues, registers, transactions } from './accesses.ts';
 import type { History } from './operation.ts';
 import { type Pair, pairs } from './pairs.ts';
 
 const succeeded = (all: readonly Pair[]): readonly Pair[] =>
   all.filter(({ completion }) => completion?.type === 'ok');
 
-/** A value that was read, or matched by a cas, but never written. */
-function unwritten(all: readonly Pair[]): unknown {
-  const written = new Set(
-    all.map(({ invoke: { f, value } }) => identity(f === 'cas' ? listOf(value)[1] : value)),
-  );
-  const found = succeeded(all)
-    .filter(({ invoke: { f } }) => f === 'read' || f === 'get' || f === 'cas')
-    .map(({ invoke: { f, value }, completion }) =>
-      f === 'cas' ? listOf(value)[0] : completion?.value,
-    );
-  return found.find((value) => (value ?? null) !== null && !written.has(identity(value)));
-}
+/** A value that was read, or matched by a cas, before any write of it began. */
+const unwritten = (all: readonly Pair[]): unknown => oldValues(registers, all)[0]?.value;
 
-/** The elements that a set, a queue or a stack returned, but that were never added. */
-function neverAdded(all: readonly Pair[], puts: readonly string[]): readonly unknown[] {
-  const known = new Set(
-    all.filter(({ invoke }) => puts.includes(invoke.f)).map(({ invoke }) => identity(invoke.value)),
-  );
-  const found: unknown[] = [];
-  for (const { invoke, completion } of succeeded(all)) {
-    if (puts.includes(invoke.f)) continue;
-    for (const value of Array.isArray(completion?.value) ? completion.value : [completion?.value]) {
-      if (value === undefined || value === null || known.has(identity(value))) continue;
-      known.add(identity(value));
-      found.push(value);
-    }
-  }
-  return found;
+/** The elements that a set, a queue or a stack returned before they were added. */
+function neverAdded(all: readonly Pair[]): readonly unknown[] {
+  const values = oldValues(collections, all).map(({ value }) => value);
+  return [...new Map(values.map((value) => [identity(value), value])).values()];
 }
 
 /** The first read's value, minus the additions that completed before it. */
@@ -49,26 +29,29 @@ function startOfCounter(all: readonly Pair[]): number | undefined {
   return before.reduce((sum, { invoke }) => sum - Number(invoke.value), read.completion.value);
 }
 
-/** By name: the first value that was read, if it was never written. */
+/** By name: the first value that was read before any write of it began. */
 function startOfRegisters(all: readonly Pair[]): Readonly<Record<string, unknown>> {
-  const steps = (value: unknown): readonly (readonly unknown[])[] => listOf(value).map(listOf);
-  const isWrite = (f: unknown): boolean => f === 'w' || f === 'write';
-  const versionOf = ([, name, value]: readonly unknown[]): string =>
-    `${String(name)} ${identity(value)}`;
-  const written = new Set(
-    all.flatMap(({ invoke }) =>
-      steps(invoke.value)
-        .filter(([f]) => isWrite(f))
-        .map(versionOf),
-    ),
-  );
-  const first: Record<string, unknown> = {};
-  for (const step of succeeded(all).flatMap(({ completion }) => steps(completion?.value))) {
-    const [f, name, value] = step;
-    if (isWrite(f) || (value ?? null) === null || written.has(versionOf(step))) continue;
-    first[String(name)] ??= value;
+  const first = new Map<string, unknown>();
+  for (const { key, value } of oldValues(transactions, all))
+    if (!first.has(String(key))) first.set(String(key), value);
+  return Object.fromEntries(first);
+}
+
+/** By name: the elements that were read before any append of them began. */
+function startOfLists(all: readonly Pair[]): Readonly<Record<string, unknown>> {
+  const first = new Map<string, Map<string, unknown>>();
+  for (const { key, value } of oldValues(lists, all)) {
+    const elements = first.get(String(key)) ?? new Map<string, unknown>();
+    first.set(String(key), elements.set(identity(value), value));
   }
-  return first;
+  return Object.fromEntries([...first].map(([name, elements]) => [name, [...elements.values()]]));
+}
+
+/** The value that all names share, which is shorter to type. */
+function sharedBy(byName: Readonly<Record<string, unknown>>): unknown {
+  const [first, ...others] = Object.values(byName);
+  const isShared = others.every((one) => identity(one) === identity(first));
+  return isShared && !isObject(first) ? first : undefined;
 }
 
 /** True if a release may have preceded every acquire. */
@@ -88,17 +71,21 @@ function initiallyHeld(all: readonly Pair[]): true | undefined {
 const guesses: Readonly<Record<string, (all: readonly Pair[]) => unknown>> = {
   register: unwritten,
   'cas-register': unwritten,
+  sequential: unwritten,
   causal: unwritten,
   eventual: unwritten,
   kv: unwritten,
   'multi-register': startOfRegisters,
   counter: startOfCounter,
   'counter-bounds': startOfCounter,
-  set: (all) => neverAdded(all, ['add', 'remove', 'contains']),
-  'set-full': (all) => neverAdded(all, ['add']),
-  queue: (all) => neverAdded(all, ['enqueue']),
-  'total-queue': (all) => neverAdded(all, ['enqueue']),
-  stack: (all) => neverAdded(all, ['push']).toReversed(),
+  'rw-register': startOfRegisters,
+  'long-fork': (all) => sharedBy(startOfRegisters(all)),
+  'list-append': startOfLists,
+  set: neverAdded,
+  'set-full': neverAdded,
+  queue: neverAdded,
+  'total-queue': neverAdded,
+  stack: (all) => neverAdded(all).toReversed(),
   mutex: initiallyHeld,
 };
 
@@ -106,6 +93,8 @@ const guesses: Readonly<Record<string, (all: readonly Pair[]) => unknown>> = {
 const defaults: Readonly<Record<string, unknown>> = {
   kv: '',
   'multi-register': {},
+  'rw-register': {},
+  'list-append': {},
   counter: 0,
   'counter-bounds': 0,
   set: [],
@@ -124,9 +113,11 @@ export async function missingInit(
   history: History,
   fits: (init: unknown) => boolean | Promise<boolean>,
 ): Promise<string | undefined> {
-  const init = guesses[model]?.(pairs(history));
-  if (init === undefined || identity(init) === identity(defaults[model])) return undefined;
-  if (!(await fits(init))) return undefined;
+  const guess = guesses[model]?.(pairs(history));
+  if (guess === undefined || identity(guess) === identity(defaults[model])) return undefined;
+  const shared = model === 'rw-register' && isObject(guess) ? sharedBy(guess) : undefined;
+  const init = shared !== undefined && (await fits(shared)) ? shared : guess;
+  if (init === guess && !(await fits(guess))) return undefined;
   const text = JSON.stringify(init);
   const typed = /^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
   const wasSo = model === 'mutex' ? 'it was held' : `${text} was there`;

@@ -213,7 +213,7 @@ function refuseUnmergeable(names: readonly string[]): void {
 
 /**
  * Interprets the records of all files together, because the meaning of one can depend on the
- * others: an omitted flag is false only if some record has it.
+ * others: "done" is a value only if some client has written it. Outcomes are each file's own.
  */
 async function readMerged(names: readonly string[], options: ReadOptions): Promise<ReadHistory> {
   refuseUnmergeable(names);
@@ -232,7 +232,9 @@ async function readMerged(names: readonly string[], options: ReadOptions): Promi
       addRaw: (raw, line) => records.addRaw(raw, offset + line),
       finish: () => ({ history: [], lines: [], warnings: [] }),
     };
-    parts.push(await readAll(name, [name], options, sink));
+    const part = await readAll(name, [name], options, sink);
+    if (part.format === 'csv') files.noteTable(name);
+    parts.push(part);
   }
   const collected = records.finish();
   const warnings = [

@@ -5,6 +5,7 @@
  */
 
 import { isObject } from '../unknown-values.ts';
+import type { ClientFiles } from './client-files.ts';
 import type { Warning } from './collector.ts';
 import { codeOf, literal, type Mapping, mapFlag } from './field-map.ts';
 import {
@@ -51,7 +52,7 @@ export class Responses {
   #writesObjects = false;
   #responseName: string | undefined;
 
-  constructor(file: string | Files, mapping: Mapping, requests: readonly Request[]) {
+  constructor(file: string | ClientFiles, mapping: Mapping, requests: readonly Request[]) {
     this.#file = file;
     this.#mapping = mapping;
     this.#statuses = new Statuses(file, mapping, requests);

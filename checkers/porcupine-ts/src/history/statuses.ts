@@ -3,6 +3,8 @@
  * uses them.
  */
 
+import { type ClientFiles, fileNumberOf } from './client-files.ts';
+import { Omissions } from './omissions.ts';
 import type { Warning } from './collector.ts';
 import { codeOf, type Mapping, mapFlag } from './field-map.ts';
 import { isConditional, isRead, isTransaction, isUpdate } from './functions.ts';
@@ -21,37 +23,30 @@ const isEmpty = ({ value }: Field): boolean => value === null || value === '';
 
 const isUpdateOrTransaction = (f: string): boolean => isUpdate(f) || isTransaction(f);
 
+/** A function in one file. Another file's successes say nothing about this one's words. */
+export const useOf = (f: string, line: number): string => `${fileNumberOf(line)} ${f}`;
+
 const codeAdvice = ({ name, value }: Field): string =>
   `${mapFlag(`${name}:${typeof value === 'object' ? '*' : codeOf(value)}=ok`)} (or fail, info, absent; * for all other codes)`;
 
 export class Statuses {
   readonly #file: string | Files;
   readonly #mapping: Mapping;
-  /**
-   * By function, the fields that state a success. Where a record omits one, it did not plainly
-   * succeed.
-   */
-  readonly #affirming = new Map<string, Map<string, Field>>();
-  /** By function, the first status that is not understood. */
-  readonly #unknown = new Map<string, Occurrence>();
-  readonly #doubted = new Map<string, Occurrence>();
+  readonly #omissions: Omissions;
+  /** By `useOf`, the first status that is not understood. */
+  readonly #unknown = new Map<string, Occurrence & Pick<Request, 'f'>>();
+  readonly #doubted = new Map<string, Occurrence & Pick<Request, 'f'>>();
   #vagueFailure: Occurrence | undefined;
   readonly #succeeded = new Set<string>();
   #unsuccessfulRead: Occurrence | undefined;
 
-  constructor(file: string | Files, mapping: Mapping, requests: readonly Request[]) {
+  constructor(file: string | ClientFiles, mapping: Mapping, requests: readonly Request[]) {
     this.#file = file;
     this.#mapping = mapping;
-    for (const { f, fields } of requests) {
-      for (const field of fields.outcomes) {
-        if (!this.#affirms(f, field)) continue;
-        this.#affirming.set(f, (this.#affirming.get(f) ?? new Map()).set(field.name, field));
-        // A recorder that flags its writes also flags a cas, even if none succeeded.
-        if (field.meaning !== 'found' && isUpdate(f)) {
-          const ofCas = this.#affirming.get('cas') ?? new Map<string, Field>();
-          this.#affirming.set('cas', ofCas.set(field.name, field));
-        }
-      }
+    this.#omissions = new Omissions(file, mapping, requests);
+    for (const request of requests) {
+      for (const field of request.fields.outcomes)
+        if (this.#affirms(request.f, field)) this.#omissions.add(request, field);
     }
   }
 
@@ -70,21 +65,10 @@ export class Statuses {
     const stated = this.#combine(present, outcomes);
     if (stated === 'unsuccessful') this.#noteUnsuccessful(f, present, line);
     if (stated !== 'ok') return stated;
-    for (const [name, field] of this.#affirming.get(f) ?? []) {
-      if (present.some((one) => one.name === name)) continue;
-      const mapped = this.#mapping.codesOf(name)?.get('') ?? '';
-      if (isOutcomeName(mapped)) return mapped;
-      // Go's `omitempty` drops false.
-      const hasValue = (fields.result ?? fields.value)?.value;
-      if (field.meaning === 'found') {
-        if (fields.isValueRequested === true && fields.result === undefined) return 'absent';
-        if (!hasValue || f === 'contains') return 'absent';
-        continue;
-      }
-      if (isRead(f)) this.#unsuccessfulRead ??= { field, line };
-      return 'info';
-    }
-    return 'ok';
+    const affirms = present.some((field) => field.meaning !== 'found' && this.#affirms(f, field));
+    const { outcome = 'ok', unmapped } = this.#omissions.implied(request, present, affirms) ?? {};
+    if (unmapped !== undefined && isRead(f)) this.#unsuccessfulRead ??= { field: unmapped, line };
+    return outcome;
   }
 
   /**
@@ -130,12 +114,12 @@ export class Statuses {
     const field = present.find((one) => one.meaning === 'success' && flagOf(one.value) === false);
     if (field === undefined || isConditional(f)) return;
     if (isRead(f)) this.#unsuccessfulRead ??= { field, line };
-    const affirmed = [...this.#affirming].filter(([, fields]) => fields.has(field.name));
-    if (field.rank === 0 || affirmed.some(([other]) => !isConditional(other) && isUpdate(other))) {
+    const affirmed = this.#omissions.affirmedBy(field);
+    if (field.rank === 0 || affirmed.some((other) => !isConditional(other) && isUpdate(other))) {
       return;
     }
     // One failed write among successful reads is plausible only if the flag does not mean "found".
-    if (!isUpdate(f) && affirmed.some(([other]) => !isConditional(other))) return;
+    if (!isUpdate(f) && affirmed.some((other) => !isConditional(other))) return;
     if (isUpdate(f) && affirmed.length > 0 && /^succe/i.test(field.name)) return;
     const { name } = field;
     throw badLine(this.#file, line, {
@@ -174,7 +158,8 @@ export class Statuses {
     if (typeof field.value !== 'string' || /^-?\d+$/.test(field.value)) {
       this.refuse(field, line);
     }
-    if (!this.#unknown.has(f)) this.#unknown.set(f, { field, line });
+    const use = useOf(f, line);
+    if (!this.#unknown.has(use)) this.#unknown.set(use, { f, field, line });
     return 'info';
   }
 
@@ -188,7 +173,8 @@ export class Statuses {
    * has.
    */
   doubt({ f, line }: Request, field: Field): void {
-    if (!this.#doubted.has(f)) this.#doubted.set(f, { field, line });
+    const use = useOf(f, line);
+    if (!this.#doubted.has(use)) this.#doubted.set(use, { f, field, line });
   }
 
   refuse(field: Field, line: number, consequence = ''): never {
@@ -200,8 +186,8 @@ export class Statuses {
     });
   }
 
-  note({ f }: Request, end: Effect['end']): void {
-    if (end === 'ok') this.#succeeded.add(f);
+  note({ f, line }: Request, end: Effect['end']): void {
+    if (end === 'ok') this.#succeeded.add(useOf(f, line));
   }
 
   /**
@@ -209,8 +195,9 @@ export class Statuses {
    * success, and anything would pass.
    */
   finish(): Warning[] {
-    for (const [f, { field, line }] of this.#doubted) {
-      if (!this.#succeeded.has(f)) this.refuse(field, line, `, and no ${show(f)} succeeded`);
+    const ofFile = typeof this.#file === 'string' ? '' : ' of this file';
+    for (const [use, { f, field, line }] of this.#doubted) {
+      if (!this.#succeeded.has(use)) this.refuse(field, line, `, and no ${show(f)}${ofFile} succeeded`);
     }
     const messages: string[] = [];
     if (this.#vagueFailure !== undefined) {
@@ -219,14 +206,19 @@ export class Statuses {
         `${placeOf(this.#file, line)}: the status ${show(field.value)} was checked as indeterminate. If such operations certainly had no effect, use ${mapFlag(`${field.name}:${codeOf(field.value)}=fail`)}`,
       );
     }
-    for (const [f, { field, line }] of this.#unknown) {
+    const named = new Set<string>();
+    for (const [use, { f, field, line }] of this.#unknown) {
       // A word such as "miss" may be the response that shows a loss.
-      if (!this.#succeeded.has(f) || isRead(f)) {
+      if (!this.#succeeded.has(use) || isRead(f)) {
         const why = isRead(f)
           ? 'it may be a response'
-          : `no ${show(f)} has a status that means success`;
+          : `no ${show(f)}${ofFile} has a status that means success`;
         this.refuse(field, line, `, and ${why}`);
       }
+      // Many files may have the same word.
+      const word = `${f} ${codeOf(field.value)}`;
+      if (named.has(word)) continue;
+      named.add(word);
       messages.push(
         `${placeOf(this.#file, line)}: unknown status ${show(field.value)}; such operations were checked as indeterminate. Say what it means with ${codeAdvice(field)}`,
       );
