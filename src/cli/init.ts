@@ -261,7 +261,7 @@ function addClient(adapter: string, client: ClientTemplate): void {
 const describesServer = (flags: Flags): boolean =>
   Object.keys(flags).some((flag) => flag !== 'name' && flag !== 'stepped');
 
-/** Names the projects in subfolders. Throws BadInput if a draft here would evidently miss them. */
+/** Names the projects in subfolders, which a draft or the example here would miss. */
 function pointToNested(project: Project | undefined): void {
   const nested = nestedProjects(project?.manifest);
   const [first] = nested;
@@ -270,11 +270,7 @@ function pointToNested(project: Project | undefined): void {
     ? `${first.manifest} seems to have the algorithm`
     : `there is a project in ${nested.map(({ folder }) => folder).join(', ')}`;
   const command = `cd ${shellWord(first.folder)} && npx dissent init`;
-  if (project || !(first.hasAlgorithm || existsSync('.git')))
-    return printLine(plain(`note: ${found}; to test it, run: ${command}`));
-  throw new BadInput(
-    `this folder has no manifest, but ${found}.\nnext: ${command}\nFor an example store, use --example.`,
-  );
+  printLine(plain(`note: ${found}; to test it, run: ${command}`));
 }
 
 /** Returns whether the project is a Maelstrom node or a library. */

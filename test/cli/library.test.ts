@@ -105,9 +105,18 @@ describe('init in a library', () => {
 
   it('names the subfolder with the algorithm', async () => {
     const files = { 'app/package.json': '{}', 'backend/go.mod': '', 'backend/a.go': 'RequestVote' };
-    assert.match(await dissent('init', files, 254), /next: cd backend && /);
-    assert.match(await dissent('init', { Makefile: '' }), /note: .*cd backend && /);
+    assert.match(await dissent('init', { ...files, Makefile: '' }), /note: .*cd backend && /);
   });
+
+  for (const [title, files] of Object.entries({
+    'an algorithm': { 'backend/go.mod': '', 'backend/a.go': 'RequestVote' },
+    'a project, in a repository': { '.git/HEAD': '', 'backend/package.json': '{}' },
+    'several projects': { '.git/HEAD': '', 'backend/Cargo.toml': '', 'web/ui/package.json': '{}' },
+  }))
+    it(`writes the example above a subfolder with ${title}`, async () => {
+      assert.match(await dissent('init', files), /note: .*cd backend && .*wrote kv.yaml/s);
+      assert.match(read('kv.yaml'), /kv-server/);
+    });
 
   it('follows links, also circular and broken ones, or says that it saw no source', async () => {
     const files = { 'shared/core.py': 'import asyncio', 'app/pyproject.toml': '' };
