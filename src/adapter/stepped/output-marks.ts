@@ -2,6 +2,8 @@
 
 const marks = /dissent: output of (\w+|a crashed node|any node)\n/g;
 
+export const crashedNode = 'a crashed node';
+
 /** Returns the line that attributes the output after it to this node. */
 export const outputMark = (node: string): string => `dissent: output of ${node}\n`;
 
@@ -24,7 +26,7 @@ export function splitAtMarks(output: string): Printed[] {
   const printed: Printed[] = [];
   for (let i = 0; i < parts.length; i += 2) {
     const [source, text] = [parts[i], parts[i + 1]];
-    if (text && source !== 'a crashed node')
+    if (text && source !== crashedNode)
       printed.push({ node: source === 'any node' ? undefined : source, text });
   }
   return printed;

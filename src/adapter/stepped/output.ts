@@ -8,6 +8,8 @@ const keptCharacters = 1_000_000;
 export interface OutputParts {
   readonly logOf: (node: string) => SimLog;
   readonly nowNs: () => number;
+  /** Whether what a node prints as it starts may come from its crashed incarnation. */
+  readonly hasUnmarkedCleanup?: boolean;
 }
 
 export class ProgramOutput {
@@ -21,6 +23,10 @@ export class ProgramOutput {
 
   constructor(parts: OutputParts) {
     this.#parts = parts;
+  }
+
+  get hasUnmarkedCleanup(): boolean {
+    return this.#parts.hasUnmarkedCleanup ?? false;
   }
 
   append(text: string): void {

@@ -28,10 +28,7 @@ const shortestStepNs = 1000;
 export class SteppedCluster {
   readonly cluster: PortableCluster;
   readonly program: SimulatedProgram;
-  readonly output = new ProgramOutput({
-    logOf: (node) => this.observer.logOf(node),
-    nowNs: () => this.#context.simulation.timeline.nowNs(),
-  });
+  readonly output: ProgramOutput;
   readonly trace: TraceRecorder | undefined;
   readonly events: SimulatedEvents;
   readonly observer: NodeObserver;
@@ -46,6 +43,11 @@ export class SteppedCluster {
     const options = simulation.environment as SimOptions;
     const all = [...nodes, ...spares];
     this.#context = context;
+    this.output = new ProgramOutput({
+      logOf: (node) => this.observer.logOf(node),
+      nowNs: () => simulation.timeline.nowNs(),
+      hasUnmarkedCleanup: stepped.hasUnmarkedCleanup,
+    });
     this.#clocks = clockSetupOf(options);
     this.#stalls = stepped.stalls?.(() =>
       simulation.timeline.nowNs() < simulation.stallsUntilNs

@@ -130,7 +130,7 @@ export class StepLoopCluster implements LoopCluster {
     });
     this.#conditions = { ...options.network };
     this.#network = this.#createNetwork(all);
-    const output = new ProgramOutput({ logOf: (node) => this.#observer.logOf(node), nowNs });
+    const output = new ProgramOutput({ logOf: (node) => this.#observer.logOf(node), nowNs, hasUnmarkedCleanup: stepped.hasUnmarkedCleanup });
     const roundTrips = new RoundTrips(stepped, context, output);
     const pace = new Pace(program.timing, options);
     [this.#roundTrips, this.#pace] = [roundTrips, pace];
