@@ -1,5 +1,7 @@
 /** Runs jobs on a pool of workers until none is left, the time is up, or one fails. */
 
+import { setImmediate } from 'node:timers/promises';
+import { Interrupted } from '#packages/core/errors';
 import { budgetClock } from './budget-clock.ts';
 import type { ResultsFile } from './results-file.ts';
 
@@ -48,8 +50,18 @@ export class Stopwatch {
 }
 
 /**
+ * A signal to the process group also ends the processes of a job, whose failure may be seen first.
+ * Two turns of the event loop include a poll, which delivers the signal.
+ */
+async function isAborted(signal: AbortSignal | undefined): Promise<boolean> {
+  if (signal === undefined) return false;
+  for (let turn = 0; turn < 2 && !signal.aborted; turn += 1) await setImmediate();
+  return signal.aborted;
+}
+
+/**
  * Resolves to the first error that a job threw, if any. It does not reject for it, because the
- * results so far still count.
+ * results so far still count. After an abort, that error is Interrupted.
  */
 export async function runBatch<Job, Result>(
   batch: Batch<Job, Result>,
@@ -76,7 +88,9 @@ export async function runBatch<Job, Result>(
         const result = await batch.run(job);
         if (result !== undefined) results?.add({ job: name, seconds: watch.seconds, result });
       } catch (error) {
+        const isFirst = failure === undefined;
         failure ??= error instanceof Error ? error : new Error(String(error));
+        if (isFirst && (await isAborted(signal))) failure = new Interrupted('the run was stopped');
       }
     }
   };

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
+import { HarnessFailure, Interrupted } from '#packages/core/errors';
 import { runBatch, seedsOf } from '#src/batch/run-batch';
 
 /** A batch of jobs 1 to `count` that records which ones completed. */
@@ -20,6 +21,26 @@ function counted(count: number, run: (job: number) => Promise<void> = async () =
 }
 
 describe('a batch', () => {
+  for (const [when, send] of Object.entries({ before: (abort) => abort(), after: setImmediate })) {
+    it(`is interrupted if a job fails, and the signal arrives just ${when} that`, async () => {
+      const controller = new AbortController();
+      const { batch, done } = counted(3, async (job) => {
+        if (job === 1) return;
+        send(() => controller.abort());
+        throw new HarnessFailure('a simulation worker exited (SIGTERM)');
+      });
+      const error = await runBatch(batch, { workers: 1, signal: controller.signal });
+      assert.ok(error instanceof Interrupted, String(error));
+      assert.deepEqual(done, [1]);
+    });
+  }
+
+  it('keeps a failure without a signal', async () => {
+    const { batch } = counted(1, () => Promise.reject(new HarnessFailure('broken')));
+    const error = await runBatch(batch, { workers: 1, signal: new AbortController().signal });
+    assert.ok(error instanceof HarnessFailure);
+  });
+
   it('runs all jobs, one per worker at a time', async () => {
     let [now, most] = [0, 0];
     const { batch, done } = counted(9, async () => {

@@ -6,7 +6,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { exitCodes, HarnessFailure, SeedFailure } from '#packages/core/errors';
+import { exitCodes, HarnessFailure, Interrupted, SeedFailure } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import { documentText } from '#packages/core/format';
 import { runLine } from '#reports/campaign/text';
@@ -113,7 +113,7 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
   // So that the folder is recognized even if the first run is killed.
   if (options.folder === undefined) chaos.save();
   const failure = await runBatch(chaos, { workers: 1, signal, results, watch: chaos.watch });
-  if (failure !== undefined) throw failure;
+  if (failure !== undefined && !(failure instanceof Interrupted)) throw failure;
   return { folder, campaign: chaos.end() };
 }
 
