@@ -1,6 +1,5 @@
 /** The tables of a comparison for a terminal. */
 
-import type { ComparedMetric } from '#packages/core/metrics/compare';
 import { aligned } from '../kit/aligned.ts';
 import { plain, shorten } from '../kit/text.ts';
 import { wrap } from '../kit/wrap.ts';
@@ -16,24 +15,31 @@ import {
   isBetter,
   latencyRows,
   meanInWords,
+  unrankedMark,
 } from './text.ts';
 import type { Overview, TitledMetric } from './types.ts';
 
 export const lineWidth = 120;
 
-const cell = (row: ComparedMetric | undefined, system: string, write = meanInWords): string =>
-  `${write(row, system)}${isBetter(row, system) ? ' *' : ''}`;
+const cell = (
+  overview: Overview,
+  row: TitledMetric | undefined,
+  system: string,
+  write = meanInWords,
+): string =>
+  `${write(row, system)}${isBetter(row, system) ? ' *' : unrankedMark(overview, row, system)}`;
 
 /** One line per row and system. The titles are wrapped into the width that the figures leave. */
-export function faultTable({ systems, table }: Overview, rows: readonly TitledMetric[]): string[] {
+export function faultTable(overview: Overview, rows: readonly TitledMetric[]): string[] {
+  const { systems, table } = overview;
   const figures = aligned([
     ['', 'availability', 'downtime', 'p50 latency', 'p99 latency'],
     ...rows.flatMap((row) =>
       systems.map((system) => [
         plain(system),
-        availabilityInWords(table, row, system),
-        cell(ifDowntime(row), system, estimateInWords),
-        ...latencyRows(table, row).map((one) => cell(one, system)),
+        availabilityInWords(overview, row, system),
+        cell(overview, ifDowntime(row), system, estimateInWords),
+        ...latencyRows(table, row).map((one) => cell(overview, one, system)),
       ]),
     ),
   ]);
@@ -64,7 +70,7 @@ export function costTable(overview: Overview): string[] {
   if (rows.length === 0) return [];
   return aligned([
     ['', ...rows.map((row) => costName(row, overview))],
-    ...overview.systems.map((system) => [plain(system), ...rows.map((row) => cell(row, system))]),
+    ...overview.systems.map((system) => [plain(system), ...rows.map((row) => cell(overview, row, system))]),
   ]);
 }
 

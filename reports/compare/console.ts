@@ -15,6 +15,7 @@ import {
   episodeRows,
   overall,
   rankingWarnings,
+  unrankedNote,
 } from './text.ts';
 import type { Overview, TitledMetric } from './types.ts';
 
@@ -91,6 +92,7 @@ function layOut(comparison: CompareSummary, shown: Optional): string[] {
     'more row': rows.length - shown.rows.length,
   }).flatMap(([what, count]) => (count === 0 ? [] : plural(count, what)));
   const notes = [
+    ...unrankedNote(comparison),
     ...thresholdNote(comparison.outageThreshold),
     `${shorten(capital(network), lineWidth)}.`,
     ...stoppingNote(comparison),

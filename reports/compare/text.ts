@@ -193,11 +193,49 @@ export const accessNotes = (
 /**
  * Availability over the same span as the downtime in `row`, which has the interval and the test.
  */
-export const availabilityInWords = (
-  table: readonly TitledMetric[],
-  row: ComparedMetric,
+export function availabilityInWords(overview: Ranked, row: ComparedMetric, system: string): string {
+  const own = siblingRow(overview.table, row, 'availability');
+  return meanInWords(own, system) + unrankedMark(overview, own, system);
+}
+
+const isUnranked = (row: ComparedMetric | undefined): boolean =>
+  row?.verdict.kind === 'not-ranked' || row?.verdict.kind === 'unlike-hits';
+
+type Ranked = Pick<Overview, 'table' | 'invalid'>;
+
+/** Follows a figure in a table, so that no reader ranks it by eye. Empty if it is ranked. */
+export function unrankedMark(
+  { table, invalid = [] }: Ranked,
+  row: TitledMetric | undefined,
   system: string,
-): string => meanInWords(siblingRow(table, row, 'availability'), system);
+): string {
+  if (!row?.values[system]) return '';
+  // Availability is the downtime in another unit, which may be ranked by writes and reads.
+  const main = row.metric === 'availability' ? siblingRow(table, row, 'lostMs') : ifDowntime(row);
+  const rows = [row, ...(main === undefined ? [] : [main, ...downtimeRows(table, main)])];
+  return invalid.includes(system) || rows.some(isUnranked) ? ' †' : '';
+}
+
+/** Explains `unrankedMark`, if a figure in the main tables has it. */
+export function unrankedNote(overview: Ranked): string[] {
+  const { table } = overview;
+  const rows = episodeRows(table).flatMap((row) => [
+    row,
+    siblingRow(table, row, 'availability'),
+    ...latencyRows(table, row),
+  ]);
+  const isMarked = [...rows, ...costRows(table), ...faultFreeCostRows(table)].some((row) =>
+    Object.keys(row?.values ?? {}).some((system) => unrankedMark(overview, row, system) !== ''),
+  );
+  return isMarked ? ['† marks a figure that is not ranked.'] : [];
+}
+
+/** `estimateInWords` for a table. */
+export const markedEstimate = (
+  overview: Ranked,
+  row: TitledMetric | undefined,
+  system: string,
+): string => estimateInWords(row, system) + unrankedMark(overview, row, system);
 
 export const isBetter = (row: ComparedMetric | undefined, system: string): boolean =>
   row?.verdict.kind === 'larger-than-noise' && row.verdict.better === system;

@@ -12,6 +12,7 @@ import { regionRows } from '../compare/regions.ts';
 import {
   costRows,
   estimateInWords,
+  unrankedMark,
   isBetter,
   latencyRows,
   mainRows,
@@ -30,6 +31,7 @@ export interface Estimate {
   readonly isLowerBound?: boolean | undefined;
   /** Significantly. */
   readonly isBest?: boolean;
+  readonly isUnranked?: true;
   readonly text: string;
 }
 
@@ -46,7 +48,8 @@ export interface Metric {
   readonly estimates: readonly (Estimate | undefined)[];
 }
 
-function atOneRate({ systems, table }: Overview): Metric[] {
+function atOneRate(overview: Overview): Metric[] {
+  const { systems, table } = overview;
   const main = mainRows(table);
   const whole = main.filter(({ fault }) => fault === wholeRun);
   const hasDowntime =
@@ -74,6 +77,7 @@ function atOneRate({ systems, table }: Overview): Metric[] {
           margin,
           isLowerBound,
           isBest: isBetter(row, system),
+          ...(unrankedMark(overview, row, system) !== '' && { isUnranked: true }),
           text: estimateInWords(row, system),
         };
       }),

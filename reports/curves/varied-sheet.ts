@@ -3,7 +3,7 @@
 import { otherDifferences } from '../compare/findings.ts';
 import { harnessSentences } from '../compare/harness-effects.ts';
 import { relabeller } from '../compare/labelled.ts';
-import { capital, consistencyInWords, intervalNote, rankingWarnings } from '../compare/text.ts';
+import { capital, consistencyInWords, intervalNote, rankingWarnings, unrankedNote } from '../compare/text.ts';
 import { listed, plural } from '../kit/text.ts';
 import {
   allowanceInWords,
@@ -75,7 +75,7 @@ const tableOf = (
       name,
       ...points.map((_, point) => {
         const one = across.find(({ at }) => at === point)?.estimates[system];
-        return one === undefined ? '–' : `${one.text}${one.isBest ? ' *' : ''}`;
+        return one === undefined ? '–' : `${one.text}${one.isBest ? ' *' : one.isUnranked ? ' †' : ''}`;
       }),
     ]),
   ),
@@ -175,6 +175,7 @@ function sheetOf(varied: VariedComparison): Sheet {
     ],
     notes: [
       `${intervalNote}${systems.length > 1 ? ' * Significantly better; each value is tested by itself, and some metrics need 5 rounds.' : ''}`,
+      ...new Set(points.flatMap(({ result }) => ('table' in result ? unrankedNote(result) : []))),
       ...loadNote(varied),
       ...new Set(points.flatMap(notesAt)),
       ...(searches[0]

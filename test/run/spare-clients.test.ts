@@ -6,7 +6,8 @@ import { attemptsOf } from '#packages/core/metrics/attempts';
 import { clientLimitsIn } from '#packages/core/metrics/blocked';
 import { compareEpisodes } from '#packages/core/metrics/compare';
 import { episodesOf } from '#packages/core/metrics/episodes';
-import { overall } from '#reports/compare/text';
+import { faultTable } from '#reports/compare/console-tables';
+import { mainRows, overall, unrankedNote } from '#reports/compare/text';
 import { planRounds } from '#src/batch/compare/compare';
 import { harnessEffects } from '#src/batch/compare/harness-effects';
 import { onDemand, threadCount } from '#src/run/load/spare-clients';
@@ -85,6 +86,22 @@ describe('clients that an outage blocks', () => {
     );
     const elected = [{ node: 'n2', term: 2, startMs: 1950, endMs: 3000 }];
     assert.match(headline(fixed(), elected), /^a had \d+ ms more downtime than b/);
+  });
+
+  it('mark the figures that are not ranked in the table', () => {
+    function linesOf(history, invalid?: string[]) {
+      const round = { a: episodesIn(history), b: episodesIn(spare()), c: episodesIn(spare()) };
+      const table = compareEpisodes([round, round, round], { invalid });
+      const overview = { systems: ['a', 'b', 'c'], table, invalid };
+      for (const row of table) row.title = '';
+      return [...faultTable(overview, mainRows(table).slice(0, 1)), ...unrankedNote(overview)];
+    }
+    const marks = (lines) => lines.slice(1).map((line) => line.split('†').length - 1);
+    assert.match(linesOf(fixed())[1], /a +[\d.]+ % † +[\d.]+ s †/);
+    assert.deepEqual(marks(linesOf(spare())), [0, 0, 0]);
+    const [a, b, c, note] = marks(linesOf(spare(), ['b']));
+    assert.deepEqual([a, b >= 2, c, note], [0, true, 0, 1]);
+    assert.ok(marks(linesOf(spare(), ['a', 'b']))[2] >= 2);
   });
 
   it('have spares in a comparison only if all have the same role, and follow a rate', () => {

@@ -28,14 +28,16 @@ import {
   latencyRows,
   mainRows,
   unmeasuredNote,
+  markedEstimate,
+  unrankedNote,
 } from '../text.ts';
 import type { CompareReportData, TitledMetric } from '../types.ts';
 import { drawBar, phaseKeys } from './bars.ts';
 
-const estimate = (row: ComparedMetric | undefined, system: string): HTMLElement =>
+const estimate = (data: CompareReportData, row: TitledMetric | undefined, system: string): HTMLElement =>
   isBetter(row, system)
     ? h('b', { class: 'better' }, estimateInWords(row, system))
-    : h('span', {}, estimateInWords(row, system));
+    : h('span', {}, markedEstimate(data, row, system));
 
 const differences = (all: readonly TitledMetric[], row: TitledMetric): HTMLElement[] =>
   downtimeDifferences(all, row).map((text, at) => {
@@ -78,17 +80,17 @@ export function faultTable(data: CompareReportData): HTMLElement {
           lines(systems, (system) => [systemName(systems, system)]),
           lines(systems, (system) => [
             drawBar(ifDowntime(row)?.values[system], most),
-            estimate(ifDowntime(row), system),
+            estimate(data, ifDowntime(row), system),
           ]),
-          lines(systems, (system) => [availabilityInWords(all, row, system)]),
+          lines(systems, (system) => [availabilityInWords(data, row, system)]),
           ...latencyRows(all, row).map((one) =>
-            lines(systems, (system) => [estimate(one, system)]),
+            lines(systems, (system) => [estimate(data, one, system)]),
           ),
         ],
       })),
     ),
     phaseKeys(bars),
-    ...[...faultNotes(data), ...(data.legend ?? [])].map((text) => h('p', { class: 'note' }, text)),
+    ...[...unrankedNote(data), ...faultNotes(data), ...(data.legend ?? [])].map((text) => h('p', { class: 'note' }, text)),
   );
 }
 
@@ -123,7 +125,7 @@ export function costTable(data: CompareReportData): HTMLElement {
         ...systems.map((system) => ({ head: systemName(systems, system), number: true })),
       ],
       rows.map((row) => ({
-        cells: [costName(row, data), ...systems.map((system) => estimate(row, system))],
+        cells: [costName(row, data), ...systems.map((system) => estimate(data, row, system))],
       })),
     ),
     h(
