@@ -5,7 +5,7 @@ import { shortestOutageMs } from '#packages/core/metrics/waits';
 import { largestPart } from '../compare/causes.ts';
 import { type Section, tableSection } from '../curves/sheet.ts';
 import { plain, plural, shorten } from '../kit/text.ts';
-import type { Change, TestedFigure, Trend } from './types.ts';
+import type { Change, TestedFigure, Trend, UnfinishedFailovers } from './types.ts';
 
 export const isRegression = ({ now, before }: Change): boolean => now.mean > before.mean;
 
@@ -48,12 +48,20 @@ export const trendSections = ({ trend }: { readonly trend: Trend }): Section[] =
     ]),
   );
 
+function unfinishedSentence({ system, now, before }: UnfinishedFailovers): string {
+  const earlier = before.of === 0 ? '' : `, against ${before.count} of ${before.of} before`;
+  return plain(
+    `No new leader was elected in ${now.count} of ${plural(now.of, 'failover')} of ${system}${earlier}.`,
+  );
+}
+
 const shownMax = 5;
 
 /** At least one sentence. */
 export function trendSentences(trend: Trend, hasRealRuns = true): string[] {
   const { campaigns, tested, figures, changes, newFailures, returnedFailures } = trend;
-  if (campaigns === 0) return ['There is no earlier campaign to compare with.'];
+  const unfinished = (trend.unfinishedFailovers ?? []).map(unfinishedSentence);
+  if (campaigns === 0) return [...unfinished, 'There is no earlier campaign to compare with.'];
   const since = campaigns === 1 ? 'the previous campaign' : `the ${campaigns} previous campaigns`;
   const all = [
     ...newFailures.map((one) => `Not seen in ${since}: ${shorten(plain(one), 200)}.`),
@@ -71,6 +79,7 @@ export function trendSentences(trend: Trend, hasRealRuns = true): string[] {
   return [
     ...all.slice(0, shownMax),
     ...(all.length > shownMax ? [`${all.length - shownMax} more changes are not listed.`] : []),
+    ...unfinished,
     tested === 0 ? untested : count,
     ...sensitivitySentence(figures),
   ];

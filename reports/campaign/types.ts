@@ -100,7 +100,7 @@ export interface Change {
   readonly metric: EpisodeMetric;
   /** Omitted for the time without faults, and for the failover time. */
   readonly fault?: string;
-  /** Only the outages in which a majority replaced its leader count. */
+  /** Only the outages in which a majority had to replace its leader count. */
   readonly isFailover?: true;
   readonly before: Level;
   readonly now: Level;
@@ -112,12 +112,26 @@ export interface TestedFigure extends Change {
   readonly upperLimit: number;
 }
 
+export interface Share {
+  readonly count: number;
+  readonly of: number;
+}
+
+/** The failovers of a system in which no new leader was elected. */
+export interface UnfinishedFailovers {
+  readonly system: string;
+  readonly now: Share;
+  readonly before: Share;
+}
+
 export interface Trend {
   /** The number of earlier campaigns, and of the figures with enough runs for a test. */
   readonly campaigns: number;
   readonly tested: number;
   readonly figures: readonly TestedFigure[];
   readonly changes: readonly Change[];
+  /** Omitted if this campaign has none. */
+  readonly unfinishedFailovers?: readonly UnfinishedFailovers[];
   /** The signatures that none of them had, after the name of the system. */
   readonly newFailures: readonly string[];
   /** The signatures that an earlier campaign had, but not the previous one. */

@@ -12,6 +12,7 @@ import { shortestOutageMs } from '#packages/core/metrics/waits';
 import type { Change, TestedFigure, Trend } from '#reports/campaign/types';
 import type { Campaign, CampaignRun } from './campaign.ts';
 import { meanDowntime, measuredFaults } from './campaign-downtime.ts';
+import { failoversOf, overdueMsOf, totalOf, unfinishedFailovers } from './campaign-failovers.ts';
 import { measuredAt } from './campaign-threshold.ts';
 
 /** The probability of any false change in a campaign, shared by its figures. */
@@ -33,21 +34,17 @@ interface Figure extends Pick<Change, 'metric' | 'fault' | 'isFailover'> {
 }
 
 /**
- * The mean of the outages in which a majority replaced its leader. Unlike other downtime, it does
- * not depend on how long the schedule holds the fault, so few runs suffice to test it.
+ * The mean of a run's failovers. Unlike other downtime, it does not depend on how long the schedule
+ * holds the fault, as long as they end, so few runs suffice to test it.
  */
-function failoverTime(run: CampaignRun): Value | undefined {
-  const failovers = measuredFaults(run).flatMap(({ hit, phases = {} }) => {
-    const { other: _, quorum: __, ...parts } = phases;
-    const isOver = Object.entries(parts).some(([phase, ms]) => phase !== 'detection' && ms > 0);
-    return isOver && hit.includes('leader') && hit.includes('minority') ? [parts] : [];
-  });
+function failoverTime(run: CampaignRun, overdueMs: number): Value | undefined {
+  const failovers = failoversOf(run, overdueMs);
   if (failovers.length === 0) return undefined;
-  const parts = meanParts(failovers);
-  return { mean: Object.values(parts).reduce((a, b) => a + b), parts };
+  const parts = meanParts(failovers.map((one) => one.parts));
+  return { mean: totalOf(parts), parts };
 }
 
-function figuresOf(runs: readonly CampaignRun[]): Figure[] {
+function figuresOf(runs: readonly CampaignRun[], overdueMs: number): Figure[] {
   const downtime = (fault: string): Figure => ({
     metric: 'lostMs',
     fault,
@@ -55,7 +52,7 @@ function figuresOf(runs: readonly CampaignRun[]): Figure[] {
   });
   const kinds = new Set(runs.flatMap(measuredFaults).map(({ kind }) => kind));
   return [
-    { metric: 'lostMs', isFailover: true, of: failoverTime },
+    { metric: 'lostMs', isFailover: true, of: (run) => failoverTime(run, overdueMs) },
     ...(['latencyP50Ms', 'messagesPerOp', 'fsyncsPerOp'] as const).map(
       (metric): Figure => ({
         metric,
@@ -160,7 +157,7 @@ function failureChanges(
 /** `earlier` has the latest campaign first. Regressions come first, the largest ratio first. */
 export function trendOf(campaign: Campaign, earlier: readonly Campaign[]): Trend {
   const thresholdMs = commonThresholdMs(campaign.runs);
-  const candidates = campaign.systems.flatMap((system) => {
+  const bySystem = campaign.systems.map((system) => {
     const workload = campaign.runs.find((run) => run.system === system)?.workload;
     const runsIn = ({ runs }: Campaign): CampaignRun[] =>
       runs
@@ -168,11 +165,21 @@ export function trendOf(campaign: Campaign, earlier: readonly Campaign[]): Trend
         .filter(({ exitCode }) => exitCode === exitCodes.valid || exitCode === exitCodes.unknown)
         .map((run) => measuredAt(run, thresholdMs));
     const [now, before] = [runsIn(campaign), earlier.map(runsIn)];
-    return figuresOf(now).map(({ of, ...about }): Candidate => {
+    return { system, now, before, overdueMs: overdueMsOf(now, before.flat()) };
+  });
+  const candidates = bySystem.flatMap(({ system, now, before, overdueMs }) => {
+    return figuresOf(now, overdueMs).map(({ of, ...about }): Candidate => {
       const valuesIn = (runs: readonly CampaignRun[]) => runs.flatMap((run) => of(run) ?? []);
       return { system, ...about, now: valuesIn(now), earlier: before.map(valuesIn) };
     });
   });
+  const unfinished = bySystem
+    .map(({ system, now, before, overdueMs }) => ({
+      system,
+      now: unfinishedFailovers(now, overdueMs),
+      before: unfinishedFailovers(before.flat(), overdueMs),
+    }))
+    .filter(({ now }) => now.count > 0);
   const testable = candidates.filter(
     ({ now, earlier }) => Math.min(now.length, earlier.flat().length) >= fewestRounds,
   );
@@ -185,5 +192,6 @@ export function trendOf(campaign: Campaign, earlier: readonly Campaign[]): Trend
       .flatMap(({ figure, isChange }) => (isChange ? figure : []))
       .sort((a, b) => ratioOf(b) - ratioOf(a)),
     ...failureChanges(campaign, earlier),
+    ...(unfinished.length > 0 && { unfinishedFailovers: unfinished }),
   };
 }

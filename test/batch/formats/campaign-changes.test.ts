@@ -46,6 +46,37 @@ describe('a campaign after earlier ones', () => {
     );
   });
 
+  describe('with outages in which no leader is elected', () => {
+    /** The first runs wait for these times. */
+    const waiting = (waits, phase = 'other', kind = 'kill') =>
+      night(2, 300, {
+        runs: night(2, 300).runs.map((one, at) => {
+          const phases = { detection: 0, election: 0, other: 0, [phase]: waits[at] };
+          const faults = [fault({ kind, lostMs: waits[at], phases })];
+          return at < waits.length ? { ...one, faults } : one;
+        }),
+      });
+    const findingsOf = (tonight) => sheetOf(tonight, night(1, 300)).findings.join(' ');
+
+    it('reports their number', () => {
+      const counted = /No new leader was elected in 2 of 5 failovers of raft, against 0 of 5/;
+      assert.match(findingsOf(waiting([2500, 4000])), counted);
+      assert.match(findingsOf(waiting([2500, 4000], 'detection')), counted);
+      assert.match(findingsOf(waiting([2500, 4000], 'other', 'pause')), counted);
+      assert.match(sheetOf(waiting([2500])).findings.join(' '), /in 1 of 5 failovers of raft\./);
+    });
+
+    it('counts them in the failover time', () => {
+      const { headline } = sheetOf(waiting([1500, 2500, 4000, 2000, 3000]), night(1, 300));
+      assert.match(headline, /^The failover time of raft rose from 330 ms to 2.6 s/);
+    });
+
+    it('omits those that needed no election', () => {
+      assert.doesNotMatch(findingsOf(waiting([200], 'other', 'pause')), /No new leader/);
+      assert.doesNotMatch(findingsOf(waiting([2500], 'other', 'slow-link')), /No new leader/);
+    });
+  });
+
   it('reports a slowdown that has returned, but not again on the next night', () => {
     const earlier = [...Array(5).fill(night(2, 300)), night(1, 1000)];
     assert.match(sheetOf(night(3, 900), ...earlier).headline, /rose from 330 ms to 930 ms/);
