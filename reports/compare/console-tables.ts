@@ -70,7 +70,10 @@ export function costTable(overview: Overview): string[] {
   if (rows.length === 0) return [];
   return aligned([
     ['', ...rows.map((row) => costName(row, overview))],
-    ...overview.systems.map((system) => [plain(system), ...rows.map((row) => cell(overview, row, system))]),
+    ...overview.systems.map((system) => [
+      plain(system),
+      ...rows.map((row) => cell(overview, row, system)),
+    ]),
   ]);
 }
 

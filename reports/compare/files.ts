@@ -18,13 +18,13 @@ import {
   downtimeDifferences,
   episodeRows,
   errorNote,
-  markedEstimate,
-  unrankedNote,
   faultFreeCostRows,
   ifDowntime,
   intervalNote,
   latencyRows,
+  markedEstimate,
   unmeasuredNote,
+  unrankedNote,
 } from './text.ts';
 import type { CompareReportData } from './types.ts';
 

@@ -12,11 +12,11 @@ import { regionRows } from '../compare/regions.ts';
 import {
   costRows,
   estimateInWords,
-  unrankedMark,
   isBetter,
   latencyRows,
   mainRows,
   metricName,
+  unrankedMark,
 } from '../compare/text.ts';
 import type { Overview } from '../compare/types.ts';
 import { byteSize, duration } from '../kit/text.ts';

@@ -3,7 +3,13 @@
 import { otherDifferences } from '../compare/findings.ts';
 import { harnessSentences } from '../compare/harness-effects.ts';
 import { relabeller } from '../compare/labelled.ts';
-import { capital, consistencyInWords, intervalNote, rankingWarnings, unrankedNote } from '../compare/text.ts';
+import {
+  capital,
+  consistencyInWords,
+  intervalNote,
+  rankingWarnings,
+  unrankedNote,
+} from '../compare/text.ts';
 import { listed, plural } from '../kit/text.ts';
 import {
   allowanceInWords,
@@ -75,7 +81,9 @@ const tableOf = (
       name,
       ...points.map((_, point) => {
         const one = across.find(({ at }) => at === point)?.estimates[system];
-        return one === undefined ? '–' : `${one.text}${one.isBest ? ' *' : one.isUnranked ? ' †' : ''}`;
+        return one === undefined
+          ? '–'
+          : `${one.text}${one.isBest ? ' *' : one.isUnranked ? ' †' : ''}`;
       }),
     ]),
   ),

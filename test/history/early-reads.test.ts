@@ -35,13 +35,45 @@ describe('a read before any write of its value', () => {
 
   const rows: readonly (readonly [model: string, steps: readonly Step[], init: unknown])[] = [
     ['rw-register', [read(7), update('w', 7, 'fail')], 7],
-    ['rw-register', [read(7), read(null, 'y'), read(8, 'z'), update('w', 7, 'fail')], { x: 7, z: 8 }],
+    [
+      'rw-register',
+      [read(7), read(null, 'y'), read(8, 'z'), update('w', 7, 'fail')],
+      { x: 7, z: 8 },
+    ],
     ['list-append', [read([7]), update('append', 7, 'fail')], { x: [7] }],
     ['multi-register', [read(7), update('w', 7)], { x: 7 }],
-    ['register', [['read', null, 7], ['write', 7]], 7],
-    ['cas-register', [['cas', [7, 1]], ['cas', [1, 7]]], 7],
-    ['set', [['read', null, [7]], ['add', 7]], [7]],
-    ['queue', [['dequeue', null, 7], ['enqueue', 7]], [7]],
+    [
+      'register',
+      [
+        ['read', null, 7],
+        ['write', 7],
+      ],
+      7,
+    ],
+    [
+      'cas-register',
+      [
+        ['cas', [7, 1]],
+        ['cas', [1, 7]],
+      ],
+      7,
+    ],
+    [
+      'set',
+      [
+        ['read', null, [7]],
+        ['add', 7],
+      ],
+      [7],
+    ],
+    [
+      'queue',
+      [
+        ['dequeue', null, 7],
+        ['enqueue', 7],
+      ],
+      [7],
+    ],
   ];
   for (const [model, steps, init] of rows) {
     it(`is named for ${model}, with --init ${JSON.stringify(init)}`, async () => {

@@ -3,7 +3,6 @@
  * and the cost per operation.
  */
 
-import type { ComparedMetric } from '#packages/core/metrics/compare';
 import { wholeRun } from '#packages/core/metrics/episodes';
 import { thresholdNote } from '../../kit/availability-text.ts';
 import { type Child, h, table } from '../../kit/viewer/dom.ts';
@@ -27,14 +26,18 @@ import {
   isBetter,
   latencyRows,
   mainRows,
-  unmeasuredNote,
   markedEstimate,
+  unmeasuredNote,
   unrankedNote,
 } from '../text.ts';
 import type { CompareReportData, TitledMetric } from '../types.ts';
 import { drawBar, phaseKeys } from './bars.ts';
 
-const estimate = (data: CompareReportData, row: TitledMetric | undefined, system: string): HTMLElement =>
+const estimate = (
+  data: CompareReportData,
+  row: TitledMetric | undefined,
+  system: string,
+): HTMLElement =>
   isBetter(row, system)
     ? h('b', { class: 'better' }, estimateInWords(row, system))
     : h('span', {}, markedEstimate(data, row, system));
@@ -90,7 +93,9 @@ export function faultTable(data: CompareReportData): HTMLElement {
       })),
     ),
     phaseKeys(bars),
-    ...[...unrankedNote(data), ...faultNotes(data), ...(data.legend ?? [])].map((text) => h('p', { class: 'note' }, text)),
+    ...[...unrankedNote(data), ...faultNotes(data), ...(data.legend ?? [])].map((text) =>
+      h('p', { class: 'note' }, text),
+    ),
   );
 }
 

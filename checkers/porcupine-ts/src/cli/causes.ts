@@ -3,7 +3,13 @@
  * missing `--init`, or operations recorded as failed whose effect was observed.
  */
 
-import { earlyReads, missingInit, numberOrText, pairs, recordedAsFailed } from '../history/index.ts';
+import {
+  earlyReads,
+  missingInit,
+  numberOrText,
+  pairs,
+  recordedAsFailed,
+} from '../history/index.ts';
 import type { Operation } from '../history/operation.ts';
 import { type Checked, type CheckSettings, checkEvents } from './judge.ts';
 import { type Subject, subject } from './subjects.ts';

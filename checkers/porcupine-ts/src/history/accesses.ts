@@ -46,7 +46,9 @@ export const transactions: Accesses = {
 export const lists: Accesses = {
   ...transactions,
   observed: (pair) =>
-    transactions.observed(pair).flatMap(({ key, value }) => listOf(value).map((one) => ({ key, value: one }))),
+    transactions
+      .observed(pair)
+      .flatMap(({ key, value }) => listOf(value).map((one) => ({ key, value: one }))),
 };
 
 const isInsertion = (f: string): boolean => f === 'add' || f === 'enqueue' || f === 'push';
@@ -56,7 +58,10 @@ export const collections: Accesses = {
   observed({ invoke: { f, key }, completion }) {
     if (isInsertion(f) || f === 'remove' || f === 'contains') return [];
     const isWhole = Array.isArray(completion?.value) && (isRead(f) || f === 'drain');
-    return (isWhole ? listOf(completion.value) : [completion?.value]).map((value) => ({ key, value }));
+    return (isWhole ? listOf(completion.value) : [completion?.value]).map((value) => ({
+      key,
+      value,
+    }));
   },
 };
 

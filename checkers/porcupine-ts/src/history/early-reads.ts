@@ -48,7 +48,10 @@ function sentenceOf({ key, value, read, write }: OldValue): string {
 
 /** For the witness of each violation, a sentence about such a read, if it has one. */
 export function earlyReads(
-  { model, init = model === 'kv' ? '' : undefined }: { readonly model: string; readonly init?: unknown },
+  {
+    model,
+    init = model === 'kv' ? '' : undefined,
+  }: { readonly model: string; readonly init?: unknown },
   history: History,
   witnesses: readonly History[],
 ): readonly (string | undefined)[] {
@@ -59,7 +62,8 @@ export function earlyReads(
   const reads = all.filter(({ completion }) => named.has(completion?.index ?? -1));
   const early = new Map<number | undefined, OldValue>();
   for (const old of oldValues(accesses, all, reads).toReversed())
-    if (old.write !== undefined && !isDeclared(old, init)) early.set(old.read.completion?.index, old);
+    if (old.write !== undefined && !isDeclared(old, init))
+      early.set(old.read.completion?.index, old);
   return witnesses.map((witness) => {
     const old = early.get(witness.find(({ index }) => early.has(index))?.index);
     return old === undefined ? undefined : sentenceOf(old);

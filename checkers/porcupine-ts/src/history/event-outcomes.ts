@@ -5,10 +5,10 @@
 
 import { isNil } from '../unknown-values.ts';
 import type { ClientFiles } from './client-files.ts';
-import { type Affirmation, omittedInDoubt } from './omissions.ts';
 import type { Warning } from './collector.ts';
 import { codeOf, mapFlag } from './field-map.ts';
 import { isConditional, isRead, isUpdate } from './functions.ts';
+import { type Affirmation, omittedInDoubt } from './omissions.ts';
 import { combined, flagOf, isOutcomeName, type Outcome, outcomeOf } from './outcomes.ts';
 import type { Field, FieldSorter } from './record-fields.ts';
 import { endOf } from './responses.ts';

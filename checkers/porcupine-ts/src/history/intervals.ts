@@ -12,6 +12,7 @@ import { EtcdRequests, isEtcdRequest } from './etcd.ts';
 import { mapFlag } from './field-map.ts';
 import { versionEffectOf } from './lab-versions.ts';
 import { refuseIfFull } from './memory.ts';
+import { outcomeOf } from './outcomes.ts';
 import type { FieldSorter, Sorted } from './record-fields.ts';
 import { listUnread, type Request, requestOf } from './requests.ts';
 import { Responses } from './responses.ts';
@@ -19,7 +20,6 @@ import { badLine, nameOf, show } from './source.ts';
 import { isTimeless, timeOf } from './times.ts';
 import { checkUnread } from './unread-fields.ts';
 import { type Effect, type Fields, isZero, plainNames } from './whole.ts';
-import { outcomeOf } from './outcomes.ts';
 
 /** Go programs record an operation that never returned with a huge return time. */
 const never = 2n ** 62n;
@@ -125,11 +125,15 @@ export class Intervals {
     const requests = this.#pending.map(({ request }) => request);
     const first = requests.find(
       (one) =>
-        !this.#withEnds.has(fileNumberOf(one.line)) && (this.#withEnds.size === 0 || mayHaveEnded(one)),
+        !this.#withEnds.has(fileNumberOf(one.line)) &&
+        (this.#withEnds.size === 0 || mayHaveEnded(one)),
     );
     if (first !== undefined) {
       const { unread } = first.fields;
-      const what = this.#withEnds.size === 0 ? 'has an end, so any history would pass' : 'of this file has an end, so all would be indeterminate';
+      const what =
+        this.#withEnds.size === 0
+          ? 'has an end, so any history would pass'
+          : 'of this file has an end, so all would be indeterminate';
       throw badLine(this.#file, first.line, {
         problem: `no operation ${what}${listUnread(unread)}`,
         allowed: 'a field such as "end" beside the start',
@@ -198,7 +202,9 @@ const mayHaveEnded = ({ fields: { unread, outcomes, result } }: Request): boolea
   unread.some(({ value }) => timeOf(value) !== undefined) ||
   outcomes.some(
     ({ meaning, value }) =>
-      ['outcome', 'success', 'swapped'].includes(meaning ?? '') && !isZero(value) && outcomeOf(value) === 'ok',
+      ['outcome', 'success', 'swapped'].includes(meaning ?? '') &&
+      !isZero(value) &&
+      outcomeOf(value) === 'ok',
   );
 
 const sum = (a: Time, b: Time): Time =>

@@ -81,8 +81,8 @@ export class Omissions {
   }
 
   /**
-   * For a request whose `present` fields deny no success: the outcome that an omitted field implies,
-   * if any. `affirms`: one of them states a success. Throws BadInput if that is in doubt.
+   * For a request whose `present` fields deny no success: the outcome that an omitted field
+   * implies, if any. `affirms`: one of them states a success. Throws BadInput if that is in doubt.
    */
   implied(
     request: Request,
@@ -100,7 +100,9 @@ export class Omissions {
       if (!isOwn && this.#lacksColumn(request, name)) continue;
       if (!isOwn && this.#isInDoubt(request, field))
         throw omittedInDoubt(this.#file, request, convention);
-      return field.meaning === 'found' ? { outcome: 'absent' } : { outcome: 'info', unmapped: field };
+      return field.meaning === 'found'
+        ? { outcome: 'absent' }
+        : { outcome: 'info', unmapped: field };
     }
     return undefined;
   }

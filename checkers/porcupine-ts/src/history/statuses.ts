@@ -4,10 +4,10 @@
  */
 
 import { type ClientFiles, fileNumberOf } from './client-files.ts';
-import { Omissions } from './omissions.ts';
 import type { Warning } from './collector.ts';
 import { codeOf, type Mapping, mapFlag } from './field-map.ts';
 import { isConditional, isRead, isTransaction, isUpdate } from './functions.ts';
+import { Omissions } from './omissions.ts';
 import { combined, flagOf, isOutcomeName, type Outcome, outcomeOf } from './outcomes.ts';
 import type { Field } from './record-fields.ts';
 import type { Request } from './requests.ts';
@@ -197,7 +197,8 @@ export class Statuses {
   finish(): Warning[] {
     const ofFile = typeof this.#file === 'string' ? '' : ' of this file';
     for (const [use, { f, field, line }] of this.#doubted) {
-      if (!this.#succeeded.has(use)) this.refuse(field, line, `, and no ${show(f)}${ofFile} succeeded`);
+      if (!this.#succeeded.has(use))
+        this.refuse(field, line, `, and no ${show(f)}${ofFile} succeeded`);
     }
     const messages: string[] = [];
     if (this.#vagueFailure !== undefined) {
