@@ -16,6 +16,7 @@ import {
   runSections,
   targetSections,
 } from './real-sections.ts';
+import { replaySentences, stillFailing } from './replays.ts';
 import {
   campaignNotes,
   campaignSentence,
@@ -93,7 +94,9 @@ function totalsSection(data: CampaignReportData): Section {
 export function campaignSheet(data: CampaignReportData, openFailures = 2): Sheet {
   const regression = data.trend.changes.find(isRegression);
   const headline =
-    regression && data.valid !== false ? changeSentence(regression) : campaignSentence(data);
+    regression && data.valid !== false && stillFailing(data) === 0
+      ? changeSentence(regression)
+      : campaignSentence(data);
   const details = [
     trendSections,
     contestSections,
@@ -113,6 +116,7 @@ export function campaignSheet(data: CampaignReportData, openFailures = 2): Sheet
     warnings: [],
     findings: [
       campaignSentence(data),
+      ...replaySentences(data),
       ...trendSentences(data.trend, data.totals.runs > 0),
       ...campaignNotes(data),
     ].filter((sentence) => sentence !== headline),

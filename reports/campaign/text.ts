@@ -12,6 +12,7 @@ import {
   printableLines,
   shorten,
 } from '../kit/text.ts';
+import { replaySentences, stillFailing } from './replays.ts';
 import { trendSentences } from './trend.ts';
 import type { CampaignFailure, CampaignReportData, ContestRow, Outcome } from './types.ts';
 
@@ -58,9 +59,12 @@ export const isFailure = ({ outcome }: CampaignFailure): boolean =>
 /** The verdict in a sentence. */
 export function campaignSentence(data: CampaignReportData): string {
   const count = data.failures.filter(isFailure).length;
-  const none = data.signatures.length > 0 ? 'No new failure' : 'No failure';
+  const open = stillFailing(data);
+  const none = data.signatures.length + open > 0 ? 'No new failure' : 'No failure';
   const all = data.failuresLeft > 0 ? ' or more' : '';
   if (count > 0) return `${plural(count, 'failure')}${all} in ${done(data)}.`;
+  if (open > 0)
+    return `${none} in ${done(data)}, but ${plural(open, 'earlier repro')} still ${open === 1 ? 'fails' : 'fail'}.`;
   if (data.totals.runs + data.totals.seeds === 0) return 'No test was run.';
   const [doubt, ...others] = data.failures;
   if (doubt !== undefined) {
@@ -208,6 +212,7 @@ export function campaignConsole(data: CampaignReportData): string[] {
     '',
     `${campaignWord(data)}: ${campaignSentence(data)}`,
     ...[
+      ...replaySentences(data),
       ...campaignNotes(data),
       ...trendSentences(data.trend, data.totals.runs > 0),
       ...campaignTotals(data),

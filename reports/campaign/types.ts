@@ -10,6 +10,7 @@ import type { OutageThreshold } from '#packages/core/metrics/outage-threshold';
 import type { Parts } from '#packages/core/metrics/phases';
 import type { TitledMetric } from '../compare/types.ts';
 import type { SignatureRow } from '../hunt/types.ts';
+import type { ReplayedRepro } from '../replay/types.ts';
 
 /** The verdict of a run or a hunt. */
 export type Outcome = 'valid' | 'violation' | 'not-recovered' | 'unknown' | 'harness';
@@ -110,6 +111,17 @@ export interface Change {
 export interface TestedFigure extends Change {
   /** A mean above this is reported as a rise. */
   readonly upperLimit: number;
+}
+
+/** The replay of an earlier campaign's repro. */
+export interface EarlierFailure extends Pick<ReplayedRepro, 'status' | 'detail'> {
+  readonly system: string;
+  readonly world: 'sim' | 'real';
+  readonly signature: string;
+  /** When the campaign that found it started. */
+  readonly foundAt: string;
+  /** The command. */
+  readonly replay: string;
 }
 
 export interface Share {
@@ -219,6 +231,8 @@ export interface CampaignReportData {
   /** Of all runs. Omitted in results of older versions. */
   readonly outageThreshold?: OutageThreshold;
   readonly trend: Trend;
+  /** Omitted if no earlier campaign had an open repro. */
+  readonly replayed?: readonly EarlierFailure[];
   /** Of the faults that did not overlap, the most harmful first. */
   readonly downtime: readonly DowntimeRow[];
   /** All kinds together first. Empty with fewer than two systems. */

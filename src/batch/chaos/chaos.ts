@@ -1,6 +1,6 @@
 /**
  * A campaign runs simulated hunts, then real clusters until its time is up, and finally shrinks
- * real failures. One folder holds everything.
+ * real failures and replays earlier ones. One folder holds everything.
  */
 
 import { rmSync } from 'node:fs';
@@ -11,16 +11,20 @@ import { pickFields } from '#packages/core/fields';
 import { documentText } from '#packages/core/format';
 import { runLine } from '#reports/campaign/text';
 import { entriesOf } from '#reports/hunt/entries';
+import { plural } from '#reports/kit/text';
 import { createRunFolder, writeWhole } from '../../run/folder/folder.ts';
 import { fittedToAll } from '../../run/spec/abilities.ts';
 import {
   type Campaign,
   type CampaignHunt,
+  type CampaignReplay,
   type CampaignRun,
   campaignHuntSchema,
+  campaignReplaySchema,
   campaignRunSchema,
 } from '../formats/campaign.ts';
 import { madeUpFor, outcomeOf } from '../formats/campaign-outcome.ts';
+import { earlierCampaigns } from '../formats/earlier-campaigns.ts';
 import { knownFailuresOf } from '../hunt/known/file.ts';
 import { loadCustomParts } from '../hunt/subject.ts';
 import { ResultsFile } from '../results-file.ts';
@@ -28,6 +32,7 @@ import { type Batch, runBatch, Stopwatch } from '../run-batch.ts';
 import { Workers } from '../worker/workers.ts';
 import type { FaultGroup } from './fault-groups.ts';
 import { failedHunt, huntCell, huntLine } from './hunt-cell.ts';
+import { type OpenRepro, openRepros, replayOpen, replaySeconds } from './open-repros.ts';
 import {
   type CampaignOptions,
   chosenGroups,
@@ -69,6 +74,7 @@ const overtimeFactor = 3;
 const partSchema = z.union([
   z.strictObject({ hunt: campaignHuntSchema }),
   z.strictObject({ run: campaignRunSchema }),
+  z.strictObject({ replayed: z.array(campaignReplaySchema) }),
 ]);
 type Part = z.infer<typeof partSchema>;
 
@@ -131,6 +137,7 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
   readonly #jobs = this.#allJobs();
   readonly #runs: CampaignRun[] = [];
   readonly #hunts: CampaignHunt[] = [];
+  #replayed: CampaignReplay[] | undefined;
   /** The real runs since this process started, and their durations. */
   readonly #measured = { runs: 0, seconds: 0, workloadSeconds: 0 };
 
@@ -160,6 +167,7 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
 
   restore(part: Part): void {
     if ('hunt' in part) this.#hunts.push(part.hunt);
+    else if ('replayed' in part) this.#replayed = part.replayed;
     else {
       const { system, group, seed } = part.run;
       const isSame = (one: CampaignRun): boolean =>
@@ -171,7 +179,7 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
 
   end(): Campaign {
     // Links for use during the campaign; archives would contain their targets twice.
-    for (const store of ['real', 'shrunk']) {
+    for (const store of ['real', 'shrunk', '.']) {
       rmSync(join(this.#folder, store, 'latest'), { force: true });
     }
     return this.save();
@@ -181,6 +189,7 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
     yield* this.#huntJobs();
     yield* this.#realJobs();
     yield* this.#shrinkJobs();
+    yield* this.#replayJobs();
   }
 
   /** Shrinking may use up the time. Only then are hunts skipped, since the verdict is settled. */
@@ -291,6 +300,22 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
     return this.#unlessStopped(this.#keep({ run: shrunk }));
   }
 
+  /** Once for all shards. */
+  *#replayJobs(): Generator<Job, undefined> {
+    if (this.#options.shard.index !== 1) return;
+    const open = openRepros(earlierCampaigns(this.#folder, this.save()), this.#options);
+    if (open.length > 0) yield { name: 'replay earlier repros', run: () => this.#replay(open) };
+  }
+
+  async #replay(open: readonly OpenRepro[]): Promise<Part | undefined> {
+    const { onLine, minutes } = this.#options;
+    await this.#workers[Symbol.asyncDispose]();
+    const what = plural(open.length, 'open repro');
+    onLine?.(`replaying ${what} of earlier campaigns, for at most ${replaySeconds(minutes)} s`);
+    const replayed = await replayOpen(open, this.#folder, this.#options);
+    return this.#unlessStopped(this.#keep({ replayed }));
+  }
+
   #keep(part: Part): Part {
     this.restore(part);
     this.save();
@@ -345,6 +370,7 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
       ...(notRun.length > 0 && { longerCommand: commands.campaign(enoughMinutes) }),
       runs: this.#runs,
       hunts: this.#hunts,
+      ...(this.#replayed && { replayed: this.#replayed }),
     };
     try {
       writeWhole(this.#folder, 'campaign.json', documentText(campaign));

@@ -135,6 +135,11 @@ const signaturesIn = ({ runs, hunts }: Campaign, system: string): string[] =>
     .flatMap((one) => (one.system === system ? (one.signatures ?? []) : []))
     .flatMap(({ signature, known }) => (known === undefined ? `${system}: ${signature}` : []));
 
+const stillFailingIn = ({ replayed = [] }: Campaign): string[] =>
+  replayed.flatMap(({ system, signature, status }) =>
+    status === 'failed' ? `${system}: ${signature}` : [],
+  );
+
 function failureChanges(
   campaign: Campaign,
   earlier: readonly Campaign[],
@@ -142,7 +147,9 @@ function failureChanges(
   const failures = (earlier.length === 0 ? [] : campaign.systems).flatMap((system) => {
     const nights = earlier.filter(({ systems }) => systems.includes(system));
     return [...new Set(signaturesIn(campaign, system))].map((failure) => {
-      const last = nights.find((night) => signaturesIn(night, system).includes(failure));
+      const last = nights.find((night) =>
+        [...signaturesIn(night, system), ...stillFailingIn(night)].includes(failure),
+      );
       return { failure, last, previous: nights[0] };
     });
   });

@@ -1,5 +1,6 @@
 /** Summarizes `campaign.json` for its report: aggregates of bounded size, failures first. */
 
+import { join } from 'node:path';
 import { exitCodes } from '#packages/core/errors';
 import type { KindCoverage } from '#packages/core/metrics/coverage';
 import { shellWord } from '#packages/core/shell-word';
@@ -7,6 +8,7 @@ import type {
   CampaignFailure,
   CampaignReportData,
   CounterRow,
+  EarlierFailure,
   GroupRow,
   ImpactDistribution,
   ImpactRow,
@@ -21,7 +23,13 @@ import { failureText } from '#reports/verdict/failure-title';
 import { groupNames, isOverlapping } from '../chaos/fault-groups.ts';
 import { shrinkingSaid } from '../chaos/repro.ts';
 import { pageOf } from '../hunt/repro/repro-page.ts';
-import type { Campaign, CampaignFault, CampaignHunt, CampaignRun } from './campaign.ts';
+import type {
+  Campaign,
+  CampaignFault,
+  CampaignHunt,
+  CampaignReplay,
+  CampaignRun,
+} from './campaign.ts';
 import { trendOf } from './campaign-changes.ts';
 import { distinctDoubts } from './campaign-doubts.ts';
 import { downtimeRows } from './campaign-downtime.ts';
@@ -270,6 +278,11 @@ function totalsOf({ runs, hunts }: Campaign): CampaignReportData['totals'] {
   };
 }
 
+const earlierFailure = ({ repro, ...rest }: CampaignReplay, folder: string): EarlierFailure => ({
+  ...rest,
+  replay: `npx dissent replay ${shellWord(join(folder, repro))}`,
+});
+
 /** `folder`: the campaign's, as a user would type it, for the lines that replay failures. */
 export function summaryOf(
   stored: Campaign,
@@ -309,6 +322,7 @@ export function summaryOf(
     failuresLeft: Math.max(0, failures.length - failuresMax),
     ...(outageThreshold && { outageThreshold }),
     trend: trendOf(stored, earlier),
+    ...(stored.replayed && { replayed: stored.replayed.map((one) => earlierFailure(one, folder)) }),
     downtime: downtimeRows(campaign),
     contest: contestOf(campaign),
     differences: titled(table).filter(({ verdict }) => verdict.kind === 'larger-than-noise'),

@@ -108,6 +108,21 @@ export const campaignHuntSchema = z.strictObject({
 });
 export type CampaignHunt = z.infer<typeof campaignHuntSchema>;
 
+/** The replay of an earlier campaign's repro. */
+export const campaignReplaySchema = z.strictObject({
+  system: z.string(),
+  world: z.enum(['sim', 'real']),
+  /** Relative to this campaign's folder. */
+  repro: z.string(),
+  /** Empty if it is unknown. */
+  signature: z.string(),
+  /** When the campaign that found it started. */
+  foundAt: z.string(),
+  status: z.enum(['passed', 'known', 'failed', 'inconclusive', 'not-run', 'error']),
+  detail: z.string(),
+});
+export type CampaignReplay = z.infer<typeof campaignReplaySchema>;
+
 export const campaignSchema = z.strictObject({
   ...formatFields,
   kind: z.literal('dissent-campaign'),
@@ -134,5 +149,7 @@ export const campaignSchema = z.strictObject({
   longerCommand: z.string().optional(),
   runs: z.array(campaignRunSchema),
   hunts: z.array(campaignHuntSchema),
+  /** Omitted if no earlier campaign had an open repro. */
+  replayed: z.array(campaignReplaySchema).optional(),
 });
 export type Campaign = z.infer<typeof campaignSchema>;

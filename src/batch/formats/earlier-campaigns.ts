@@ -8,6 +8,11 @@ import { campaignFile } from '../file-names.ts';
 import type { Campaign } from './campaign.ts';
 import { readCampaign } from './merge-campaigns.ts';
 
+export interface StoredCampaign {
+  readonly folder: string;
+  readonly campaign: Campaign;
+}
+
 const campaignsMax = 7;
 
 const byName = new Intl.Collator('en', { numeric: true }).compare;
@@ -42,13 +47,14 @@ function namesIn(directory: string): string[] {
 }
 
 /** The latest first. A store names its folders by their time, so later names need not be read. */
-export function earlierCampaigns(folder: string, campaign: Campaign): Campaign[] {
+export function earlierCampaigns(folder: string, campaign: Campaign): StoredCampaign[] {
   const [parent, own] = [dirname(resolve(folder)), basename(resolve(folder))];
   const names = namesIn(parent).filter((name) => byName(name, own) < 0);
-  const found: Campaign[] = [];
+  const found: StoredCampaign[] = [];
   for (const name of names.sort(byName).reverse()) {
     const other = readable(join(parent, name));
-    if (other !== undefined && isEarlier(other, campaign)) found.push(other);
+    if (other !== undefined && isEarlier(other, campaign))
+      found.push({ folder: join(parent, name), campaign: other });
     if (found.length === campaignsMax) break;
   }
   return found;

@@ -29,6 +29,9 @@ export function rebased(campaign: Campaign, from: string, to: string): Campaign 
   const move = (path: string): string => relative(to, join(from, path)).split(sep).join('/');
   return {
     ...campaign,
+    ...(campaign.replayed && {
+      replayed: campaign.replayed.map((one) => ({ ...one, repro: move(one.repro) })),
+    }),
     runs: campaign.runs.map((run) => ({
       ...run,
       ...(run.folder && { folder: move(run.folder) }),
@@ -107,6 +110,13 @@ export function mergeCampaigns(
     ]),
   );
   const expectedGroups = union([groups, ...parts.map((part) => part.expectedGroups ?? [])]);
+  // Several parts may have replayed one repro, and a failure in any of them counts.
+  const replayed = [
+    ...Map.groupBy(
+      parts.flatMap((part) => part.replayed ?? []),
+      ({ repro }) => repro,
+    ).values(),
+  ].flatMap((same) => same.find(({ status }) => status === 'failed') ?? same.slice(0, 1));
   const total = (of: (part: Campaign) => number): number =>
     parts.reduce((all, part) => all + of(part), 0);
   return {
@@ -126,5 +136,6 @@ export function mergeCampaigns(
     notRun: union(parts.map(({ notRun }) => notRun)).filter((cell) => !ran.has(cell)),
     runs: parts.flatMap(({ runs }) => runs),
     hunts: joinedHunts(parts.flatMap(({ hunts }) => hunts)),
+    ...(replayed.length > 0 && { replayed }),
   };
 }

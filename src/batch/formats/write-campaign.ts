@@ -18,7 +18,11 @@ import { summaryOf } from './campaign-summary.ts';
 import { earlierCampaigns } from './earlier-campaigns.ts';
 
 export const summaryIn = (folder: string, campaign: Campaign): CampaignReportData =>
-  summaryOf(campaign, shortPath(folder), earlierCampaigns(folder, campaign));
+  summaryOf(
+    campaign,
+    shortPath(folder),
+    earlierCampaigns(folder, campaign).map((one) => one.campaign),
+  );
 
 /** Writes campaign.json, report.html and summary.md. Throws HarnessFailure when it cannot. */
 export function renderCampaign(

@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { campaignSheet } from '#reports/campaign/sheet';
+import { openRepros } from '#src/batch/chaos/open-repros';
+import { summaryOf } from '#src/batch/formats/campaign-summary';
+import { mergeCampaigns, rebased } from '#src/batch/formats/merge-campaigns';
+import { campaign, huntOf, run } from './support.ts';
+
+const simulated = 'sim/everything/raft-4.repro.json';
+const signature = 'R1 one leader';
+const replayOf = (status: string, repro = `../1/${simulated}`) => ({
+  replayed: [
+    { system: 'raft', world: 'sim', repro, signature, foundAt: '2026-01-01', status, detail: 'x' },
+  ],
+});
+const failing = {
+  hunts: [huntOf({ valid: false, signatures: [{ signature, tests: 1, seeds: [4] }] })],
+};
+
+describe('the repros of earlier campaigns', () => {
+  const store = mkdtempSync(join(tmpdir(), 'dissent-open-'));
+  before(() => {
+    for (const night of ['1', '2']) {
+      mkdirSync(join(store, night, 'sim/everything'), { recursive: true });
+      for (const file of [simulated, 'real.json']) writeFileSync(join(store, night, file), '');
+    }
+  });
+  after(() => rmSync(store, { recursive: true }));
+
+  /** The first night comes first. */
+  function openAfter(nights: object[], tonight = {}): string[] {
+    const earlier = nights.map((of, at) => ({
+      folder: join(store, String(at + 1)),
+      campaign: campaign(of),
+    }));
+    const options = { systems: ['raft'], worlds: ['sim', 'real'], ...tonight };
+    return openRepros(earlier.toReversed(), options).map(({ repro }) => relative(store, repro));
+  }
+
+  it('are open until they pass or are known, also beyond the campaigns that are read', () => {
+    for (const status of ['failed', 'inconclusive', 'not-run', 'error']) {
+      assert.deepEqual(openAfter([failing, replayOf(status)]), [`1/${simulated}`]);
+      assert.deepEqual(openAfter([{}, replayOf(status)]), [`1/${simulated}`]);
+    }
+    for (const status of ['passed', 'known'])
+      assert.deepEqual(openAfter([failing, replayOf(status), {}]), []);
+  });
+
+  it("are the latest of each failure, in tonight's systems and worlds, if the file exists", () => {
+    assert.deepEqual(openAfter([failing, failing]), [`2/${simulated}`]);
+    assert.deepEqual(openAfter([{}, {}, failing]), []);
+    assert.deepEqual(openAfter([failing], { systems: ['paxos'] }), []);
+    const real = { runs: [run({ exitCode: 1, repro: 'real.json' })] };
+    assert.deepEqual(openAfter([real]), ['1/real.json']);
+    assert.deepEqual(openAfter([real], { worlds: ['sim'] }), []);
+  });
+
+  it('keep their paths in a merge, in which a failure counts', () => {
+    const parts = ['passed', 'failed'].map((status, at) => {
+      const shards = [{ seed: 1, index: at + 1, of: 2 }];
+      return rebased(campaign({ shards, ...replayOf(status) }), 'store/2', 'merged');
+    });
+    const { replayed } = replayOf('failed', `../store/1/${simulated}`);
+    assert.deepEqual(mergeCampaigns(parts, '').replayed, replayed);
+  });
+
+  it('have not "returned" if they failed all along', () => {
+    const earlier = [campaign(replayOf('failed')), campaign(failing)];
+    const { findings } = campaignSheet(summaryOf(campaign(failing), '', earlier));
+    assert.doesNotMatch(findings.join(), /returned/);
+  });
+});

@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { useProjects } from './support.ts';
+
+describe('a campaign after one that failed', () => {
+  const create = useProjects();
+
+  it('says whether the repro still fails, until it passes @nightly', async () => {
+    const { dissent, edit } = create('typescript');
+    let seed = 0;
+    const night = (group: string, expected: number): Promise<string> =>
+      dissent(
+        `chaos --groups ${group} --seed ${++seed} --minutes 0.05 --workers 1 --shrink-budget 0`,
+        expected,
+        {
+          msPerRun: 1000,
+        },
+      );
+    // Only a node that restarts has records.
+    edit('raft.ts', 'this.load(record);', "{ throw Error('bug'); $& }");
+    await night('processes', 1);
+    assert.match(
+      await night('links', 0),
+      /1 earlier repro still fails.*still fails: the recorded/s,
+    );
+    edit('raft.ts', "throw Error('bug')", '');
+    assert.match(await night('links', 0), /No failure.*The repro of \S+ from .* passes now/s);
+    assert.doesNotMatch(await night('links', 0), /repro of/);
+  });
+});
