@@ -88,7 +88,7 @@ describe('check with one file per client', () => {
         'type:return=ok',
       ],
     ])
-      it(`succeeded ${title}`, async () => {
+      it(`succeeded ${String(title)}`, async () => {
         await check(1, texts, ...more);
         await check(1, texts.toReversed(), ...more);
       });
@@ -125,7 +125,8 @@ describe('check with one file per client', () => {
         /c2:1: no operation of this file has an end.*t1=end/s,
       ],
     ])
-      it(`is refused ${title}`, async () => assert.match(await check(254, texts, ...more), why));
+      it(`is refused ${String(title)}`, async () =>
+        assert.match(await check(254, texts, ...more), why));
 
     it('is indeterminate if its own file or the map says so, or if it never returned', async () => {
       const other = having(flag, operation('put', 1, 1, 2));

@@ -1,4 +1,6 @@
-/** Replays the repros of earlier campaigns, because other seeds may miss a bug that is still there. */
+/**
+ * Replays the repros of earlier campaigns, because other seeds may miss a bug that is still there.
+ */
 
 import { existsSync } from 'node:fs';
 import { relative, resolve, sep } from 'node:path';
