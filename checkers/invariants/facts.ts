@@ -226,7 +226,9 @@ export interface Fact {
   readonly rank: Rank | undefined;
 }
 
-/** By event. Short keys are much faster to build and to hash, so they have these in place of names. */
+/**
+ * By event. Short keys are much faster to build and to hash, so they have these in place of names.
+ */
 const eventNumbers = new Map<string, number>();
 
 function keyOf(rule: Rule, event: LogEvent, rank: Rank | undefined): string {

@@ -1,4 +1,6 @@
-/** The log that a pre-vote states is checked, but the pre-vote changes no term and casts no vote. */
+/**
+ * The log that a pre-vote states is checked, but the pre-vote changes no term and casts no vote.
+ */
 
 import assert from 'node:assert/strict';
 import { eventProblems } from '#src/system-kind/events/schema';
