@@ -92,6 +92,14 @@ const facadeOf = (file: string, names: readonly string[]): string =>
 
 const pathOf = (url = ''): string => (url.startsWith('file:') ? fileURLToPath(url) : '');
 
+let areHooksOff = false;
+
+/** Loads code of the harness into a module's process, where the project's settings must not apply. */
+export function withoutHooks<T>(load: () => Promise<T>): Promise<T> {
+  areHooksOff = true;
+  return load().finally(() => (areHooksOff = false));
+}
+
 type Rewrite = (code: string, file: string, format: string | null | undefined) => string;
 
 function rewriteSources(rewrite: Rewrite): void {
@@ -115,6 +123,7 @@ export function importModule(module: string, rewrite?: Rewrite): Promise<unknown
   process.setSourceMapsEnabled(true);
   Module.registerHooks({
     resolve(specifier, context, next) {
+      if (areHooksOff) return next(specifier, context);
       const own = ownFile(specifier, pathOf(context.parentURL), project);
       const found = own ? { url: pathToFileURL(own).href } : next(specifier, context);
       const file = pathOf(found.url);
@@ -127,7 +136,7 @@ export function importModule(module: string, rewrite?: Rewrite): Promise<unknown
     },
     load(url, context, next) {
       const file = pathOf(url);
-      if (!isTypeScript(file)) return next(url, context);
+      if (areHooksOff || !isTypeScript(file)) return next(url, context);
       if (!url.endsWith(facadeSuffix)) return { ...compile(file, project), shortCircuit: true };
       const source = facadeOf(file, exportsOf(file, project));
       return { format: 'module', source, shortCircuit: true };

@@ -8,8 +8,8 @@ import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 import { traceVariable } from '../../system-kind/source-trace.ts';
 import { ContractError, problemField } from './contract-error.ts';
-import { lineHandlerOf, stepOf, withSeededRandom } from './module.ts';
-import { importModule } from './module-loader.ts';
+import { lineHandlerOf, type Step, stepOf, withSeededRandom } from './module.ts';
+import { importModule, withoutHooks } from './module-loader.ts';
 import { outputMark } from './output-marks.ts';
 
 // The async glue replaces the module's functions.
@@ -66,13 +66,18 @@ async function load(file: string): Promise<unknown> {
 const loaded = await load(process.argv[2] ?? '');
 const handle = lineHandlerOf(loaded, true, onTurn);
 
-/** Runs the episodes of a search in this process. The glue may have a path without promises. */
+let explorer: typeof import('./explorer/in-module.ts') | undefined;
+
+/** Runs the episodes of a search in this process. Dissent's glue has a path without promises. */
 async function search(line: string): Promise<void> {
-  const { runBatch } = await import('./explorer/in-module.ts');
-  flushCompileCache();
-  const step = stepOf(loaded);
+  if (explorer === undefined) {
+    explorer = await withoutHooks(() => import('./explorer/in-module.ts'));
+    flushCompileCache();
+  }
+  const step: Step & { readonly sync?: Step } = stepOf(loaded);
+  const module = { step: withSeededRandom(step.sync ?? step), copiesPayloads: 'sync' in step };
   isSearching = true;
-  for await (const result of runBatch(withSeededRandom(Object(step).sync ?? step), JSON.parse(line)))
+  for await (const result of explorer.runBatch(module, JSON.parse(line)))
     respond(`[${JSON.stringify(result)}]\n`);
   isSearching = false;
 }

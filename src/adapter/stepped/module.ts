@@ -62,8 +62,8 @@ export function withSeededRandom(step: Step, onTurn?: OnTurn): Step {
     }
   }
   function turns(groups: readonly (readonly Input[])[], effects: unknown[]): unknown {
-    for (const [i, own] of groups.entries()) {
-      const result = turn(own);
+    for (let i = 0; i < groups.length; i += 1) {
+      const result = turn(groups[i] ?? []);
       if (!Array.isArray(result)) {
         const rest = (later: unknown): unknown =>
           Array.isArray(later) ? turns(groups.slice(i + 1), effects.concat(later)) : later;
@@ -74,8 +74,14 @@ export function withSeededRandom(step: Step, onTurn?: OnTurn): Step {
     return effects;
   }
   return (inputs) => {
-    const isOfOne = inputs.length > 0 && inputs.every(({ node }) => node === inputs[0]?.node);
-    return isOfOne ? turn(inputs) : turns([...Map.groupBy(inputs, ({ node }) => node).values()], []);
+    if (inputs.length === 1) return turn(inputs);
+    const groups: Input[][] = [];
+    for (const input of inputs) {
+      const own = groups.find((group) => group[0]?.node === input.node);
+      if (own) own.push(input);
+      else groups.push([input]);
+    }
+    return turns(groups, []);
   };
 }
 

@@ -22,7 +22,7 @@ export interface LoopRun extends Run<SimulatedOutcome> {
 }
 
 /** The intervals between two comparisons grow by this factor, up to a limit. */
-const sampling = { factor: 3, longest: 1000 };
+const sampling = { factor: 5, longest: 1000 };
 /**
  * A comparison waits this many tests for one with a few restarts, each of which costs a process.
  */

@@ -79,7 +79,9 @@ export class Adversary implements Policy {
   }
 
   follow(action: Action | undefined): void {
-    const [world, plan, mail] = [this.#world, this.#plan, this.#mail];
+    const world = this.#world;
+    const plan = this.#plan;
+    const mail = this.#mail;
     for (const message of world.outbox) mail.post(message);
     world.outbox.length = 0;
     if (action?.do === 'heal') mail.flush();
@@ -124,10 +126,12 @@ export class Adversary implements Policy {
 
   /** Lets time pass, and plans what happens meanwhile. Returns false at the end of the episode. */
   #planStride(): boolean {
-    const [world, plan] = [this.#world, this.#plan];
+    const world = this.#world;
+    const plan = this.#plan;
     if (this.#isOver()) return false;
     const beats = this.#strideBeats();
-    [this.#deliveries, this.#followUps] = [0, 0];
+    this.#deliveries = 0;
+    this.#followUps = 0;
     plan.pass(beats);
     plan.healDue(world.elapsedMs + beats * plan.beatMs);
     if (!this.#mail.isEased) this.#planMoves(beats);
@@ -140,7 +144,8 @@ export class Adversary implements Policy {
     const { elapsedMs, trace, clients, setup } = this.#world;
     const timeouts = elapsedMs / setup.electionTimeoutMs;
     if (clients.updates > 0) this.#endMs ??= elapsedMs + this.#lengthMs;
-    const isEased = this.#endMs === undefined && timeouts > firstUpdate.hostile;
+    const hostile = Math.min(firstUpdate.hostile, this.#lengthMs / setup.electionTimeoutMs / 2);
+    const isEased = this.#endMs === undefined && timeouts >= hostile;
     if (isEased && !this.#mail.isEased) this.#plan.healAll();
     this.#mail.isEased = isEased;
     const beats = (this.#lengthMs + 2 * setup.electionTimeoutMs) / this.#plan.beatMs;
@@ -150,12 +155,14 @@ export class Adversary implements Policy {
 
   /** Nodes with timers may wait for several in a row, each of which takes a stride. */
   #strideBeats(): number {
-    const stride = this.#mail.isEased ? 1 : this.#profile.stride;
+    const stride = this.#mail.isEased ? Math.min(2, this.#profile.stride) : this.#profile.stride;
     return this.#world.hasTimers ? Math.max(0.5, stride / 2) : stride;
   }
 
   #planMoves(beats: number): void {
-    const [plan, dice, { moveRate, operatorRate, tenure }] = [this.#plan, this.#dice, this.#profile];
+    const plan = this.#plan;
+    const dice = this.#dice;
+    const { moveRate, operatorRate, tenure } = this.#profile;
     if (dice.chance(Math.max(moveRate, (fewestMoves * plan.beatMs) / this.#lengthMs) * beats)) {
       const target = dice.pick(dice.chance(0.5) ? plan.servers : plan.nodes);
       this.#moveAt(dice.fraction())?.make(this.#means, target);
@@ -167,7 +174,8 @@ export class Adversary implements Policy {
 
   /** A settled cluster shows nothing new, and neither does one that elects nobody. */
   #depose(nowMs: number): void {
-    const [{ elections, latestLeader, setup }, dice] = [this.#world, this.#dice];
+    const { elections, latestLeader, setup } = this.#world;
+    const dice = this.#dice;
     const { tenure, depositions } = this.#profile;
     if (elections > this.#elections)
       this.#deposeAtMs = nowMs + 2 * tenure * dice.fraction() ** 2 * this.#plan.beatMs;
@@ -180,7 +188,9 @@ export class Adversary implements Policy {
 
   /** While no node leads, requests are only refused. */
   #planRequests(beats: number): void {
-    const [{ elections, setup }, plan, dice] = [this.#world, this.#plan, this.#dice];
+    const { elections, setup } = this.#world;
+    const plan = this.#plan;
+    const dice = this.#dice;
     const { servers } = plan;
     const isFutile = elections > 0 && servers[0]?.role !== 'leader' && !setup.isLeaderless;
     const expected = (setup.rate * beats * plan.beatMs) / 1000;
@@ -190,7 +200,9 @@ export class Adversary implements Policy {
 
   /** Clients answer progress with further requests, also at the other nodes that claim to lead. */
   #followProgress(action: Action | undefined): void {
-    const [plan, dice, { requests }] = [this.#plan, this.#dice, this.#means];
+    const plan = this.#plan;
+    const dice = this.#dice;
+    const { requests } = this.#means;
     const eagerness = this.#world.clients.updates === 0 ? 0.85 : this.#profile.eagerness;
     if (++this.#followUps >= limits.followUps || !dice.chance(eagerness)) return;
     const node = action && 'node' in action ? this.#world.nodeOf(action.node) : undefined;
@@ -199,7 +211,8 @@ export class Adversary implements Policy {
   }
 
   #reactAt(node: WorldNode, action: Action, effects: readonly Effect[]): void {
-    const [dice, { key, reactions }] = [this.#dice, this.#profile];
+    const dice = this.#dice;
+    const { key, reactions } = this.#profile;
     if (this.#world.faults.size > 0 && this.#hasSlowDisk(node)) action.holds ??= [node.name, 1];
     const signature = signatureOf(action, effects, node, this.#world);
     const bits = mix(key, signature);

@@ -45,7 +45,8 @@ export class Calm implements Policy {
   }
 
   next(): Action | undefined {
-    const [world, plan] = [this.#world, this.#plan];
+    const world = this.#world;
+    const plan = this.#plan;
     this.hasStalled = world.elapsedMs > this.#untilMs || world.trace.length > this.#lastAction;
     if (this.hasStalled) return undefined;
     while (plan.length === 0) if (this.#steps.next().done) return undefined;
@@ -53,7 +54,8 @@ export class Calm implements Policy {
   }
 
   follow(): void {
-    const [world, plan] = [this.#world, this.#plan];
+    const world = this.#world;
+    const plan = this.#plan;
     for (const message of world.outbox) plan.deliver(message);
     world.outbox.length = 0;
     if (plan.length > 0) return;
@@ -65,7 +67,8 @@ export class Calm implements Policy {
 
   /** Each `yield` waits until the nodes are quiet. */
   *#phase(absent: readonly WorldNode[]): Generator<void, void> {
-    const [world, plan] = [this.#world, this.#plan];
+    const world = this.#world;
+    const plan = this.#plan;
     const { outage } = world.setup.episode;
     world.outbox.length = 0;
     const isAbsent = ({ nodes, spec }: { nodes: readonly WorldNode[]; spec: { kind: string } }) =>

@@ -49,9 +49,11 @@ export class Clients {
 
   /** If all clients are busy, the one that has waited longest gives up first. */
   invoke(node: WorldNode, op: ClientOperation['op'], sinceMs: number): Request {
-    const [oldest] = this.#pending.size === this.processes.length ? this.#pending.values() : [];
+    const isFull = this.#pending.size === this.processes.length;
+    const oldest = isFull ? this.#pending.values().next().value : undefined;
     if (oldest) this.#complete(oldest, { kind: 'unknown', error: clientTimeout });
-    const [id, thread] = [++this.lastId, this.#isBusy.indexOf(false)];
+    const id = ++this.lastId;
+    const thread = this.#isBusy.indexOf(false);
     const call = this.#workload.call(op) as NodeCall;
     const operation = { id, thread, process: this.processes[thread] ?? 0, node, op, call, sinceMs };
     this.#isBusy[thread] = true;

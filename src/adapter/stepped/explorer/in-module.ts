@@ -22,7 +22,6 @@ export interface Batch {
 function copy(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((one) => copy(one ?? null));
-  if ('toJSON' in value) return JSON.parse(JSON.stringify(value));
   const fields: Record<string, unknown> = { ...value };
   for (const name in fields) {
     const field = fields[name];
@@ -32,8 +31,15 @@ function copy(value: unknown): unknown {
   return fields;
 }
 
-/** Nothing in a search reads the text of a payload. */
-const payloadOf = (value: unknown): Payload => ({ value: copy(value) }) as Payload;
+/** The same for what a node has made, which may contain instances of classes. */
+function snapshot(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(snapshot);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return JSON.parse(JSON.stringify(value));
+  const fields: Record<string, unknown> = { ...value };
+  for (const name in fields) if (typeof fields[name] === 'object') fields[name] = snapshot(fields[name]);
+  return fields;
+}
 
 const valueOf = (payload: unknown): unknown => copy((payload as Payload).value);
 
@@ -46,21 +52,32 @@ function unwrap(input: Input): void {
   }
 }
 
-/** The effects of the module are its own objects, which it may reuse. */
-function wrapped(effect: Effect): Effect {
+/** Nothing in a search reads the text of a payload. */
+function wrapped(effect: Effect, keep: (value: unknown) => unknown): Effect {
+  const { node } = effect;
   if (effect.type === 'send')
-    return { type: 'send', node: effect.node, to: effect.to, body: payloadOf(effect.body) };
-  if (effect.type === 'write') return { ...effect, record: payloadOf(effect.record) };
-  return effect.type === 'members' ? { ...effect, members: [...effect.members] } : effect;
+    return { type: 'send', node, to: effect.to, body: { value: keep(effect.body) } as Payload };
+  if (effect.type === 'members') return { type: 'members', node, members: [...effect.members] };
+  if (effect.type !== 'write') return effect;
+  const record = { value: keep(effect.record) } as Payload;
+  return { type: 'write', node, record, replace: effect.replace === true, async: effect.async === true };
 }
 
-async function runEpisode(step: Step, episode: QuickEpisode): Promise<Result> {
+/** A module's step function. `copiesPayloads`: its glue never returns an object of a node. */
+export interface Module {
+  readonly step: Step;
+  readonly copiesPayloads: boolean;
+}
+
+async function runEpisode({ step, copiesPayloads }: Module, episode: QuickEpisode): Promise<Result> {
+  const keep = copiesPayloads ? (value: unknown) => value : snapshot;
+  const wrap = (effect: Effect): Effect => wrapped(effect, keep);
   for (let inputs = episode.nextInputs(); inputs; inputs = episode.nextInputs()) {
     try {
       for (const input of inputs) unwrap(input);
       const returned = step(inputs);
       const effects = (Array.isArray(returned) ? returned : await returned) as Effect[];
-      episode.take(effects.map(wrapped));
+      episode.take(effects.map(wrap));
     } catch {
       episode.fail();
     }
@@ -70,7 +87,7 @@ async function runEpisode(step: Step, episode: QuickEpisode): Promise<Result> {
 
 let sources: { readonly text: string; readonly value: Shared['rules']['sources'] } | undefined;
 
-export async function* runBatch(step: Step, batch: Batch): AsyncGenerator<Result> {
+export async function* runBatch(module: Module, batch: Batch): AsyncGenerator<Result> {
   const { setup, events, continuesPast, tasks } = batch;
   const text = JSON.stringify(events);
   if (sources?.text !== text) sources = { text, value: sourcesOf(events) };
@@ -78,7 +95,7 @@ export async function* runBatch(step: Step, batch: Batch): AsyncGenerator<Result
   let hasStalled = false;
   for (const task of tasks) {
     // A stall costs as much as several episodes, and one is enough.
-    const result = await runEpisode(step, new QuickEpisode(shared, hasStalled ? { ...task, endsCalm: false } : task));
+    const result = await runEpisode(module, new QuickEpisode(shared, hasStalled ? { ...task, endsCalm: false } : task));
     hasStalled ||= result.suspect?.name === stall;
     yield result;
   }

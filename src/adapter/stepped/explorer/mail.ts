@@ -48,7 +48,8 @@ export class Mail {
 
   /** Decides the fate of a message that was just sent. */
   post(message: Message): void {
-    const [{ key, slowShapes, slowShare, loss }, dice] = [this.#profile, this.#dice];
+    const { key, slowShapes, slowShare, loss } = this.#profile;
+    const dice = this.#dice;
     if (this.isEased) return void this.#ready.push(message);
     const { loses = loss, delays = 0 } = this.#impairmentOf(message) ?? {};
     const isSlow = slowShapes > 0 && unit(mix(key, message.shape)) < slowShapes;
@@ -65,7 +66,9 @@ export class Mail {
 
   /** Returns the next item that arrives at the present time. */
   take(): Item | undefined {
-    const [ready, dice, { isOrdered, slowness }] = [this.#ready, this.#dice, this.#profile];
+    const ready = this.#ready;
+    const dice = this.#dice;
+    const { isOrdered, slowness } = this.#profile;
     while (ready.length > 0) {
       const item = (isOrdered ? ready.shift() : takeAt(ready, dice.below(ready.length))) as Item;
       const recipient = item instanceof WorldNode ? item : item.to;
@@ -150,7 +153,8 @@ export class Mail {
 
 /** Does not keep the order of the others. */
 function takeAt<T>(list: T[], index: number): T | undefined {
-  const [taken, last] = [list[index], list.pop() as T];
+  const taken = list[index];
+  const last = list.pop() as T;
   if (index < list.length) list[index] = last;
   return taken;
 }

@@ -81,8 +81,13 @@ export class WorldNode {
   crash(unsynced: Unsynced, bits: number): void {
     const { length } = this.unsynced;
     this.store({ kept: length, lost: 0, torn: bits % (length + 1) }[unsynced]);
-    [this.isUp, this.isPaused, this.role] = [false, false, 'follower'];
-    [this.queued, this.unsynced, this.held] = [[], [], undefined];
-    [this.owedSyncs, this.timerMs] = [0, Infinity];
+    this.isUp = false;
+    this.isPaused = false;
+    this.role = 'follower';
+    this.queued = [];
+    this.unsynced = [];
+    this.held = undefined;
+    this.owedSyncs = 0;
+    this.timerMs = Infinity;
   }
 }

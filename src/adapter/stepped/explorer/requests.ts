@@ -98,7 +98,8 @@ export class Requests {
   }
 
   #specialUpdate(slot: Slot): Op | undefined {
-    const [{ key, updates }, dice] = [slot, this.#dice];
+    const { key, updates } = slot;
+    const dice = this.#dice;
     const { cas, delete: deletes, emptyValues, erasureOneIn = 8 } = this.#options;
     if (updates > 0 && dice.below(erasureOneIn) === 0) {
       const isEmpty = emptyValues && !slot.hadEmptyValue && !(deletes && dice.chance(0.5));

@@ -33,7 +33,8 @@ const shapeOfText = (text: string): number =>
   combined(mixName(0, text.slice(0, 3)), Math.clz32(text.length));
 
 function shapeOfFields(fields: Record<string, unknown>, depth: number): number {
-  let [shape, nested] = [1, 0];
+  let shape = 1;
+  let nested = 0;
   for (const name in fields) {
     const value = fields[name];
     if (typeof value === 'boolean') shape = combined(shape, value ? 1 : 2);

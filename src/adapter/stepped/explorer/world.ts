@@ -108,7 +108,7 @@ export class World {
       if (!node?.isUp) continue;
       if (effect.type === 'write')
         this.#write(node, effect, holds?.[0] === node.name && ++writes === holds[1]);
-      else if (effect.type === 'timer') [node.timerMs, this.hasTimers] = [effect.at, true];
+      else if (effect.type === 'timer') this.#setTimer(node, effect.at);
       else if (effect.type === 'panic') this.#panic(node, effect);
       else if (effect.type === 'log' || effect.type === 'stacks' || effect.type === 'stall')
         this.#report(node, effect);
@@ -166,7 +166,9 @@ export class World {
   /** Adds the node's due ticks, its timer and its queued inputs to the step, if it is running. */
   #run(node: WorldNode): boolean {
     if (!node.isRunning) return false;
-    const [{ name }, now, step] = [node, this.clockOf(node), this.#step];
+    const { name } = node;
+    const now = this.clockOf(node);
+    const step = this.#step;
     const { tickMs, electionTimeoutMs } = this.setup;
     // Negative after the clock was set back.
     const due = Math.floor((this.elapsedMs + node.skewMs - node.nextTickMs) / tickMs) + 1;
@@ -201,7 +203,8 @@ export class World {
     this.links.reconnect(node);
     for (const witness of this.#witnesses) witness.started?.(node);
     // Nodes that start in one step get different times, because a library may use that as its seed.
-    const [{ name }, now] = [node, this.clockOf(node) - node.index];
+    const { name } = node;
+    const now = this.clockOf(node) - node.index;
     this.#step.push({
       type: 'start',
       node: name,
@@ -305,6 +308,11 @@ export class World {
     this.clients.abandon((one) => one.node === node, `${node.name}: connection closed`);
   }
 
+  #setTimer(node: WorldNode, atMs: number): void {
+    node.timerMs = atMs;
+    this.hasTimers = true;
+  }
+
   #panic(node: WorldNode, effect: Effect): void {
     this.hasPanicked = true;
     this.#report(node, effect);
@@ -331,7 +339,8 @@ export class World {
       return this.clients.receive(node, effect);
     if (effect.type === 'role') {
       if (effect.role === node.role && effect.term === node.term) return;
-      [node.role, node.term] = [effect.role, effect.term];
+      node.role = effect.role;
+      node.term = effect.term;
       if (effect.role === 'leader') [this.latestLeader, this.elections] = [node, this.elections + 1];
     } else if (effect.type === 'apply' || effect.type === 'snapshot') {
       node.applied = Math.max(node.applied, effect.index);

@@ -26,7 +26,7 @@ import { agendaOf } from './plan.ts';
 import { electionTimeoutOf } from './space.ts';
 
 /** For a module. The explorer runs fewer of a program whose steps cost more. */
-const episodesPerSeed = 16;
+const episodesPerSeed = 12;
 
 /** In election timeouts. The test's own episode is short, because it costs as much as ten others. */
 const timeouts = { shortest: 6, longest: 26, own: 3, request: 1, patientRequest: 10, retry: 0.5, recovery: 60 };
@@ -132,8 +132,8 @@ export function episodeTest(subject: HuntSubject, space: HuntSpace, loop: StepLo
   const spares = changes ? 2 : 0;
   const finalChecks = finalChecksOf(spec, subject, kinds, spares);
   const outage = finalChecks.includes('survivors') ? outageOf(spec) : undefined;
-  // A longer time must not multiply the cost.
-  const episodes = Math.min(episodesPerSeed, Math.floor((episodesPerSeed * timeouts.longest * t) / ms));
+  // A larger cluster or a longer time must not multiply the cost.
+  const episodes = Math.round(episodesPerSeed * Math.min(1, 3 / nodes) * Math.min(1, (timeouts.longest * t) / ms));
   const faults = kinds.filter(isExploredKind);
   return {
     ...spec,
