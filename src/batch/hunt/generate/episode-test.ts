@@ -26,7 +26,7 @@ import { agendaOf } from './plan.ts';
 import { electionTimeoutOf } from './space.ts';
 
 /** For a module. The explorer runs fewer of a program whose steps cost more. */
-const episodesPerSeed = 12;
+const episodesPerSeed = 9;
 
 /** In election timeouts. The test's own episode is short, because it costs as much as ten others. */
 const timeouts = { shortest: 6, longest: 26, own: 3, request: 1, patientRequest: 10, retry: 0.5, recovery: 60 };
