@@ -27,7 +27,7 @@ export interface Program {
 
 const root = join(import.meta.dirname, '..', '..');
 /** Projects get a copy of `dissent/node`, because a checkout of 0.9.0 does not provide it. */
-const glue = ['node.ts', 'io.ts', 'store.ts', 'values.ts'];
+const glue = ['node.ts', 'cluster.ts', 'io.ts', 'store.ts', 'values.ts'];
 
 /** A file as a project gets it. Its lines do not move. */
 export const read = (path: string): string =>

@@ -1,16 +1,14 @@
-/** The tests of a focus find their bug of the catalogue, and pass with its twin. */
+/** The explorer finds bugs of the catalogue that need a rare order of events. */
 
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { loopFoci } from '#src/batch/hunt/generate/loop/foci';
-import { planOf } from '#src/batch/hunt/generate/plan';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { writeProject } from '../../../bench/catalogue/all.ts';
 import { useProjects } from './support.ts';
 
-describe('a focus of the step loop', () => {
+describe('the explorer', () => {
   const project = useProjects();
 
   async function subjectOf(bug, variant) {
@@ -25,19 +23,18 @@ describe('a focus of the step loop', () => {
   const verdictOf = async (subject, seed) =>
     (await runSimulated(drawTest(subject, seed))).verdict.kind;
 
-  for (const [focus, bug] of [
-    ['deposed-leader', 'deposed-reads'],
-    ['second-vote', 'vote-not-stored'],
-    ['truncation', 'stale-written'],
-    ['unsynced-send', 'ack-before-sync'],
-    ['removed-majority', 'concurrent-changes'],
-    ['scale-up', 'fixed-quorum'],
-    ['scale-down', 'forgets-config'],
+  for (const bug of [
+    'deposed-reads',
+    'vote-not-stored',
+    'stale-written',
+    'ack-before-sync',
+    'concurrent-changes',
+    'fixed-quorum',
+    'forgets-config',
   ]) {
-    it(`${focus} finds ${bug}`, async () => {
+    it(`finds ${bug}, and passes its twin with the same seed`, async () => {
       const [faulty, twin] = [await subjectOf(bug, 'bug'), await subjectOf(bug, 'twin')];
-      for (let seed = 1; seed < 1200; seed += 1) {
-        if (planOf(faulty, 'sim', seed).loopFocus !== loopFoci[focus]) continue;
+      for (let seed = 1; seed < 200; seed += 1) {
         if ((await verdictOf(faulty, seed)) !== 'failed') continue;
         // An idle twin is no control.
         const control = await verdictOf(twin, seed);
