@@ -93,7 +93,7 @@ function slowerTestLines({ fallbacks = {}, runs }: HuntSummary): string[] {
   const [outside = 0, longer = 0] = [fallbacks.outsideLoop?.tests, fallbacks.lengthened?.tests];
   const why =
     outside === runs
-      ? ': the loop has no regions, closed loops, or custom workloads and faults'
+      ? ': the loop has no regions, closed loops, custom workloads or faults, and not every kind of fault'
       : '';
   const { difference } = fallbacks.shim ?? fallbacks.unrepeatable ?? {};
   return [

@@ -14,6 +14,14 @@ const slackMs = 500;
 /** The stored actions lose messages too, so the adversary must choose others. */
 const faultless = ({ seed, ms }: Episode): Episode => ({ seed, ms, faults: [], links: 'reliable', spares: 0 });
 
+/** Final checks are faults too. */
+export const faultlessTest = (spec: TestSpec): TestSpec => ({
+  ...spec,
+  ...(spec.episode && { episode: faultless(spec.episode) }),
+  schedule: [],
+  finalChecks: [],
+});
+
 /**
  * Reruns a failed test without faults and final checks, until shortly after `shownMs`, when its
  * failure showed. Resolves with undefined unless it had faults, and now fails in the same way.
@@ -25,9 +33,7 @@ export async function withoutFaults(
 ): Promise<Run<SimulatedOutcome> | undefined> {
   if (failed.schedule.length === 0) return undefined;
   const time = Math.min(failed.time, Math.ceil(shownMs + slackMs) / 1000);
-  // Final checks are faults too.
-  const episode = failed.episode && { episode: faultless(failed.episode) };
-  const spec = { ...failed, ...episode, time, schedule: [], nemesis: [], finalChecks: [] };
+  const spec = { ...faultlessTest(failed), time, nemesis: [] };
   const shown = async (options: SimulatedOptions) =>
     showing(failure.signature, await run(spec, options));
   // Most failures need their faults, and an early one needs no final phase to tell.

@@ -19,13 +19,16 @@ export async function explorerFor({ system, sim, env }: TestSpec): Promise<Explo
   return programSimulatorOf(system)?.loop?.explorer();
 }
 
-/** Without a search, the test's own episode must do all the work, and so gets the planned length. */
+/**
+ * Without a search, the test's own episode must do all the work, and so gets the planned length. So
+ * does that of a variation, which must show that it has reached the failure's preconditions.
+ */
 async function searched(spec: TestSpec, episode: Episode) {
   const explorer = await explorerFor(spec);
-  const { explored, found } = (await explorer?.search(named(spec), episode)) ?? {};
+  const { explored, found, richest } = (await explorer?.search(named(spec), episode)) ?? {};
   const { search: _, absent: _absent, ...own } = episode;
-  const time = explorer ? spec.time : episode.ms / 1000;
-  return { explored, spec: { ...spec, time, episode: { ...own, ...found } } };
+  const time = explorer && richest === undefined ? spec.time : episode.ms / 1000;
+  return { explored, spec: { ...spec, time, episode: { ...own, seed: richest ?? own.seed, ...found } } };
 }
 
 /** A debugger gets a single run. */

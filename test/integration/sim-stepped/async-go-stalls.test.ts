@@ -54,7 +54,7 @@ describe('stalls of an async node in Go', () => {
     assert.match(unstalled, /no goroutine stalled/);
     const output = await dissent(`${hunt} --skip-build`, 1);
     const site = `node\\.Request \\(races\\.go:(${linesMarked('race').join('|')})\\)`;
-    assert.match(output, new RegExp(`stalls at ${site} on n1 for up to \\d+ ms$`, 'm'));
+    assert.match(output, new RegExp(`stalls at ${site} on n1 for up to \\d+ ms(;|$)`, 'm'));
     assert.match(output, /n1: .* at races\.go:\d+/);
     const { claims } = JSON.parse(
       readFileSync(join(cwd, 'store/hunt/latest/results.json'), 'utf8'),

@@ -198,7 +198,8 @@ describe('the step loop', () => {
   it("excuses a node that waits for the system's clock, and names the seed", async () => {
     const { dissent, edit } = store('if (hasDrifted && now > first.now + 800) return []');
     // Unlike a timeout, this stalls an ordinary process on a machine of any speed.
-    const drift = `if (type === 'request') first ??= { now, date: Date.now() };
+    const drift = `if (type === 'start') first = hasDrifted = undefined;
+      if (type === 'request') first ??= { now, date: Date.now() };
       if (first) hasDrifted ||= Math.abs(Date.now() - first.date - now + first.now) > 150;`;
     edit('node.mjs', 'let data,', 'let first, hasDrifted, data,');
     edit('node.mjs', 'body }) => {', `body, now }) => {${drift}`);

@@ -91,10 +91,10 @@ export class Host implements Disposable {
     const batch: Batch = { setup, events: this.#stepped.events, continuesPast: rules.continuesPast, tasks };
     try {
       const lines = await this.#session.exchange([JSON.stringify(batch)], tasks.length);
-      // Any other line reports a mistake in the module.
-      if (lines.every((line) => line.startsWith('['))) return lines.flatMap((line): Result[] => JSON.parse(line));
+      // Any other line reports a mistake in the module, or the module has written it.
+      if (lines.every((line) => line.startsWith('[{"inputs":'))) return lines.flatMap((line): Result[] => JSON.parse(line));
     } catch (error) {
-      if (!(error instanceof ProcessLost)) throw error;
+      if (!(error instanceof ProcessLost || error instanceof SyntaxError)) throw error;
     }
     this.#session.discard();
     return undefined;

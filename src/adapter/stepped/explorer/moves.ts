@@ -103,6 +103,13 @@ function timeOut({ plan }: Means, node: WorldNode): void {
   jump(plan, plan.dice.chance(0.5) ? [node] : [node, plan.dice.pick(plan.nodes)], 2 * timeout);
 }
 
+/** A node whose peers reach it soon learns what its clock hides. */
+function setClockBack(means: Means, node: WorldNode): void {
+  const { plan } = means;
+  if (plan.allows('partition') && plan.nodes.length > 1) isolate(means, node);
+  jump(plan, [node], -plan.dice.between(0.25, 10) * timeout);
+}
+
 /**
  * A probe of the node's recovery. The next few messages usually repair what a node has recovered
  * wrongly, so it gets none until it has campaigned with that state.
@@ -163,10 +170,11 @@ export const moves: Readonly<Record<string, Move>> = {
   pause: { weight: 1, deposes: 1, isFault, isPossible: needs('pause'), make: pause },
   timeOut: { weight: 3, isFault, isPossible: needs('clock'), make: timeOut },
   clockBack: {
-    weight: 0.3,
+    weight: 0.5,
+    deposes: 1,
     isFault,
     isPossible: needs('clock'),
-    make: ({ plan }, node) => jump(plan, [node], -plan.dice.between(5, 100)),
+    make: setClockBack,
   },
   redeliver: { weight: 2, isPossible: ({ episode }) => episode.links === 'datagram', make: redeliver },
   update: { weight: 4, isPossible: always, make: update },

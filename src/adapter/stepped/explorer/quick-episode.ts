@@ -28,12 +28,13 @@ export interface Task {
   readonly hasRules: boolean;
   /** If omitted, the profile decides whether a calm phase follows. */
   readonly endsCalm?: boolean | undefined;
+  readonly measuresVariety?: boolean;
 }
 
 export interface Result {
   readonly inputs: number;
-  /** Whether the nodes set timers, which makes their inputs costly. */
-  readonly hasTimers: boolean;
+  /** With `measuresVariety`: how many kinds of effect it had. A second election counts as one. */
+  readonly variety: number;
   /** With the actions that lead to it. Those of a stall end before the calm phase. */
   readonly suspect?: Pick<Task, 'seed' | 'profile'> & {
     readonly name: string;
@@ -54,6 +55,7 @@ export class QuickEpisode {
   readonly #checks: QuickChecks;
   readonly #run: EpisodeRun;
   readonly #endsCalm: boolean;
+  readonly #kinds = new Set<string>();
   #calm: { readonly policy: Calm; readonly from: number; readonly absent: readonly string[] } | undefined;
 
   constructor({ setup, workload, rules }: Shared, task: Task) {
@@ -89,6 +91,7 @@ export class QuickEpisode {
   }
 
   take(effects: readonly Effect[]): void {
+    if (this.#task.measuresVariety && this.#calm === undefined) this.#countKinds(effects);
     try {
       this.#run.take(effects);
     } catch (error) {
@@ -102,15 +105,22 @@ export class QuickEpisode {
   }
 
   result(): Result {
-    const { inputs, hasTimers, trace } = this.#run.world;
+    const { inputs, trace } = this.#run.world;
+    const variety = this.#kinds.size;
     const { seed, profile } = this.#task;
     const { suspicion: name } = this.#checks;
     if (name !== undefined)
-      return { inputs, hasTimers, suspect: { seed, profile, name, actions: trace, absent: [] } };
-    if (!this.#calm?.policy.hasStalled) return { inputs, hasTimers };
+      return { inputs, variety, suspect: { seed, profile, name, actions: trace, absent: [] } };
+    if (!this.#calm?.policy.hasStalled) return { inputs, variety };
     const { from, absent } = this.#calm;
     const suspect = { seed, profile, name: stall, actions: trace.slice(0, from), absent };
-    return { inputs, hasTimers, suspect };
+    return { inputs, variety, suspect };
+  }
+
+  #countKinds(effects: readonly Effect[]): void {
+    if (this.#run.world.elections > 1) this.#kinds.add('election');
+    for (const effect of effects)
+      this.#kinds.add(effect.type === 'write' && effect.replace ? 'replace' : effect.type);
   }
 
   #failOn(error: unknown): undefined {

@@ -20,12 +20,13 @@ function shareOf({ program }: SteppedSystem, { hasClusters, hasTimers }: Abiliti
   return hasTimers ? share / 4 : share;
 }
 
-function tasksOf({ seed, profile, search, absent }: Episode, count: number): Task[] {
+function tasksOf({ seed, profile, search, absent }: Episode, count: number, seeksOne: boolean): Task[] {
   const seedOf = (i: number): number => mixName(seed, `episode/${i}`);
   const drawn = Array.from({ length: count }, (_, i): Task => {
     const own = seedOf(i);
-    // A variation looks for a known failure, which may need the rules.
-    return { seed: own, profile: profile ?? own, hasRules: profile !== undefined || (seed + i) % rulesOneIn === 0 };
+    const measuresVariety = profile !== undefined;
+    // A variation or a shrinker looks for a known failure, which may need the rules.
+    return { seed: own, profile: profile ?? own, measuresVariety, hasRules: seeksOne || profile !== undefined || (seed + i) % rulesOneIn === 0 };
   });
   const { like: actions } = search ?? {};
   const variants = Array.from({ length: actions ? variantsPerEpisode * count : 0 }, (_, i): Task => {
@@ -46,6 +47,11 @@ function chosenIn(results: readonly Result[], seed: number): Result['suspect'] {
   return suspects.filter((one) => one.name === name).sort((a, b) => a.actions.length - b.actions.length)[0];
 }
 
+function richestOf(tasks: readonly Task[], results: readonly Result[]): number | undefined {
+  const most = Math.max(1, ...results.map(({ variety }) => variety));
+  return tasks[results.findIndex(({ variety }) => variety === most)]?.seed;
+}
+
 function hostOf(stepped: SteppedSystem, test: Named): Host {
   const { env, sim } = test.spec;
   return new Host(stepped, setupOf(stepped, test), env, sim?.continuesPast ?? []);
@@ -53,15 +59,16 @@ function hostOf(stepped: SteppedSystem, test: Named): Host {
 
 export function explorerOf(stepped: SteppedSystem): Explorer {
   return {
-    async search(test, episode) {
+    async search(test, episode, sought) {
       using host = hostOf(stepped, test);
       const wanted = episode.search?.episodes ?? 0;
       const count = Math.ceil(wanted * shareOf(stepped, await host.abilities()));
-      const results = await host.run(tasksOf(episode, count));
+      const tasks = tasksOf(episode, count, sought !== undefined);
+      const results = await host.run(tasks);
       const inputs = results.reduce((sum, one) => sum + one.inputs, 0);
       const explored = { episodes: results.length, inputs };
-      const suspect = chosenIn(results, episode.seed);
-      if (suspect === undefined) return { explored };
+      const suspect = chosenIn(results.filter(({ suspect }) => (sought ?? suspect?.name) === suspect?.name), episode.seed);
+      if (suspect === undefined) return { explored, richest: richestOf(tasks, results) };
       const { name: _, ...found } = suspect;
       return { explored, found };
     },

@@ -133,7 +133,7 @@ export function episodeTest(subject: HuntSubject, space: HuntSpace, loop: StepLo
   const finalChecks = finalChecksOf(spec, subject, kinds, spares);
   const outage = finalChecks.includes('survivors') ? outageOf(spec) : undefined;
   // A larger cluster or a longer time must not multiply the cost.
-  const episodes = Math.round(episodesPerSeed * Math.min(1, 3 / nodes) * Math.min(1, (timeouts.longest * t) / ms));
+  const episodes = Math.ceil(episodesPerSeed * Math.min(1, 3 / nodes) * Math.min(1, (timeouts.longest * t) / ms));
   const faults = kinds.filter(isExploredKind);
   return {
     ...spec,

@@ -32,7 +32,8 @@ export async function stallsIn(logs: ReadonlyMap<string, NodeLog>): Promise<read
     });
   }
   // Each line begins with its time.
-  const texts = stalls.toSorted((a, b) => (a.line < b.line ? 1 : -1)).map(({ text }) => text);
+  const latestFirst = stalls.toSorted((a, b) => (a.line < b.line ? 1 : -1));
+  const texts = [...new Set(latestFirst.map(({ text }) => text))];
   const more = texts.length - sitesShown;
   return more > 0 ? [...texts.slice(0, sitesShown), `${more} more in the nodes' logs`] : texts;
 }

@@ -24,6 +24,7 @@ import { isOrdinary, ScenarioObserver, type Simulate } from '../repro/scenario-o
 import { EventCollector, eventsOf } from '../repro/shared-events.ts';
 import type { Run } from '../runner.ts';
 import { drawTest } from '../strategies.ts';
+import { faultlessTest } from '../without-faults.ts';
 import { amplifications } from './amplify.ts';
 import { withUpcoming } from './lookahead.ts';
 import {
@@ -157,8 +158,7 @@ function healthyUntilMs({ verdict, evidence, ends, endNs }: SimulatedOutcome): n
 
 /**
  * As `measured`, with the scenarios and events that the runs reached, which need `findsPoints`. A
- * built-in algorithm has none, because its repro fixes its thresholds and timeouts. Nor has an
- * episode, whose search is not recorded.
+ * built-in algorithm has none, because its repro fixes its thresholds and timeouts.
  */
 export async function* calibrations(
   repro: Repro,
@@ -166,7 +166,7 @@ export async function* calibrations(
   run: RunAhead,
   simulate: Simulate,
 ): AsyncGenerator<Calibration> {
-  if (algorithmOf(repro.spec.system) || repro.spec.episode)
+  if (algorithmOf(repro.spec.system))
     return yield* measured(repro, given, failsIn(repro, run));
   const start: Calibration =
     given.scenarios && given.events ? given : { amplified: given.amplified, runs: 0, failed: 0 };
@@ -179,7 +179,7 @@ export async function* calibrations(
     const hasFailed = showing(repro.failure.signature, outcome) !== undefined;
     if (hasFailed && groups.every(({ failed }) => failed === 0)) {
       // If every variation fails, only this tells the program's routine from the bug's effects.
-      const control = await simulate({ ...spec, schedule: [], finalChecks: [] });
+      const control = await simulate(faultlessTest(spec));
       events.add(control, healthyUntilMs(control));
     }
     if (hasFailed) events.addFailed(outcome);

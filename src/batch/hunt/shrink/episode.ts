@@ -21,9 +21,11 @@ export interface EpisodeShrinking {
 /** A stall is known only after a long calm phase. */
 const replaysMax = { quick: 1500, calm: 300, tests: 200 };
 
-const actionsOf = ({ spec }: Run): readonly Action[] => spec.episode?.actions ?? [];
+const episodesPerKind = 20;
 
-const withActions = ({ spec }: Run, actions: readonly Action[]): TestSpec => ({
+const actionsOf = ({ spec }: Pick<Run, 'spec'>): readonly Action[] => spec.episode?.actions ?? [];
+
+const withActions = ({ spec }: Pick<Run, 'spec'>, actions: readonly Action[]): TestSpec => ({
   ...spec,
   episode: spec.episode && { ...spec.episode, actions },
 });
@@ -33,26 +35,57 @@ function limited(most: number, isOver: () => boolean): () => boolean {
   return () => --left < 0 || isOver();
 }
 
-/** Resolves with ever smaller lists that seem to fail as the test does. Empty if that seems to pass. */
-async function quickly({ smallest, isOver }: EpisodeShrinking): Promise<(readonly Action[])[]> {
-  const { spec } = smallest();
+/** Ever shorter lists of actions, all of which seem to fail in the same way. */
+interface Shrunk {
+  readonly spec: TestSpec;
+  readonly name: string;
+  readonly lists: readonly (readonly Action[])[];
+}
+
+/** Undefined if the test seems to pass, or the program has no explorer. */
+async function shrinkQuickly(spec: TestSpec, isOver: () => boolean): Promise<Shrunk | undefined> {
   using runner = spec.episode && (await explorerFor(spec))?.quickRunner(named(spec), spec.episode);
-  const first = await runner?.run(actionsOf(smallest()), { endsCalm: true });
-  if (runner === undefined || first === undefined) return [];
+  const first = await runner?.run(actionsOf({ spec }), { endsCalm: true });
+  if (runner === undefined || first === undefined) return undefined;
   // The actions of a calm phase have become a part of the list, unless it stalled.
   const endsCalm = (await runner.run(first.actions, { endsCalm: false })) === undefined;
-  const found = [first.actions];
+  const lists = [first.actions];
   await fewerActions(first.actions, {
     timeoutMs: electionTimeoutOf(spec),
     isOver: limited(endsCalm ? replaysMax.calm : replaysMax.quick, isOver),
     async run(actions) {
       const result = await runner.run(actions, { endsCalm });
       if (result?.name !== first.name) return undefined;
-      found.push(result.actions);
+      lists.push(result.actions);
       return result.actions;
     },
   });
-  return found;
+  return { spec, name: first.name, lists };
+}
+
+const faultsOf = ({ lists }: Shrunk): string[] =>
+  (lists.at(-1) ?? []).flatMap((action) => (action.do === 'inject' ? action.fault.kind : []));
+
+/**
+ * Searches for the same failure with a single kind of fault. Removing actions cannot show that a
+ * fault is incidental, such as a crash that only decided whose election timer fired first.
+ */
+async function withOneKind(shrunk: Shrunk, isOver: () => boolean): Promise<Shrunk | undefined> {
+  const { spec, name } = shrunk;
+  const kinds = new Set(faultsOf(shrunk));
+  const explorer = await explorerFor(spec);
+  if (spec.episode === undefined || explorer === undefined || kinds.size < 2) return undefined;
+  const { actions: _actions, profile: _profile, ...own } = spec.episode;
+  const operations = own.faults.filter((kind) => ['membership', 'transfer'].includes(kind));
+  for (const kind of kinds) {
+    if (isOver()) return undefined;
+    const episode = { ...own, faults: [kind, ...operations] };
+    const search = { episodes: episodesPerKind };
+    const { found } = await explorer.search(named({ ...spec, episode }), { ...episode, search }, name);
+    const other = found && (await shrinkQuickly({ ...spec, episode: { ...episode, ...found } }, isOver));
+    if (other && faultsOf(other).length <= faultsOf(shrunk).length) return other;
+  }
+  return undefined;
 }
 
 /**
@@ -70,11 +103,14 @@ async function removeIdlePartitions({ smallest, fails }: EpisodeShrinking): Prom
 
 export async function shrinkEpisode(shrinking: EpisodeShrinking): Promise<void> {
   const { smallest, fails, isOver } = shrinking;
-  const found = await quickly(shrinking);
-  // The final phase of a test differs from a calm phase, so the smallest list may pass.
+  const shrunk = await shrinkQuickly(smallest().spec, isOver);
+  const simpler = shrunk && (await withOneKind(shrunk, isOver));
+  const lists = shrunk?.lists ?? [];
+  const isSimpler = simpler !== undefined && (await fails(withActions(simpler, simpler.lists.at(-1) ?? [])));
+  // The final phase of a test differs from a calm phase, so the shortest list may pass.
   let back = 1;
-  while (back <= found.length && !(await fails(withActions(smallest(), found.at(-back) ?? [])))) back *= 3;
-  if (back > 1 || found.length === 0) {
+  while (!isSimpler && back <= lists.length && !(await fails(withActions(smallest(), lists.at(-back) ?? [])))) back *= 3;
+  if (back > 1 || lists.length === 0) {
     await fewerActions(actionsOf(smallest()), {
       timeoutMs: electionTimeoutOf(smallest().spec),
       isOver: limited(replaysMax.tests, isOver),

@@ -142,8 +142,6 @@ export function variationOf(varied: Varied, number: number): TestSpec {
 
 /** For a module, as in a hunt. */
 const episodesPerVariation = 24;
-/** In election timeouts. The test's own episode must reach what the failure needs, to be evidence. */
-const ownEpisodeTimeouts = 8;
 
 /**
  * A search in which the adversary has the rates and reactions that led to the failure. They refer
@@ -153,9 +151,8 @@ const ownEpisodeTimeouts = 8;
 function episodeVariation(test: TestSpec, { actions, ...episode }: Episode, random: Random): TestSpec {
   const { operations: _, ...spec } = withOtherSites(withAllStalls(test), fraction(random));
   const seed = random.below(2 ** 31);
-  const time = Math.min(episode.ms, ownEpisodeTimeouts * electionTimeoutOf(spec)) / 1000;
   const search = { episodes: episodesPerVariation, like: actions };
-  return { ...spec, seed, time, schedule: [], episode: { ...episode, seed, search } };
+  return { ...spec, seed, time: episode.ms / 1000, schedule: [], episode: { ...episode, seed, search } };
 }
 
 function reshaped(spec: TestSpec, number: number, random: Random): TestSpec {
