@@ -11,7 +11,7 @@ import type { Action } from '../../../system-kind/episode.ts';
 import type { Effect } from '../contract.ts';
 import { Dice } from './dice.ts';
 import { Mail } from './mail.ts';
-import type { Means, Move } from './moves.ts';
+import { type Means, type Move, recovery } from './moves.ts';
 import { WorldNode } from './node.ts';
 import { decommission, operate } from './operator.ts';
 import { Plan } from './plan.ts';
@@ -176,7 +176,7 @@ export class Adversary implements Policy {
   #depose(nowMs: number): void {
     const { elections, latestLeader, setup } = this.#world;
     const dice = this.#dice;
-    const { tenure, depositions } = this.#profile;
+    const { tenure, depositions, leftovers } = this.#profile;
     if (elections > this.#elections)
       this.#deposeAtMs = nowMs + 2 * tenure * dice.fraction() ** 2 * this.#plan.beatMs;
     this.#elections = elections;
@@ -184,6 +184,7 @@ export class Adversary implements Policy {
     this.#deposeAtMs = nowMs + 4 * setup.electionTimeoutMs;
     const target = latestLeader?.role === 'leader' ? latestLeader : dice.pick(this.#plan.nodes);
     dice.pick(depositions).make(this.#means, target);
+    for (const move of leftovers) if (dice.chance(0.6)) move.make(this.#means, target);
   }
 
   /** While no node leads, requests are only refused. */
@@ -194,8 +195,12 @@ export class Adversary implements Policy {
     const { servers } = plan;
     const isFutile = elections > 0 && servers[0]?.role !== 'leader' && !setup.isLeaderless;
     const expected = (setup.rate * beats * plan.beatMs) / 1000;
-    for (let left = expected * (isFutile ? 0.1 : 1); dice.chance(left); left -= 1)
-      plan.invoke(dice.pick(dice.chance(0.9) ? servers : plan.nodes), this.#means.requests.any());
+    const { requests } = this.#means;
+    for (let left = expected * (isFutile ? 0.1 : 1); dice.chance(left); left -= 1) {
+      plan.invoke(dice.pick(dice.chance(0.9) ? servers : plan.nodes), requests.any());
+      if (setup.isLeaderless && dice.chance(this.#profile.eagerness))
+        plan.invoke(dice.pick(servers), requests.update());
+    }
   }
 
   /** Clients answer progress with further requests, also at the other nodes that claim to lead. */
@@ -212,18 +217,22 @@ export class Adversary implements Policy {
 
   #reactAt(node: WorldNode, action: Action, effects: readonly Effect[]): void {
     const dice = this.#dice;
-    const { key, reactions } = this.#profile;
+    const { key, reactions, probing } = this.#profile;
     if (this.#world.faults.size > 0 && this.#hasSlowDisk(node)) action.holds ??= [node.name, 1];
     const signature = signatureOf(action, effects, node, this.#world);
     const bits = mix(key, signature);
-    if (signature === 0 || unit(bits) >= reactions) return;
+    if (signature === 0) return;
     const count = (this.#counts.get(signature) ?? 0) + 1;
     this.#counts.set(signature, count);
+    const isWrite = (one: Effect): boolean => one.type === 'write' && one.node === node.name;
+    // The steps that a cluster takes before its second election are common ones.
+    if (count <= 2 && this.#world.elections > 1 && effects.some(isWrite) && dice.chance(probing / count))
+      this.#reactions.push({ move: recovery, target: node, due: this.#world.trace.length });
+    if (unit(bits) >= reactions) return;
     if (!dice.chance(reaction.chance * Math.min(1, reaction.steps / count) ** 2)) return;
     // The signature mostly decides the move, its target and its delay, so that they recur.
     const move = this.#moveAt(dice.chance(0.7) ? unit(mix(bits, 1)) : dice.fraction());
     if (move === undefined) return;
-    const isWrite = (one: Effect): boolean => one.type === 'write' && one.node === node.name;
     const writes = move.interruptsWrite ? effects.filter(isWrite).length : 0;
     if (writes > 0) action.holds = [node.name, 1 + dice.below(writes)];
     const target = writes > 0 ? node : this.#targetOf(unit(mix(bits, 2)), node, action);

@@ -25,6 +25,8 @@ export interface Move {
   /** Its weight among the ways to depose a leader. */
   readonly deposes?: number;
   readonly isFault?: true;
+  /** It gives a leader something to replicate. */
+  readonly isWork?: true;
   /** As a reaction, it comes before one of the step's writes is durable. */
   readonly interruptsWrite?: true;
   isPossible(setup: Setup): boolean;
@@ -131,7 +133,10 @@ function update({ plan, requests }: Means, node: WorldNode): void {
   const server = node.role === 'leader' ? node : plan.dice.pick(plan.servers);
   const count = plan.dice.pick([1, 1, 1, 2, 2, 5, 12]);
   const isBatch = plan.dice.chance(0.5);
-  for (let left = count; left > 0; left -= 1) plan.invoke(server, requests.update(), isBatch && left > 1);
+  // Without a leader, proposers compete.
+  const contends = server.role !== 'leader' && !isBatch;
+  for (let left = count; left > 0; left -= 1)
+    plan.invoke(contends ? plan.dice.pick(plan.servers) : server, requests.update(), isBatch && left > 1);
 }
 
 /** A probe for stale reads. A node that does not lead may serve them too. */
@@ -152,6 +157,13 @@ const impairment = (kind: string, parameters: (beatMs: number) => object = () =>
 
 const isFault = true;
 
+/** Made only after a rare step. */
+export const recovery: Move = {
+  weight: 0,
+  isPossible: (setup) => canCrash(setup) && canPartition(setup),
+  make: recover,
+};
+
 export const moves: Readonly<Record<string, Move>> = {
   isolate: { weight: 4, deposes: 1, isFault, isPossible: canPartition, make: isolate },
   split: { weight: 4, deposes: 3, isFault, isPossible: canPartition, make: split },
@@ -160,13 +172,6 @@ export const moves: Readonly<Record<string, Move>> = {
   crash: { weight: 3, isFault, isPossible: canCrash, make: crash },
   tear: { weight: 1, isFault, interruptsWrite: true, isPossible: canCrash, make: crash },
   outage: { weight: 0.3, deposes: 1, isFault, isPossible: canCrash, make: outage },
-  recover: {
-    weight: 2,
-    share: 0.4,
-    isFault,
-    isPossible: (setup) => canCrash(setup) && canPartition(setup),
-    make: recover,
-  },
   pause: { weight: 1, deposes: 1, isFault, isPossible: needs('pause'), make: pause },
   timeOut: { weight: 3, isFault, isPossible: needs('clock'), make: timeOut },
   clockBack: {
@@ -177,11 +182,12 @@ export const moves: Readonly<Record<string, Move>> = {
     make: setClockBack,
   },
   redeliver: { weight: 2, isPossible: ({ episode }) => episode.links === 'datagram', make: redeliver },
-  update: { weight: 4, isPossible: always, make: update },
+  update: { weight: 4, isWork: true, isPossible: always, make: update },
   read: { weight: 4, isPossible: always, make: read },
   operate: {
     weight: 3,
     share: 1,
+    isWork: true,
     isPossible: (setup) => needs('transfer')(setup) || setup.spares.length > 0,
     make: ({ plan }, node) => operate(plan, node),
   },

@@ -5,7 +5,7 @@
  */
 
 import { Dice } from './dice.ts';
-import { type Move, moves } from './moves.ts';
+import { type Move, moves, recovery } from './moves.ts';
 import { beatsPerTimeout, type Setup } from './setup.ts';
 
 export interface Profile {
@@ -40,6 +40,10 @@ export interface Profile {
   readonly moves: readonly { readonly move: Move; readonly upTo: number }[];
   /** The moves by which leaders are deposed. */
   readonly depositions: readonly Move[];
+  /** Moves at a leader that has just been deposed, which leave it with uncommitted work. */
+  readonly leftovers: readonly Move[];
+  /** The chance that a node's recovery is probed after a write of a new signature. */
+  readonly probing: number;
   /** Whether a calm phase checks liveness at the end. */
   readonly endsCalm: boolean;
 }
@@ -47,7 +51,7 @@ export interface Profile {
 /** Of these kinds, one makes delays a part of the test. */
 const delaying = ['partition', 'slow-link', 'loss', 'flapping', 'bandwidth'];
 
-function drawMoves(dice: Dice, setup: Setup): Pick<Profile, 'moves' | 'depositions'> {
+function drawMoves(dice: Dice, setup: Setup): Pick<Profile, 'moves' | 'depositions' | 'leftovers'> {
   const possible = Object.values(moves).filter((move) => move.isPossible(setup));
   const drawn = possible.filter(({ share = 0.6 }) => dice.chance(share));
   const faults = possible.filter(({ isFault }) => isFault);
@@ -57,6 +61,7 @@ function drawMoves(dice: Dice, setup: Setup): Pick<Profile, 'moves' | 'depositio
   return {
     moves: drawn.map((move) => ({ move, upTo: (upTo += move.weight * dice.between(0.2, 5)) })),
     depositions: deposing.length > 0 ? [dice.pick(deposing), dice.pick(deposing)] : [],
+    leftovers: possible.filter(({ isWork }) => isWork && dice.chance(0.5)),
   };
 }
 
@@ -84,6 +89,7 @@ export function drawProfile(setup: Setup, key: number): Profile {
     batching: dice.sometimes(0.3, 0.2, 0.9),
     syncBeats: dice.sometimes(faults.length > 0 ? 0.5 : 0, 1, 20),
     ...drawMoves(dice, setup),
+    probing: dice.sometimes(recovery.isPossible(setup) ? 0.4 : 0, 0.3, 1),
     endsCalm: dice.chance(0.5),
   };
 }
