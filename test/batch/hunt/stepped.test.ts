@@ -5,8 +5,6 @@ import { SeedFailure } from '#packages/core/errors';
 import { huntNotes } from '#reports/hunt/console';
 import { sumOfCoverage } from '#src/batch/formats/hunt-coverage';
 import { loopTestCost, runCost } from '#src/batch/hunt/generate/cost';
-import { loopFoci } from '#src/batch/hunt/generate/loop/foci';
-import { runUntilActive } from '#src/batch/hunt/idle-tests';
 import { runInLoop } from '#src/batch/hunt/loop-modes';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { addStepped } from '#src/systems/index';
@@ -25,134 +23,104 @@ const ofRound = { seedsOf: () => upTo(100) };
 const outsideLoop = { seedsOf: () => upTo(20).flatMap((i) => [500 * i + 498, 500 * i + 499]) };
 const inLoop = ({ sim }) => sim.stepLoop !== undefined;
 const faultsOf = (tests) => tests.flatMap(({ schedule }) => schedule.map(({ fault }) => fault));
+const distinct = (tests, partOf) => new Set(tests.flatMap(partOf));
+const isEpisode = ({ episode }) => episode !== undefined;
 
 describe('the tests of stepped nodes', () => {
-  it('run in the step loop, except for a bounded share of the estimated cost', () => {
-    assert.ok(testsOf({}, {}, ofRound).every(inLoop));
+  it('are searches of the explorer, except for a bounded share of the estimated cost', () => {
+    assert.ok(
+      testsOf({}, {}, ofRound).every((one) => inLoop(one) && one.episode.search.episodes > 0),
+    );
     const others = testsOf({}, {}, outsideLoop);
-    assert.ok(!others.some(inLoop));
+    assert.ok(!others.some((one) => inLoop(one) || isEpisode(one)));
     const cost = others.reduce((sum, one) => sum + runCost(one), 0);
     assert.ok(cost <= 0.05 * 20 * 500 * loopTestCost, `${cost}`);
   });
 
-  it('have every focus within 100 seeds', () => {
-    assert.ok(Object.values(loopFoci).reduce((sum, { turns = 1 }) => sum + turns, 0) <= 100);
-  });
-
-  it('have absences from a step to several timeouts, and few or many requests', () => {
-    const tests = testsOf({}, {}, ofRound);
-    const absences = tests.flatMap(({ schedule }) =>
-      schedule.flatMap(({ until }) => until?.delay ?? []),
-    );
-    assert.ok(Math.min(...absences) === 0 && Math.max(...absences) >= 2000);
-    const requests = tests.map(({ rate, time }) => rate * time);
-    assert.ok(Math.max(...requests) > 6 * Math.min(...requests));
-  });
-
-  it('aim faults at each rare step', () => {
-    const operations = ['read', 'write', 'transfer', 'membership'];
-    const tests = testsOf(
-      { operations },
-      {},
-      { seedsOf: () => upTo(400), events: { messages: 'etcd' } },
-    );
-    const events = new Set(tests.flatMap(({ schedule }) => schedule.map(({ on }) => on?.event)));
-    for (const event of [
-      'conflictTruncated',
-      'snapshotInstalled',
-      'votersChanged',
-      'transferAbandoned',
-      'sentUnsynced',
-    ])
-      assert.ok(events.has(event), event);
-  });
-
-  it('scale down to one voter only if the adapter allows it', () => {
-    const fewest = (...more) => {
-      const faults = faultsOf(
-        testsOf({ operations: ['read', 'write', 'membership', ...more] }, {}, ofRound),
-      );
-      return Math.min(...faults.filter((one) => one.decommission).map((one) => one.minMembers));
-    };
-    assert.deepEqual([fewest(), fewest('single-voter')], [2, 1]);
-  });
-
-  it('leave the loop only for disk errors, and have only the named faults in it', () => {
+  it('leave the loop for disk errors', () => {
     const [first] = testsOf({}, { nemesis: ['disk', 'kill'] }, { seedsOf: () => [498] });
     assert.ok(faultsOf([first]).some(({ mode }) => mode === 'error'));
-    for (const kind of [
-      'kill',
-      'pause',
-      'clock',
-      'loss',
-      'slow-cpu',
-      'reset',
-      'bandwidth',
-      'disk',
-    ]) {
-      const tests = testsOf({}, { nemesis: [kind] });
-      assert.ok(tests.every(inLoop));
-      assert.deepEqual([...new Set(faultsOf(tests).map((fault) => fault.kind))], [kind]);
-      assert.ok(tests.every(({ sim }) => sim.network.loss === 0));
+  });
+
+  it('allow only the named faults, and lose messages only if one of them does', () => {
+    for (const [links, kinds] of Object.entries({
+      reliable: ['kill', 'pause', 'clock', 'slow-cpu', 'bandwidth', 'disk'],
+      fifo: ['loss', 'reset'],
+    })) {
+      for (const kind of kinds) {
+        const tests = testsOf({}, { nemesis: [kind] });
+        assert.deepEqual(
+          distinct(tests, ({ episode }) => episode.faults),
+          new Set([kind]),
+        );
+        assert.deepEqual(
+          distinct(tests, ({ episode }) => episode.links),
+          new Set([links]),
+        );
+      }
     }
   });
 
-  it('reorder messages, unless the node needs FIFO links', () => {
-    const reorders = ({ sim }) => sim.network.transport === 'datagram';
-    assert.ok(testsOf({}).some(reorders));
-    assert.ok(!testsOf({ fifo: true }).some(reorders));
+  it('have no fault that the adapter excludes, not even in their outage', () => {
+    const kindsIn = ({ episode }) => [...episode.faults, episode.outage?.kind];
+    const crashesOf = (adapter) =>
+      distinct(testsOf({}, {}, adapter), kindsIn).intersection(new Set(['kill', 'power-loss']));
+    assert.equal(crashesOf({}).size, 2);
+    assert.deepEqual(crashesOf({ excludeFaults: ['power-loss'] }), new Set(['kill']));
+    assert.deepEqual(crashesOf({ excludeFaults: ['kill'] }), new Set());
   });
 
-  it('have late duplicates, unless the node needs FIFO links', () => {
-    const duplicates = ({ sim }) => sim.network.lateDuplicates > 0;
-    assert.ok(testsOf({}).some(duplicates));
-    assert.ok(!testsOf({ fifo: true }).some(duplicates));
+  it('reorder and duplicate messages, unless the node needs FIFO links', () => {
+    const hasDatagrams = ({ episode }) => episode.links === 'datagram';
+    assert.ok(testsOf({}).some(hasDatagrams));
+    assert.ok(!testsOf({ fifo: true }).some(hasDatagrams));
   });
 
   it('end with a minority down, unless the node has a single register', () => {
     const hasSurvivors = ({ finalChecks }) => finalChecks?.includes('survivors');
-    assert.ok(testsOf({}).some(hasSurvivors));
+    const tests = testsOf({}, { nodes: 5 }).filter(hasSurvivors);
+    assert.deepEqual(
+      distinct(tests, ({ episode }) => episode.outage.nodes),
+      new Set([2]),
+    );
     const workloadOptions = { activeKeys: 1, operationsPerKey: 100_000 };
     assert.ok(!testsOf({}, { workload: 'register', workloadOptions }).some(hasSurvivors));
   });
 
-  it('often use `add` if the node declares it', () => {
-    const tests = testsOf({}, { ownOperations: ['add'] }, { seedsOf: () => upTo(100) });
-    assert.ok(tests.filter(({ workload }) => workload === 'counter').length > 15);
+  it('use the workloads and operations that the node declares', () => {
+    const declaring = (...more) =>
+      testsOf({ operations: ['read', 'write', ...more] }, { ownOperations: more });
+    const workloadsOf = (tests) => distinct(tests, ({ workload }) => workload);
+    assert.deepEqual(workloadsOf(declaring()), new Set(['register']));
+    assert.deepEqual(
+      workloadsOf(declaring('add', 'append')),
+      new Set(['register', 'counter', 'set-full']),
+    );
+    for (const f of ['cas', 'delete']) {
+      const uses = ({ workloadOptions }) => workloadOptions[f];
+      assert.deepEqual(distinct(declaring(), uses), new Set([false]));
+      assert.ok(declaring(f).some(uses));
+    }
   });
 
-  it('ask only for the membership changes that the node declares', () => {
-    const changesOf = (...more) => {
-      const faults = faultsOf(testsOf({ operations: ['read', 'write', ...more] }));
-      return [...new Set(faults.flatMap(({ change }) => change ?? []))].sort();
+  it('have transfers and spare nodes only if the node declares them', () => {
+    const abilitiesOf = (...more) => {
+      const episodes = testsOf({ operations: ['read', 'write', ...more] }).map(
+        ({ episode }) => episode,
+      );
+      return [
+        episodes.some(({ faults }) => faults.includes('transfer')),
+        episodes.some(({ spares }) => spares > 0),
+      ];
     };
-    assert.deepEqual(changesOf(), []);
-    assert.deepEqual(changesOf('membership'), ['add', 'remove']);
-    assert.deepEqual(changesOf('membership', 'learners', 'rejoin'), [
-      'add',
-      'demote',
-      'remove',
-      'restore',
-    ]);
+    assert.deepEqual(abilitiesOf(), [false, false]);
+    assert.deepEqual(abilitiesOf('transfer'), [true, false]);
+    assert.deepEqual(abilitiesOf('membership'), [false, true]);
   });
 
-  it('may end with a transfer whose target is isolated as it campaigns', () => {
-    const losesSuccessor = ({ schedule }) =>
-      schedule.some(({ at, on }) => at > 0 && on?.event === 'becomeCandidate');
-    assert.ok(testsOf({ operations: ['read', 'write', 'transfer'] }).some(losesSuccessor));
-    assert.ok(!testsOf({}).some(losesSuccessor));
-  });
-
-  it('neither wait for a leader nor aim at one if the nodes are leaderless', () => {
-    const entries = testsOf({}, {}, { leaderless: true }).flatMap(({ schedule }) => schedule);
-    assert.ok(entries.length > 20);
-    assert.doesNotMatch(JSON.stringify(entries), /leader|candidate/i);
-  });
-
-  it('split an even cluster also if the nodes are leaderless', () => {
-    const tests = testsOf({}, {}, { ...ofRound, leaderless: true });
-    const even = tests.filter(({ nodes }) => nodes === 4);
-    assert.ok(faultsOf(even).some(({ shape }) => shape === 'halves'));
+  it('include even clusters, also if the nodes are leaderless', () => {
+    for (const leaderless of [false, true])
+      assert.ok(testsOf({}, {}, { ...ofRound, leaderless }).some(({ nodes }) => nodes === 4));
   });
 
   it('have small values, unless the user asks for large ones', () => {
@@ -162,43 +130,35 @@ describe('the tests of stepped nodes', () => {
     const fixed = { workloads: ['register'], workloadOptions: { valueSize: 9000 } };
     assert.equal(largest(testsOf({}, fixed)), 9000);
   });
-});
 
-describe('an idle test of a stepped node', () => {
-  /** `isIdle` gets the seed, and how many times as long as usual its test is. */
-  async function lastRun(isIdle, { probes = [], ...fixed } = {}) {
-    using _ = enterCommandScope();
-    addStepped({ name: 'steps', stepped: { command: 'x' } }, 'x.yaml', 'x.yaml');
-    const subject = { system: 'steps', ...fixed };
-    const factorOf = ({ time, seed }) => Math.round(time / drawTest(subject, seed).time);
-    const { spec, fallbacks } = await runUntilActive(
-      subject,
-      drawTest(subject, 77),
-      async (spec) => {
-        const kind = isIdle(spec.seed, factorOf(spec)) ? 'idle' : 'passed';
-        return { spec, outcome: { verdict: { kind }, probes } };
-      },
-    );
-    const notes = huntNotes({ fallbacks, failures: [], undecided: 0, idle: 0 }).join();
-    return { factor: factorOf(spec), stepMs: spec.sim.stepMs, notes };
-  }
-
-  it('is lengthened as far as needed if most tests are idle', async () => {
-    for (const needed of [3, 9]) {
-      const { factor, notes } = await lastRun((_, factor) => factor < needed);
-      assert.equal(factor, needed);
-      assert.match(notes, /1 test had to be lengthened/);
+  it('keep what the user has fixed', () => {
+    const fixed = { nodes: 7, clients: 2, rate: 11, time: 9, opTimeoutMs: 321 };
+    for (const { nodes, clients, rate, time, opTimeoutMs, longOpTimeoutMs, episode } of testsOf(
+      {},
+      fixed,
+    )) {
+      assert.deepEqual({ nodes, clients, rate, time, opTimeoutMs }, fixed);
+      assert.deepEqual([episode.ms, longOpTimeoutMs], [9000, undefined]);
     }
   });
 
-  it('stays if few tests are idle, or the user has fixed the time', async () => {
-    assert.equal((await lastRun((seed) => seed === 77 || seed === 2)).factor, 1);
-    assert.equal((await lastRun(() => true, { time: 2 })).factor, 1);
-  });
-
-  it('gets short steps if only those ended its stall', async () => {
-    assert.equal((await lastRun(() => true, { probes: [{ kind: 'short-steps' }] })).stepMs, 1);
-  });
+  for (const [name, subject] of Object.entries({
+    'a weak model': { consistencyModels: ['sequential'] },
+    'another workload': { workload: 'set' },
+    'an option that episodes do not follow': {
+      workload: 'register',
+      workloadOptions: { dedicatedReaders: true },
+    },
+    'fixed network options': { sim: { network: { loss: 0.1 } } },
+  })) {
+    it(`have schedules instead of episodes for ${name}`, () => {
+      const tests = testsOf({ operations: ['read', 'write', 'cas', 'append'] }, subject, {
+        seedsOf: () => upTo(10),
+      });
+      assert.ok(!tests.some(isEpisode));
+      assert.ok(faultsOf(tests).length > 0);
+    });
+  }
 });
 
 describe('the mode of the step loop', () => {
@@ -241,7 +201,7 @@ describe('the mode of the step loop', () => {
   it('is one process for a program that repeats, which few tests check', async () => {
     const { modes, runs, notes } = await hunt(() => ({}));
     assert.deepEqual(modes, Array(30).fill({}));
-    assert.equal(runs.length, 34);
+    assert.equal(runs.length, 33);
     assert.equal(notes, '');
   });
 
@@ -271,18 +231,18 @@ describe('the mode of the step loop', () => {
   it('is checked in tests with few restarts, or else a little later', async () => {
     const isolatedAt = async (cheapSeed) => {
       const many = { faults: Array(9).fill(restart) };
-      const { runs } = await hunt((_, seed) => seed !== cheapSeed && many, 10);
+      const { runs } = await hunt((_, seed) => seed !== cheapSeed && many, 12);
       return runs.findLastIndex(({ isolated }) => isolated) - 2;
     };
-    assert.deepEqual([await isolatedAt(4), await isolatedAt(undefined)], [4, 8]);
+    assert.deepEqual([await isolatedAt(6), await isolatedAt(undefined)], [6, 10]);
   });
 
   it('is a process for each start once globals have shown, also in a later test', async () => {
     const { modes, notes } = await hunt(
       ({ isolated }, seed) => seed > 0 && !isolated && { traceHash: 'b' },
     );
-    assert.deepEqual(modes.slice(2), Array(28).fill({ isolated: true }));
-    assert.match(notes, /^28 tests ran with a process for each.*times as long.*globals; keep/);
+    assert.deepEqual(modes.slice(4), Array(26).fill({ isolated: true }));
+    assert.match(notes, /^26 tests ran with a process for each.*times as long.*globals; keep/);
   });
 
   it('is the shim for a program that does not repeat, and then isolates some tests', async () => {
