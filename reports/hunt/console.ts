@@ -89,7 +89,7 @@ const fallbackLines = ({ fallbacks = {} }: HuntSummary): string[] =>
     return `${head}, which took ${(ms / plainMs).toFixed(1)} times as long, because ${why}; ${remedy}`;
   });
 
-function slowerTestLines({ fallbacks = {}, runs }: HuntSummary): string[] {
+function slowerTestLines({ fallbacks = {}, runs, explored }: HuntSummary): string[] {
   const [outside = 0, longer = 0] = [fallbacks.outsideLoop?.tests, fallbacks.lengthened?.tests];
   const why =
     outside === runs
@@ -102,6 +102,8 @@ function slowerTestLines({ fallbacks = {}, runs }: HuntSummary): string[] {
     difference !== undefined && `the first effect that differs between two runs: ${difference}`,
     outside > 0 &&
       `${plural(outside, 'test')} ran outside the step loop, in the slower simulator${why}`,
+    Boolean(explored?.suspects) &&
+      `in ${plural(explored?.suspects ?? 0, 'test')} the search suspected a failure that the full checks did not confirm`,
     longer > 0 &&
       `${plural(longer, 'test')} had to be lengthened, because most short ones are idle; check \`electionTimeoutMs\``,
   ].filter((line) => line !== false);

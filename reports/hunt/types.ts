@@ -79,7 +79,7 @@ export interface HuntSummary {
     | undefined;
   readonly crashPoints?: readonly CrashPointRow[] | undefined;
   readonly protocol?: ProtocolRow | undefined;
-  readonly explored?: { readonly episodes: number; readonly inputs: number } | undefined;
+  readonly explored?: Readonly<Record<'episodes' | 'inputs' | 'suspects', number>> | undefined;
   /** Of the step loop. `ms` and `plainMs`: a sample of the tests, with the fallback and without. */
   readonly fallbacks?:
     | Readonly<

@@ -35,7 +35,9 @@ export const awaitsRequest = (
 export const electionTimeoutOf = (system: System, { electionTimeoutMs: set }: Options): number =>
   typeof set === 'number' ? set : (system.electionTimeoutMs ?? defaultElectionTimeoutMs);
 
-export const logSourcesOf = (system: Pick<System, 'events' | 'tolerates' | 'roleIn'>): EventSources => ({
+export const logSourcesOf = (
+  system: Pick<System, 'events' | 'tolerates' | 'roleIn'>,
+): EventSources => ({
   patterns: patternsOf(system.events),
   mapped: mappedIn(system.events),
   skipRules: typeof system.events === 'object' ? system.events.skipRules : undefined,

@@ -95,8 +95,18 @@ export const episodeSchema = z.strictObject({
 });
 export type Episode = z.infer<typeof episodeSchema>;
 
+/** No key of a generated test lives longer. */
+export const longestKeyLife = 150;
+
+/** Whether these options of a workload are those of a node with a single register. */
+export const keepsOneKey = (options: Readonly<Record<string, unknown>>): boolean =>
+  options['activeKeys'] === 1 &&
+  Number(options['operationsPerKey'] ?? options['proposalsPerKey']) > longestKeyLife;
+
 /** How much a test's search and its own episode have executed. */
 export interface Explored {
   readonly episodes: number;
   readonly inputs: number;
+  /** The searches whose suspect became the test. A hunt counts those that then did not fail. */
+  readonly suspects: number;
 }

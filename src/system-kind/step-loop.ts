@@ -88,7 +88,10 @@ export interface QuickRunner extends Disposable {
 
 /** Runs episodes in an ordinary process, without a record and without a verdict. */
 export interface Explorer {
-  /** Runs the episode's `search`. `found` is an episode that seems to fail, as `name` if that is given. */
+  /**
+   * Runs the episode's `search`. `found` is an episode that seems to fail, as `name` if that is
+   * given.
+   */
   search(
     test: Named,
     episode: Episode,

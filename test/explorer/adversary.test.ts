@@ -117,7 +117,8 @@ describe('the calm phase', () => {
   });
 
   it('stalls if a voter lags', () => {
-    // These nodes apply entries only at ticks. Without its first response, the phase waits for some.
+    // These nodes apply entries only at ticks. Without its first response, the phase waits for
+    // some.
     const lagging = (applies) => {
       let responses = 0;
       const step = toyCluster({ applies });

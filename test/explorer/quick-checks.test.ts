@@ -4,7 +4,9 @@ import { QuickChecks } from '#src/adapter/stepped/explorer/quick-checks';
 import { workloadIn } from '#src/adapter/stepped/explorer/workloads';
 import { setupWith } from './set-up.ts';
 
-/** Takes invocations and completions by process. Returns the quick suspicion and the real verdict. */
+/**
+ * Takes invocations and completions by process. Returns the quick suspicion and the real verdict.
+ */
 async function checked(workload, events) {
   const quick = new QuickChecks(workload);
   const pending = new Map();
@@ -53,7 +55,9 @@ const models = {
   },
 };
 
-/** Each step advances one client: it invokes an operation, the store executes it, or it completes. */
+/**
+ * Each step advances one client: it invokes an operation, the store executes it, or it completes.
+ */
 function historyOf(workload, steps) {
   const { initial, update, next } = models[workload];
   const [events, states, clients] = [[], [initial], [0, 1, 2].map((process) => ({ process }))];

@@ -22,6 +22,8 @@ export const setupWith = ({ episode = {}, ...fields } = {}) => ({
   opTimeoutMs: 1000,
   operations: ['read', 'write'],
   isLeaderless: false,
+  hasOneKey: false,
+  logs: { fatal: [], ignore: [] },
   ...fields,
   episode: { seed: 1, ms: 4000, faults: [], links: 'datagram', spares: 0, ...episode },
 });

@@ -16,10 +16,10 @@ describe('the shape of a payload', () => {
       [{ type: 'Vote', term: 3, granted: true }, -243906882],
       [{ type: 'Append', entries: [], leader: null }, 1888419302],
       [{ msg_type: 3, entries: [{ term: 1 }] }, 32829],
-      [{ RequestVote: { term: 3 } }, 1048607],
-      [{ from: 1, msg: { Paxos: { Promise: { accepted: [] } } } }, 95],
+      [{ RequestVote: { term: 3 } }, 419020224],
+      [{ from: 1, msg: { Paxos: { Promise: { accepted: [] } } } }, 314006089],
       [['prepare', 7], -453522295],
-      ['{"kind":"ping"}', -1192692845],
+      ['{"kind":"ping"}', -1192692907],
       [protobuf(3), -882297867],
       [7, 0],
     ])
@@ -40,6 +40,12 @@ describe('the shape of a payload', () => {
     assertDistinct(
       ...['Prepare', 'Promise'].map((name) => ({ from: 1, msg: { Paxos: { [name]: {} } } })),
     );
+  });
+
+  it('tells apart many nested variants, numbered types, and encoded bodies', () => {
+    assertDistinct(...[...'abcdefghijklmnopqrstuvwxyz'].map((name) => ({ msg: { [name]: {} } })));
+    assertDistinct({ type: 'Phase1' }, { type: 'Phase2' });
+    assertDistinct({ to: 1, data: protobuf(3) }, { to: 1, data: protobuf(4) });
   });
 
   it('tells apart the types of protobuf messages in base64', () => {

@@ -32,7 +32,10 @@ function decoded(text: unknown): unknown {
 }
 
 /** Returns the fields of a call's request, except its `id` and `client`. */
-export function commandOf(call: NodeCall): { readonly f: string; readonly [field: string]: string } {
+export function commandOf(call: NodeCall): {
+  readonly f: string;
+  readonly [field: string]: string;
+} {
   const { f, key } = call;
   switch (call.f) {
     case 'read':

@@ -88,7 +88,8 @@ export class Exchange {
     this.#isScheduled = false;
     this.#queued = [];
     this.#sent = { inputs, receivers: this.#receivers };
-    if (this.#crash === undefined) this.#parts.write(`[${inputs.map((one) => inputText(one)).join()}]\n`);
+    if (this.#crash === undefined)
+      this.#parts.write(`[${inputs.map((one) => inputText(one)).join()}]\n`);
     else this.crash(this.#crash);
   }
 

@@ -94,7 +94,9 @@ const pathOf = (url = ''): string => (url.startsWith('file:') ? fileURLToPath(ur
 
 let areHooksOff = false;
 
-/** Loads code of the harness into a module's process, where the project's settings must not apply. */
+/**
+ * Loads code of the harness into a module's process, where the project's settings must not apply.
+ */
 export function withoutHooks<T>(load: () => Promise<T>): Promise<T> {
   areHooksOff = true;
   return load().finally(() => (areHooksOff = false));

@@ -21,8 +21,7 @@ const print = process.stderr.write.bind(process.stderr);
 let current = 'any node';
 /** Whether it has printed. A turn without output needs no mark, which saves a write. */
 let isMarked = false;
-/** What the nodes print counts only in a test. */
-let isSearching = false;
+let explorer: typeof import('./explorer/in-module.ts') | undefined;
 
 function onTurn(node: string): void {
   // Output that bypasses the streams must not count for the previous node.
@@ -32,7 +31,7 @@ function onTurn(node: string): void {
 
 for (const stream of [process.stdout, process.stderr]) {
   stream.write = (...args: unknown[]): boolean => {
-    if (isSearching) return true;
+    if (explorer?.capture(String(args[0]))) return true;
     if (!isMarked) print(outputMark(current));
     isMarked = true;
     return Reflect.apply(print, undefined, args);
@@ -66,8 +65,6 @@ async function load(file: string): Promise<unknown> {
 const loaded = await load(process.argv[2] ?? '');
 const handle = lineHandlerOf(loaded, true, onTurn);
 
-let explorer: typeof import('./explorer/in-module.ts') | undefined;
-
 /** Runs the episodes of a search in this process. Dissent's glue has a path without promises. */
 async function search(line: string): Promise<void> {
   if (explorer === undefined) {
@@ -76,10 +73,8 @@ async function search(line: string): Promise<void> {
   }
   const step: Step & { readonly sync?: Step } = stepOf(loaded);
   const module = { step: withSeededRandom(step.sync ?? step), copiesPayloads: 'sync' in step };
-  isSearching = true;
   for await (const result of explorer.runBatch(module, JSON.parse(line)))
     respond(`[${JSON.stringify(result)}]\n`);
-  isSearching = false;
 }
 
 // The cache is otherwise written at exit, and this process is killed.

@@ -45,7 +45,9 @@ export function withSeededRandom(step: Step, onTurn?: OnTurn): Step {
   // Simulated processes share the object, but each has its own global variable.
   const original = Math;
   const seeded: Math = Object.create(original);
-  const restore = (): void => void (globalThis.Math = original);
+  function restore(): void {
+    globalThis.Math = original;
+  }
   function turn(own: readonly Input[]): unknown {
     const first = own[0] as Input;
     let drawn = 0;

@@ -84,7 +84,8 @@ export class ProgramEnd {
     if (printed.length > maxLineLength)
       throw new ContractError(`printed more than ${maxLineLength / 2 ** 20} MiB in one step`);
     // Also at a first start, since the process may still have the nodes of an earlier test.
-    if (this.#hooks.output.hasUnmarkedCleanup && inputs.some(({ type }) => type === 'start')) return;
+    if (this.#hooks.output.hasUnmarkedCleanup && inputs.some(({ type }) => type === 'start'))
+      return;
     // Rust also prints a panic, which its effect adds to the log of the right node.
     const panic = effects.find((one) => one.type === 'panic');
     const end = panic?.type === 'panic' ? `\n${printed}`.indexOf(`\n${panic.text}`) : -1;

@@ -15,5 +15,9 @@ export interface DeclaredEvents {
 
 export function sourcesOf({ leaderless, tolerates, file, ...own }: DeclaredEvents): EventSources {
   const events = eventsOf(own.events, leaderless);
-  return { ...logSourcesOf({ events, ...(tolerates !== undefined && { tolerates }) }), file, reported: reportedKeys(events) };
+  return {
+    ...logSourcesOf({ events, ...(tolerates !== undefined && { tolerates }) }),
+    file,
+    reported: reportedKeys(events),
+  };
 }

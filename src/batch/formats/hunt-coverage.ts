@@ -1,11 +1,11 @@
 /** What a hunt has tested and seen, in forms that can be merged in any order. */
 
 import { z } from 'zod';
-import type { Explored } from '../../system-kind/episode.ts';
 import { type Claim, claimKinds, sumOfClaims, sumOfCounts } from '#packages/core/claim';
 import { type ExcuseName, excuseTable } from '#packages/core/excuse';
 import type { Miss } from '#packages/core/observation';
 import { mergeSources } from '#packages/core/source-coverage';
+import type { Explored } from '../../system-kind/episode.ts';
 
 const counts = z.record(z.string(), z.number());
 const flag = z.literal(true).exactOptional();
@@ -121,6 +121,7 @@ export type Fallback = z.infer<typeof fallbackSchema>;
 const sumOfExplored = (a: Explored | undefined, b: Explored | undefined): Explored => ({
   episodes: (a?.episodes ?? 0) + (b?.episodes ?? 0),
   inputs: (a?.inputs ?? 0) + (b?.inputs ?? 0),
+  suspects: (a?.suspects ?? 0) + (b?.suspects ?? 0),
 });
 
 export const untimedFallback: Fallback = { tests: 1, ms: 0, plainMs: 0 };
@@ -162,7 +163,7 @@ export const coverageFields = {
   /** The tests of the step loop that could not share one ordinary process. */
   fallbacks: fallbacksSchema.optional(),
   /** Stepped nodes: the episodes that the tests and their searches have run, and their inputs. */
-  explored: z.strictObject({ episodes: z.int(), inputs: z.int() }).optional(),
+  explored: z.strictObject({ episodes: z.int(), inputs: z.int(), suspects: z.int() }).optional(),
   /** With `--coverage`: the lines and functions of the program's own source. */
   source: sourceSchema.optional(),
   /** Every signature that a test showed. */

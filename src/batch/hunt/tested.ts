@@ -202,7 +202,12 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
     ...(outcomes && verdict !== 'known' && { outcomes }),
     signatures: signaturesOf([seed], symptomsIn(attempt.verdict), Object.keys(faults)),
     seeds: [line],
-    ...(attempt.explored && { explored: attempt.explored }),
+    ...(attempt.explored && {
+      explored: {
+        ...attempt.explored,
+        ...(['failed', 'known'].includes(verdict) && { suspects: 0 }),
+      },
+    }),
     ...(attempt.fallbacks && { fallbacks: attempt.fallbacks }),
     ...(attempt.source && { source: attempt.source }),
   };

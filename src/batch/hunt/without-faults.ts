@@ -12,7 +12,13 @@ import { asPlayed, type Run } from './runner.ts';
 const slackMs = 500;
 
 /** The stored actions lose messages too, so the adversary must choose others. */
-const faultless = ({ seed, ms }: Episode): Episode => ({ seed, ms, faults: [], links: 'reliable', spares: 0 });
+const faultless = ({ seed, ms }: Episode): Episode => ({
+  seed,
+  ms,
+  faults: [],
+  links: 'reliable',
+  spares: 0,
+});
 
 /** Final checks are faults too. */
 export const faultlessTest = (spec: TestSpec): TestSpec => ({

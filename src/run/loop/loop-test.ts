@@ -253,7 +253,10 @@ export class LoopTest {
     return {
       ...executed,
       ...eventSummary(cluster.system, executed.history, originNs),
-      ...(this.#episode && { shortened: executed.spec, explored: { episodes: 1, inputs: this.#episode.inputs } }),
+      ...(this.#episode && {
+        shortened: executed.spec,
+        explored: { episodes: 1, inputs: this.#episode.inputs, suspects: 0 },
+      }),
       originNs,
       endNs: this.#timeline.nowNs() - originNs,
       traceHash: this.#hash.digest(),

@@ -1,4 +1,6 @@
-/** The runs behind one test of stepped nodes: its search, the test itself, and a stall's repeats. */
+/**
+ * The runs behind one test of stepped nodes: its search, the test itself, and a stall's repeats.
+ */
 
 import type { Episode } from '../../system-kind/episode.ts';
 import { traceVariable } from '../../system-kind/source-trace.ts';
@@ -10,7 +12,11 @@ import { spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { runConfirmingStalls } from './confirm-stall.ts';
 
-export const named = (spec: TestSpec): Named => ({ spec, nodes: nodesOf(spec), spares: spareNames(spec) });
+export const named = (spec: TestSpec): Named => ({
+  spec,
+  nodes: nodesOf(spec),
+  spares: spareNames(spec),
+});
 
 /** Undefined unless the program shares one ordinary process, and is not traced. */
 export async function explorerFor({ system, sim, env }: TestSpec): Promise<Explorer | undefined> {
@@ -28,7 +34,10 @@ async function searched(spec: TestSpec, episode: Episode) {
   const { explored, found, richest } = (await explorer?.search(named(spec), episode)) ?? {};
   const { search: _, absent: _absent, ...own } = episode;
   const time = explorer && richest === undefined ? spec.time : episode.ms / 1000;
-  return { explored, spec: { ...spec, time, episode: { ...own, seed: richest ?? own.seed, ...found } } };
+  return {
+    explored,
+    spec: { ...spec, time, episode: { ...own, seed: richest ?? own.seed, ...found } },
+  };
 }
 
 /** A debugger gets a single run. */
@@ -37,9 +46,19 @@ export async function runStepped(
   run: (job: ProgramJob) => Promise<ProgramRun>,
 ): Promise<ProgramRun> {
   const { episode } = job.spec;
-  const { spec = job.spec, explored } = episode?.search && !job.isTrial ? await searched(job.spec, episode) : {};
-  const ran = await (job.debug ? run({ ...job, spec }) : runConfirmingStalls({ ...job, spec }, run));
+  const { spec = job.spec, explored } =
+    episode?.search && !job.isTrial ? await searched(job.spec, episode) : {};
+  const ran = await (job.debug
+    ? run({ ...job, spec })
+    : runConfirmingStalls({ ...job, spec }, run));
   if (explored === undefined) return ran;
   const { episodes = 0, inputs = 0 } = ran.explored ?? {};
-  return { ...ran, explored: { episodes: explored.episodes + episodes, inputs: explored.inputs + inputs } };
+  return {
+    ...ran,
+    explored: {
+      ...explored,
+      episodes: explored.episodes + episodes,
+      inputs: explored.inputs + inputs,
+    },
+  };
 }

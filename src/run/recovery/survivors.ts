@@ -57,7 +57,9 @@ async function chooseAbsent(recovery: Recovery, nemesis: Nemesis) {
   const leaders = await world.leaders();
   const faultsAt = (node: string) => nemesis.targets().filter((one) => one === node).length;
   const order = shuffle(random, world.nodes).toSorted((a, b) => faultsAt(b) - faultsAt(a));
-  const candidates = new Set(stage.episode?.absent ?? [...(random.below(2) === 0 ? leaders : []), ...order]);
+  const candidates = new Set(
+    stage.episode?.absent ?? [...(random.below(2) === 0 ? leaders : []), ...order],
+  );
   const [primary] = leaders;
   return { primary, down: tolerated(recovery, [...candidates], primary) };
 }

@@ -66,7 +66,7 @@ async function compare(cell: Cell, world: World): Promise<void> {
     ({ subject, valid }) => `${/faulty|=/.test(subject) ? 'twin' : 'example'} ${valid}`,
   );
   assert.deepEqual(verdicts.sort(), ['example true', 'twin false'], output);
-  if (world === 'real' && isRouted) assert.match(output, /Toxiproxy server: (embedded|real)/);
+  if (world === 'real' && isRouted) assert.match(output, /Toxiproxy\sserver:\s(embedded|real)/);
   if (isRouted && !cell.way.starter) assert.ok(runs.every(({ cost }) => cost.messagesPerOp > 1));
 }
 

@@ -25,7 +25,9 @@ const unused = (what: string): Miss => ({
 
 /** Counts the messages that these links had yet to deliver, and those sent until the call. */
 function watchLinks(links: readonly Link[]): () => number {
-  const before = links.map(({ messages }) => messages.findLastIndex((one) => one.deliveries > 0) + 1);
+  const before = links.map(
+    ({ messages }) => messages.findLastIndex((one) => one.deliveries > 0) + 1,
+  );
   return () => links.reduce((sum, { messages }, i) => sum + messages.length - (before[i] ?? 0), 0);
 }
 
@@ -39,7 +41,10 @@ function watchPartition({ cuts: all }: Fault, world: World): Observe {
     cuts,
     detail: { style: 'drop', cut: cuts.map(linkText) },
     strike: { kind: 'cut', nodes: cutOff(members, cuts) },
-    observation: observed({ 'messages blocked': blocked() }, unused('no message was sent on its links')),
+    observation: observed(
+      { 'messages blocked': blocked() },
+      unused('no message was sent on its links'),
+    ),
   });
 }
 
@@ -51,7 +56,9 @@ function watchCrash({ spec, nodes }: Fault): Observe {
   const used = nodes.filter(({ durable, unsynced }) => durable.length + unsynced.length > 0);
   const bytes = used.reduce((sum, node) => sum + unsyncedBytesOf(node), 0);
   const counts: Counts =
-    spec.kind === 'kill' ? { 'nodes killed': nodes.length } : { 'disks in use': used.length, 'bytes at risk': bytes };
+    spec.kind === 'kill'
+      ? { 'nodes killed': nodes.length }
+      : { 'disks in use': used.length, 'bytes at risk': bytes };
   const unwritten: Miss = {
     cause: `${strike.nodes.join(', ')} had written nothing`,
     remedy: 'if its state is in memory by design, set `excludeFaults: [power-loss]`',
@@ -61,12 +68,18 @@ function watchCrash({ spec, nodes }: Fault): Observe {
 }
 
 /** Call it before the fault takes effect. `writes` counts those of some nodes so far. */
-export function watchFault(fault: Fault, world: World, writes: (nodes: readonly WorldNode[]) => number): Observe {
+export function watchFault(
+  fault: Fault,
+  world: World,
+  writes: (nodes: readonly WorldNode[]) => number,
+): Observe {
   const { spec, nodes } = fault;
-  const at = (kind: 'paused' | 'clock' | 'no-clients', label: string): Observe => () => ({
-    strike: { kind, nodes: namesOf(nodes) },
-    observation: { kind: 'observed', counts: { [label]: nodes.length } },
-  });
+  const at =
+    (kind: 'paused' | 'clock' | 'no-clients', label: string): Observe =>
+    () => ({
+      strike: { kind, nodes: namesOf(nodes) },
+      observation: { kind: 'observed', counts: { [label]: nodes.length } },
+    });
   if (spec.kind === 'partition') return watchPartition(fault, world);
   if (unsyncedIn(spec)) return watchCrash(fault);
   if (spec.kind === 'pause') return at('paused', 'nodes paused');
@@ -74,13 +87,25 @@ export function watchFault(fault: Fault, world: World, writes: (nodes: readonly 
   if (spec.kind === 'client-cut') return at('no-clients', 'client routes changed');
   if (spec.kind === 'disk') {
     const before = writes(nodes);
-    return () => ({ observation: observed({ 'syncs delayed': writes(nodes) - before }, unused('nothing was written')) });
+    return () => ({
+      observation: observed(
+        { 'syncs delayed': writes(nodes) - before },
+        unused('nothing was written'),
+      ),
+    });
   }
   const { links } = world;
   const around = nodes.flatMap((node) =>
-    world.nodes.flatMap((peer) => (peer === node ? [] : [links.of(node, peer), links.of(peer, node)])),
+    world.nodes.flatMap((peer) =>
+      peer === node ? [] : [links.of(node, peer), links.of(peer, node)],
+    ),
   );
   const total = (): number => around.reduce((sum, { messages }) => sum + messages.length, 0);
   const before = total();
-  return () => ({ observation: observed({ 'messages sent': total() - before }, unused('no message was sent on its links')) });
+  return () => ({
+    observation: observed(
+      { 'messages sent': total() - before },
+      unused('no message was sent on its links'),
+    ),
+  });
 }

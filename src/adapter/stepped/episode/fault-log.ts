@@ -24,7 +24,9 @@ export interface Ended {
   readonly hit?: readonly string[];
   readonly detail?: unknown;
   readonly cuts?: readonly { readonly from: string; readonly to: string }[];
-  readonly strike?: { readonly kind: Strike['kind']; readonly nodes: readonly string[] } | undefined;
+  readonly strike?:
+    | { readonly kind: Strike['kind']; readonly nodes: readonly string[] }
+    | undefined;
   readonly observation?: Observation;
 }
 
@@ -33,8 +35,17 @@ export type Logged = Begun & Ended;
 export function recordOf(fault: Logged, index: number): FaultRecord {
   const { spec, resolved, leader, beginNs, startNs = beginNs, endNs, outcome, detail, hit } = fault;
   const target = spec['cuts'] ? 'all' : resolved.join();
-  const entry = { at: beginNs / 1e6, for: Math.max(1, (endNs - startNs) / 1e6), fault: spec, target };
-  const known = { ...(leader && { leader }), ...(hit && { hit }), ...(detail !== undefined && { detail }) };
+  const entry = {
+    at: beginNs / 1e6,
+    for: Math.max(1, (endNs - startNs) / 1e6),
+    fault: spec,
+    target,
+  };
+  const known = {
+    ...(leader && { leader }),
+    ...(hit && { hit }),
+    ...(detail !== undefined && { detail }),
+  };
   return { index, entry, resolved, ...known, startNs, endNs, outcome };
 }
 

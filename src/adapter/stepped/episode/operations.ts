@@ -35,9 +35,18 @@ export class Operations {
     const { leaving } = this.#world.membership;
     const isReturn = f === 'add-member' && [...leaving.keys()].some(({ name }) => name === subject);
     const spec =
-      f === 'transfer' ? { kind: f } : { kind: 'membership', change: isReturn ? 'restore' : changes[f] };
+      f === 'transfer'
+        ? { kind: f }
+        : { kind: 'membership', change: isReturn ? 'restore' : changes[f] };
     const resolved = [f === 'add-member' ? node : subject];
-    this.#all.push({ action, spec, resolved, leader, beginNs: this.#world.nowNs, before: this.members });
+    this.#all.push({
+      action,
+      spec,
+      resolved,
+      leader,
+      beginNs: this.#world.nowNs,
+      before: this.members,
+    });
   }
 
   refused(action: OperatorAction): void {
@@ -50,7 +59,9 @@ export class Operations {
     const { nowNs, setup } = this.#world;
     for (const one of this.#all.filter(({ action, ended }) => action.f === 'transfer' && !ended)) {
       const isPrompt = nowNs - one.beginNs <= transferPatience * setup.electionTimeoutMs * 1e6;
-      if (one.action.subject === to && isPrompt) this.#confirm(one, 'transfers', { from: one.leader, to });
+      const hasMoved = one.leader !== undefined && one.leader !== to;
+      if (one.action.subject === to && isPrompt && hasMoved)
+        this.#confirm(one, 'transfers', { from: one.leader, to });
       else one.ended = this.#unconfirmed(one);
     }
   }
@@ -62,7 +73,8 @@ export class Operations {
       ({ name, members }) => view.includes(name) && members?.toSorted().join() === text,
     );
     const before = this.members;
-    if (!isMajority(agreeing.length, view.length) || before.toSorted().join() === text) return false;
+    if (!isMajority(agreeing.length, view.length) || before.toSorted().join() === text)
+      return false;
     this.members = view.toSorted();
     for (const one of this.#all.filter(({ action, ended }) => action.f !== 'transfer' && !ended)) {
       const { f, subject } = one.action;
@@ -76,7 +88,10 @@ export class Operations {
 
   decommissioned({ name }: WorldNode): void {
     const removal = this.#all.findLast(
-      ({ action, ended }) => action.f === 'remove-member' && action.subject === name && ended?.outcome.kind === 'installed',
+      ({ action, ended }) =>
+        action.f === 'remove-member' &&
+        action.subject === name &&
+        ended?.outcome.kind === 'installed',
     );
     if (removal) removal.spec = { ...removal.spec, decommission: true };
   }

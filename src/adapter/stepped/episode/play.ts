@@ -82,7 +82,11 @@ export async function playEpisode(parts: PlayParts, episode: Episode): Promise<P
   const { seed, profile = seed, actions } = episode;
   const setup = setupOf(stepped, context);
   const [processes, observing] = [new Processes(roundTrips), new Observing(observer, recorder)];
-  const witnesses: Witness[] = [{ timed: (ns) => context.timeline.jumpTo(ns) }, processes, observing];
+  const witnesses: Witness[] = [
+    { timed: (ns) => context.timeline.jumpTo(ns) },
+    processes,
+    observing,
+  ];
   const world = new World(setup, seed, workloadIn(setup), witnesses);
   const recording = new Recording(world, observer, context.hash);
   witnesses.push(recording);

@@ -30,7 +30,9 @@ export class Recording implements Witness {
   readonly #world: World;
   readonly #observer: NodeObserver;
   readonly #hash: LoopContext['hash'];
-  readonly #history: Entry[] = [{ time: 0, type: 'info', process: 'nemesis', f: 'phase', value: 'main' }];
+  readonly #history: Entry[] = [
+    { time: 0, type: 'info', process: 'nemesis', f: 'phase', value: 'main' },
+  ];
   /** By fault in effect: ends its record. */
   readonly #healers = new Map<Fault, () => void>();
   readonly #faults: Logged[] = [];
@@ -56,7 +58,11 @@ export class Recording implements Witness {
   }
 
   synced(node: WorldNode, hasReplaced: boolean): void {
-    this.#observer.witness({ kind: 'fsync', ...this.#stamp(node), batch: this.#writes.get(node) ?? 0 });
+    this.#observer.witness({
+      kind: 'fsync',
+      ...this.#stamp(node),
+      batch: this.#writes.get(node) ?? 0,
+    });
     if (hasReplaced) this.#observer.witness({ kind: 'rename', ...this.#stamp(node) });
   }
 
@@ -86,7 +92,13 @@ export class Recording implements Witness {
   }
 
   invoked({ process, node, op }: ClientOperation): void {
-    this.#history.push({ time: this.#world.nowNs, type: 'invoke', process, ...op, node: node.name });
+    this.#history.push({
+      time: this.#world.nowNs,
+      type: 'invoke',
+      process,
+      ...op,
+      node: node.name,
+    });
   }
 
   completed({ process, node, op }: ClientOperation, completion: Completion): void {
@@ -114,7 +126,9 @@ export class Recording implements Witness {
     const resolved = nodes.map(({ name }) => name);
     const begun = { spec, resolved, leader: this.#leader, beginNs: this.#world.nowNs };
     const outcome = { kind: 'installed' } as const;
-    this.#healers.set(fault, () => this.#faults.push({ ...begun, ...observe(), outcome, endNs: this.#world.nowNs }));
+    this.#healers.set(fault, () =>
+      this.#faults.push({ ...begun, ...observe(), outcome, endNs: this.#world.nowNs }),
+    );
     for (const node of spec.kind === 'pause' ? nodes : [])
       this.#observer.witness({ kind: 'paused', ...this.#stamp(node) });
   }
@@ -133,7 +147,9 @@ export class Recording implements Witness {
     const all = [...this.#faults, ...this.operations.all()].sort((a, b) => a.beginNs - b.beginNs);
     const faults = all.map(recordOf);
     const events = all.flatMap((fault, index) => eventsOf(fault, recordOf(fault, index)));
-    const entries = events.map(({ timeNs: time, ...event }): Entry => ({ time, process: 'nemesis', ...event }));
+    const entries = events.map(
+      ({ timeNs: time, ...event }): Entry => ({ time, process: 'nemesis', ...event }),
+    );
     return { faults, history: [...this.#history, ...entries].sort((a, b) => a.time - b.time) };
   }
 

@@ -2,8 +2,8 @@
  * Chooses the actions of one episode. It knows the contract, and no protocol.
  *
  * Each episode maps some signatures of steps to a move, such as "isolate that node" or "read at
- * every leader". A reaction fades as its signature recurs, so a rare kind of step gets as many moves
- * as a common one. Other moves come at random times, and after each election.
+ * every leader". A reaction fades as its signature recurs, so a rare kind of step gets as many
+ * moves as a common one. Other moves come at random times, and after each election.
  */
 
 import { mix, unit } from '../../../sim/mix.ts';
@@ -28,7 +28,10 @@ const reaction = { chance: 0.7, steps: 3 };
 /** These bound the work of nodes that never stop sending, and of eager clients. */
 const limits = { deliveriesPerStride: 2000, actionsPerBeat: 100, followUps: 20, planned: 100 };
 
-/** In election timeouts. Until an update succeeds, faults end after `hostile`, and the episode after `eased`. */
+/**
+ * In election timeouts. Until an update succeeds, faults end after `hostile`, and the episode after
+ * `eased`.
+ */
 const firstUpdate = { hostile: 6, eased: 20 };
 
 /** An episode of any length expects this many moves at random times. */
@@ -90,8 +93,9 @@ export class Adversary implements Policy {
     const isQueuing = action !== undefined && 'queued' in action;
     for (const node of world.nodes) {
       if (node.awaitsSync && !this.#syncing.has(node)) this.#planSync(node);
-      if (node.queued.length > 0 && node.isRunning && !isQueuing && plan.length === 0)
-        plan.act('step', node);
+      const hasInput = node.queued.length > 0 && node.isRunning && !isQueuing && plan.length === 0;
+      // A node may answer each message to itself with another.
+      if (hasInput && ++this.#deliveries < limits.deliveriesPerStride) plan.act('step', node);
     }
     const progress = world.clients.updates + world.elections;
     if (progress > this.#progress) this.#followProgress(action);
@@ -226,7 +230,12 @@ export class Adversary implements Policy {
     this.#counts.set(signature, count);
     const isWrite = (one: Effect): boolean => one.type === 'write' && one.node === node.name;
     // The steps that a cluster takes before its second election are common ones.
-    if (count <= 2 && this.#world.elections > 1 && effects.some(isWrite) && dice.chance(probing / count))
+    if (
+      count <= 2 &&
+      this.#world.elections > 1 &&
+      effects.some(isWrite) &&
+      dice.chance(probing / count)
+    )
       this.#reactions.push({ move: recovery, target: node, due: this.#world.trace.length });
     if (unit(bits) >= reactions) return;
     if (!dice.chance(reaction.chance * Math.min(1, reaction.steps / count) ** 2)) return;

@@ -1,7 +1,7 @@
 /**
- * The end of an episode in a search: a quick guess at whether the final phase of a test would find a
- * stall or a lost write. The faults end, an update must succeed, every key must be read, and every
- * voter must catch up.
+ * The end of an episode in a search: a quick guess at whether the final phase of a test would find
+ * a stall or a lost write. The faults end, an update must succeed, every key must be read, and
+ * every voter must catch up.
  */
 
 import type { Action } from '../../../system-kind/episode.ts';
@@ -77,13 +77,14 @@ export class Calm implements Policy {
     for (const message of world.links.owed()) plan.deliver(message);
     if (outage && absent.length > 0) plan.inject({ kind: outage.kind }, absent);
     yield;
+    const keys = [...world.clients.seen.keys()].slice(-limits.keysRead);
     yield* this.#update();
     if (absent.length > 0) {
       for (const id of world.faults.keys()) plan.heal(id);
       yield;
     }
     const goal = world.highestApplied;
-    yield* this.#readKeys();
+    yield* this.#readKeys(keys);
     while (this.#lags(goal)) {
       yield* this.#wait(beatsPerTimeout, () => !this.#lags(goal));
       // A node may catch up only when it sees a later entry.
@@ -94,7 +95,9 @@ export class Calm implements Policy {
   /** The leader of the highest term, or else each node in turn. */
   #server(attempt: number): WorldNode {
     const running = this.#world.nodes.filter(({ isRunning }) => isRunning);
-    const [leader] = running.filter(({ role }) => role === 'leader').sort((a, b) => b.term - a.term);
+    const [leader] = running
+      .filter(({ role }) => role === 'leader')
+      .sort((a, b) => b.term - a.term);
     return leader ?? running[attempt % running.length] ?? (this.#world.nodes[0] as WorldNode);
   }
 
@@ -102,7 +105,11 @@ export class Calm implements Policy {
   *#wait(beats: number, isDone: () => boolean): Generator<void, void> {
     const { elections } = this.#world;
     const stride = this.#world.hasTimers ? 0.5 : 1;
-    for (let left = beats; left > 0 && !isDone() && elections === this.#world.elections; left -= stride) {
+    for (
+      let left = beats;
+      left > 0 && !isDone() && elections === this.#world.elections;
+      left -= stride
+    ) {
       this.#plan.pass(stride);
       yield;
     }
@@ -118,9 +125,8 @@ export class Calm implements Policy {
     }
   }
 
-  *#readKeys(): Generator<void, void> {
+  *#readKeys(keys: readonly string[]): Generator<void, void> {
     const { clients } = this.#world;
-    const keys = [...clients.seen.keys()].slice(0, -this.#updates).slice(-limits.keysRead);
     const served = (): number => clients.reads + clients.updates;
     for (const key of keys) {
       for (let [before, attempt] = [served(), 0]; served() === before; attempt += 1) {

@@ -98,7 +98,8 @@ export class Clients {
     const completion = this.#workload.completion(op, outcome);
     this.#pending.delete(id);
     this.#isBusy[thread] = false;
-    if (completion.type === 'info') this.processes[thread] = operation.process + this.#isBusy.length;
+    if (completion.type === 'info')
+      this.processes[thread] = operation.process + this.#isBusy.length;
     if (completion.type === 'ok') {
       const { value } = completion;
       this.seen.set(op.key, op.f === 'cas' ? (value as unknown[])[1] : value);

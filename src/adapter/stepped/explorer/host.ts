@@ -1,13 +1,13 @@
 /** Runs quick episodes on a program, in the fastest way that gives each the result it has alone. */
 
 import { perCommand } from '#packages/core/command-scope';
-import { contractVersion, effectsIn } from '../contract.ts';
 import { commonStartMs } from '../clock.ts';
+import { contractVersion, effectsIn } from '../contract.ts';
 import { ContractError } from '../contract-error.ts';
 import type { Program, SteppedSystem } from '../system.ts';
 import type { Batch } from './in-module.ts';
 import { lineOf, runInLanes } from './lanes.ts';
-import type { Result, Shared, Task } from './quick-episode.ts';
+import { fatalLine, type Result, type Shared, type Task } from './quick-episode.ts';
 import { ProcessLost, Session } from './session.ts';
 import type { Setup } from './setup.ts';
 import { workloadIn } from './workloads.ts';
@@ -32,7 +32,8 @@ interface Known {
 
 const programs = perCommand(() => new Map<Program, Known>());
 
-const outlineOf = (result: Result | undefined): string => `${result?.inputs} ${result?.suspect?.name}`;
+const outlineOf = (result: Result | undefined): string =>
+  `${result?.inputs} ${result?.suspect?.name}`;
 
 export class Host implements Disposable {
   readonly #stepped: SteppedSystem;
@@ -41,7 +42,12 @@ export class Host implements Disposable {
   readonly #known: Known;
   #hasClusters = false;
 
-  constructor(stepped: SteppedSystem, setup: Setup, env: object | undefined, continuesPast: readonly string[]) {
+  constructor(
+    stepped: SteppedSystem,
+    setup: Setup,
+    env: object | undefined,
+    continuesPast: readonly string[],
+  ) {
     const { program, sources } = stepped;
     this.#stepped = stepped;
     this.#shared = { setup, workload: workloadIn(setup), rules: { sources, continuesPast } };
@@ -73,7 +79,8 @@ export class Host implements Disposable {
   /** Returns the results in the order of the tasks. They end early if the program has failed. */
   async run(tasks: readonly Task[]): Promise<readonly Result[]> {
     if (tasks.length === 0) return [];
-    const isWide = this.#hasClusters && tasks.length > 1 && this.#known.keepsClustersApart !== false;
+    const isWide =
+      this.#hasClusters && tasks.length > 1 && this.#known.keepsClustersApart !== false;
     const results =
       'module' in this.#stepped.program
         ? await this.#runInModule(tasks)
@@ -88,11 +95,17 @@ export class Host implements Disposable {
   /** Undefined if the process is lost, and with it the episode that has caused that. */
   async #runInModule(tasks: readonly Task[]): Promise<Result[] | undefined> {
     const { setup, rules } = this.#shared;
-    const batch: Batch = { setup, events: this.#stepped.events, continuesPast: rules.continuesPast, tasks };
+    const batch: Batch = {
+      setup,
+      events: this.#stepped.events,
+      continuesPast: rules.continuesPast,
+      tasks,
+    };
     try {
       const lines = await this.#session.exchange([JSON.stringify(batch)], tasks.length);
       // Any other line reports a mistake in the module, or the module has written it.
-      if (lines.every((line) => line.startsWith('[{"inputs":'))) return lines.flatMap((line): Result[] => JSON.parse(line));
+      if (lines.every((line) => line.startsWith('[{"inputs":')))
+        return lines.flatMap((line): Result[] => JSON.parse(line));
     } catch (error) {
       if (!(error instanceof ProcessLost || error instanceof SyntaxError)) throw error;
     }
@@ -100,16 +113,20 @@ export class Host implements Disposable {
     return undefined;
   }
 
-  /** The first results, and every suspect, are compared with a run alone. Undefined if they differ. */
+  /**
+   * The first result, and the first suspect of a search, are compared with a run alone. Undefined
+   * if they differ.
+   */
   async #runWide(tasks: readonly Task[]): Promise<Result[] | undefined> {
     const results = await runInLanes(this.#session, this.#shared, tasks, widthMax);
+    // Any lane may have caused these.
+    if (results.some((one) => ['crash', fatalLine].includes(one.suspect?.name ?? '')))
+      return undefined;
     const suspect = results.findIndex((one) => one.suspect !== undefined);
     if (suspect < 0 && this.#known.keepsClustersApart) return results;
     const at = Math.max(0, suspect);
     const [alone] = await runInLanes(this.#session, this.#shared, tasks.slice(at, at + 1), 1);
-    const isSame = outlineOf(alone) === outlineOf(results[at]);
-    // When the process is lost, the episodes that did not cause that differ too.
-    if (isSame || results[at]?.suspect?.name !== 'crash') this.#known.keepsClustersApart = isSame;
-    return isSame && results[at]?.suspect?.name !== 'crash' ? results : undefined;
+    this.#known.keepsClustersApart = outlineOf(alone) === outlineOf(results[at]);
+    return this.#known.keepsClustersApart ? results : undefined;
   }
 }

@@ -3,10 +3,10 @@
  * harness sends a `Batch` as one line, and gets a line for each result.
  */
 
-import { type DeclaredEvents, sourcesOf } from '../sources.ts';
 import type { Effect, Input } from '../contract.ts';
 import type { Step } from '../module.ts';
 import type { Payload } from '../payload.ts';
+import { type DeclaredEvents, sourcesOf } from '../sources.ts';
 import { QuickEpisode, type Result, type Shared, stall, type Task } from './quick-episode.ts';
 import type { Setup } from './setup.ts';
 import { workloadIn } from './workloads.ts';
@@ -37,18 +37,23 @@ function snapshot(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(snapshot);
   if (Object.getPrototypeOf(value) !== Object.prototype) return JSON.parse(JSON.stringify(value));
   const fields: Record<string, unknown> = { ...value };
-  for (const name in fields) if (typeof fields[name] === 'object') fields[name] = snapshot(fields[name]);
+  for (const name in fields)
+    if (typeof fields[name] === 'object') fields[name] = snapshot(fields[name]);
   return fields;
 }
 
-const valueOf = (payload: unknown): unknown => copy((payload as Payload).value);
+const copyOf = (payload: unknown): unknown => copy((payload as Payload).value);
 
 /** The world has made the input for this step alone, so it is changed in place. */
 function unwrap(input: Input): void {
-  if (input.type === 'message') (input as { body: unknown }).body = valueOf(input.body);
+  if (input.type === 'message') (input as { body: unknown }).body = copyOf(input.body);
   else if (input.type === 'start') {
     const { records, nodes, options } = input;
-    Object.assign(input, { records: records.map(valueOf), nodes: [...nodes], options: copy(options) });
+    Object.assign(input, {
+      records: records.map(copyOf),
+      nodes: [...nodes],
+      options: copy(options),
+    });
   }
 }
 
@@ -60,7 +65,13 @@ function wrapped(effect: Effect, keep: (value: unknown) => unknown): Effect {
   if (effect.type === 'members') return { type: 'members', node, members: [...effect.members] };
   if (effect.type !== 'write') return effect;
   const record = { value: keep(effect.record) } as Payload;
-  return { type: 'write', node, record, replace: effect.replace === true, async: effect.async === true };
+  return {
+    type: 'write',
+    node,
+    record,
+    replace: effect.replace === true,
+    async: effect.async === true,
+  };
 }
 
 /** A module's step function. `copiesPayloads`: its glue never returns an object of a node. */
@@ -69,33 +80,53 @@ export interface Module {
   readonly copiesPayloads: boolean;
 }
 
-async function runEpisode({ step, copiesPayloads }: Module, episode: QuickEpisode): Promise<Result> {
+async function runEpisode(
+  { step, copiesPayloads }: Module,
+  episode: QuickEpisode,
+): Promise<Result> {
   const keep = copiesPayloads ? (value: unknown) => value : snapshot;
   const wrap = (effect: Effect): Effect => wrapped(effect, keep);
   for (let inputs = episode.nextInputs(); inputs; inputs = episode.nextInputs()) {
+    for (const input of inputs) unwrap(input);
+    let effects: Effect[];
     try {
-      for (const input of inputs) unwrap(input);
       const returned = step(inputs);
-      const effects = (Array.isArray(returned) ? returned : await returned) as Effect[];
-      episode.take(effects.map(wrap));
+      effects = ((Array.isArray(returned) ? returned : await returned) as Effect[]).map(wrap);
     } catch {
       episode.fail();
+      break;
     }
+    episode.take(effects);
   }
   return episode.result();
 }
 
 let sources: { readonly text: string; readonly value: Shared['rules']['sources'] } | undefined;
 
+/** Undefined between searches. */
+let running: QuickEpisode | undefined;
+
+/** Gives the module's output to the running episode. Returns false if there is none. */
+export function capture(text: string): boolean {
+  running?.printed(text);
+  return running !== undefined;
+}
+
 export async function* runBatch(module: Module, batch: Batch): AsyncGenerator<Result> {
   const { setup, events, continuesPast, tasks } = batch;
   const text = JSON.stringify(events);
   if (sources?.text !== text) sources = { text, value: sourcesOf(events) };
-  const shared = { setup, workload: workloadIn(setup), rules: { sources: sources.value, continuesPast } };
+  const shared = {
+    setup,
+    workload: workloadIn(setup),
+    rules: { sources: sources.value, continuesPast },
+  };
   let hasStalled = false;
   for (const task of tasks) {
     // A stall costs as much as several episodes, and one is enough.
-    const result = await runEpisode(module, new QuickEpisode(shared, hasStalled ? { ...task, endsCalm: false } : task));
+    running = new QuickEpisode(shared, hasStalled ? { ...task, endsCalm: false } : task);
+    const result = await runEpisode(module, running);
+    running = undefined;
     hasStalled ||= result.suspect?.name === stall;
     yield result;
   }

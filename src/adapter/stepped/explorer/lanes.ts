@@ -20,7 +20,8 @@ interface Lane {
 
 /**
  * Runs `width` episodes at a time. If the program crashes or breaks the contract, the results end
- * with those that were running, all of which are then suspects.
+ * with those that were running, all of which are then suspects. So are all that were running when
+ * it printed a fatal line.
  */
 export async function runInLanes(
   session: Session,
@@ -32,7 +33,11 @@ export async function runInLanes(
   const results: Result[] = [];
   let started = Math.min(width, tasks.length);
   let lanes = tasks.slice(0, width).map(
-    (task, i): Lane => ({ cluster: width > 1 ? i + 1 : undefined, task: i, episode: new QuickEpisode(shared, task) }),
+    (task, i): Lane => ({
+      cluster: width > 1 ? i + 1 : undefined,
+      task: i,
+      episode: new QuickEpisode(shared, task),
+    }),
   );
   const nextLine = (lane: Lane): string | undefined => {
     const inputs = lane.episode.nextInputs();
@@ -42,6 +47,9 @@ export async function runInLanes(
     if (task === undefined) return undefined;
     [lane.task, lane.episode] = [started++, new QuickEpisode(shared, task)];
     return nextLine(lane);
+  };
+  session.onPrint = (text) => {
+    for (const { episode } of lanes) episode.printed(text);
   };
   for (;;) {
     const lines = lanes.map(nextLine);

@@ -35,7 +35,17 @@ export class Links {
     const last = sequence > 0 ? messages[sequence - 1] : undefined;
     const nth = last?.by === by ? last.nth + 1 : 0;
     const shape = shapeOf(body.value);
-    const message = { from, to, body, shape, by, nth, sequence, deliveries: 0, onArrival: undefined };
+    const message = {
+      from,
+      to,
+      body,
+      shape,
+      by,
+      nth,
+      sequence,
+      deliveries: 0,
+      onArrival: undefined,
+    };
     messages.push(message);
     return message;
   }

@@ -74,6 +74,7 @@ export class Mail {
       const recipient = item instanceof WorldNode ? item : item.to;
       if (recipient.isPaused || (!this.isEased && dice.chance(slowness))) this.#delay(item, 0);
       else if (item instanceof WorldNode) return item;
+      else if (this.#isOvertaken(item)) continue;
       else if (!recipient.isUp || this.#isCut(item)) this.#keep(item);
       else if (this.#keepsOrder && this.#isBehindDelayed(item)) this.#delay(item, 0);
       else {
@@ -121,6 +122,10 @@ export class Mail {
 
   #isCut({ from, to }: Message): boolean {
     return this.#world.links.of(from, to).cuts > 0;
+  }
+
+  #isOvertaken({ from, to, sequence }: Message): boolean {
+    return sequence < this.#world.links.of(from, to).next;
   }
 
   #isBehindDelayed({ from, to, sequence }: Message): boolean {

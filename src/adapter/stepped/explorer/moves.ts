@@ -9,7 +9,7 @@ import type { WorldNode } from './node.ts';
 import { operate } from './operator.ts';
 import type { Plan } from './plan.ts';
 import type { Requests } from './requests.ts';
-import { beatsPerTimeout as timeout, type Setup } from './setup.ts';
+import { type Setup, beatsPerTimeout as timeout } from './setup.ts';
 
 /** What a move works with. */
 export interface Means {
@@ -53,7 +53,9 @@ function isolate({ plan }: Means, node: WorldNode): void {
   partition(plan, { shape: 'isolate', direction }, [node]);
 }
 
-/** Leaves a bare majority or half of the nodes, or separates those that the node counts as voters. */
+/**
+ * Leaves a bare majority or half of the nodes, or separates those that the node counts as voters.
+ */
 function split({ plan }: Means, node: WorldNode): void {
   const { dice, nodes } = plan;
   const voters = nodes.filter(({ name }) => node.members?.includes(name));
@@ -74,7 +76,8 @@ function cutLinks({ plan }: Means): void {
 }
 
 function crashOf(plan: Plan, losesWrites = false): FaultSpec {
-  const isKill = !plan.allows('power-loss') || (plan.allows('kill') && !losesWrites && plan.dice.chance(0.25));
+  const isKill =
+    !plan.allows('power-loss') || (plan.allows('kill') && !losesWrites && plan.dice.chance(0.25));
   if (isKill) return { kind: 'kill' };
   return { kind: 'power-loss', unsynced: plan.dice.pick(['lost', 'lost', 'torn']) };
 }
@@ -84,7 +87,11 @@ function crash({ plan }: Means, node: WorldNode): void {
   const { dice, nodes } = plan;
   const targets = dice.chance(0.1) ? nodes : [node];
   const isLong = targets.length === 1 && dice.chance(0.3) && nodes.every(({ isUp }) => isUp);
-  plan.inject(crashOf(plan, node.held !== undefined), targets, isLong ? dice.between(2, 4 * timeout) : 0);
+  plan.inject(
+    crashOf(plan, node.held !== undefined),
+    targets,
+    isLong ? dice.between(2, 4 * timeout) : 0,
+  );
 }
 
 function outage({ plan }: Means, node: WorldNode): void {
@@ -118,7 +125,11 @@ function setClockBack(means: Means, node: WorldNode): void {
  */
 function recover({ plan }: Means, node: WorldNode): void {
   plan.healAll('partition');
-  plan.inject({ kind: 'partition', shape: 'isolate', direction: 'in', style: 'drop' }, [node], plan.allows('clock') ? 1 : 2.5 * timeout);
+  plan.inject(
+    { kind: 'partition', shape: 'isolate', direction: 'in', style: 'drop' },
+    [node],
+    plan.allows('clock') ? 1 : 2.5 * timeout,
+  );
   plan.inject(crashOf(plan, true), [node], 0);
   if (plan.allows('clock')) jump(plan, [node], 2 * timeout);
 }
@@ -136,7 +147,11 @@ function update({ plan, requests }: Means, node: WorldNode): void {
   // Without a leader, proposers compete.
   const contends = server.role !== 'leader' && !isBatch;
   for (let left = count; left > 0; left -= 1)
-    plan.invoke(contends ? plan.dice.pick(plan.servers) : server, requests.update(), isBatch && left > 1);
+    plan.invoke(
+      contends ? plan.dice.pick(plan.servers) : server,
+      requests.update(),
+      isBatch && left > 1,
+    );
 }
 
 /** A probe for stale reads. A node that does not lead may serve them too. */
@@ -181,7 +196,11 @@ export const moves: Readonly<Record<string, Move>> = {
     isPossible: needs('clock'),
     make: setClockBack,
   },
-  redeliver: { weight: 2, isPossible: ({ episode }) => episode.links === 'datagram', make: redeliver },
+  redeliver: {
+    weight: 2,
+    isPossible: ({ episode }) => episode.links === 'datagram',
+    make: redeliver,
+  },
   update: { weight: 4, isWork: true, isPossible: always, make: update },
   read: { weight: 4, isPossible: always, make: read },
   operate: {
@@ -198,5 +217,8 @@ export const moves: Readonly<Record<string, Move>> = {
   bandwidth: impairment('bandwidth'),
   slowCpu: impairment('slow-cpu'),
   clientCut: impairment('client-cut'),
-  slowDisk: impairment('disk', (beatMs) => ({ mode: 'slow', fsyncMs: Math.ceil(beatMs * timeout) })),
+  slowDisk: impairment('disk', (beatMs) => ({
+    mode: 'slow',
+    fsyncMs: Math.ceil(beatMs * timeout),
+  })),
 };

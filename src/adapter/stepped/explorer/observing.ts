@@ -1,4 +1,6 @@
-/** Reports an episode to the observer of stepped nodes, which feeds the protocol rules and the logs. */
+/**
+ * Reports an episode to the observer of stepped nodes, which feeds the protocol rules and the logs.
+ */
 
 import type { EventRecorder } from '../../../system-kind/events/recorder.ts';
 import type { Effect } from '../contract.ts';

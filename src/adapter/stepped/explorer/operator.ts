@@ -20,7 +20,9 @@ function changesAt({ world }: Plan, server: WorldNode): Request[] {
     .filter(([f, node]) => world.membership.allows(f, node));
 }
 
-/** Sends a request to the node if it leads, or else to a leader. Changes may come several at once. */
+/**
+ * Sends a request to the node if it leads, or else to a leader. Changes may come several at once.
+ */
 export function operate(plan: Plan, node: WorldNode): void {
   const { world, dice } = plan;
   const server = node.role === 'leader' ? node : dice.pick(plan.servers);

@@ -58,8 +58,12 @@ function drawMoves(dice: Dice, setup: Setup): Pick<Profile, 'moves' | 'depositio
   if (faults.length > 0 && !drawn.some(({ isFault }) => isFault)) drawn.push(dice.pick(faults));
   const deposing = possible.flatMap((move) => Array<Move>(move.deposes ?? 0).fill(move));
   let upTo = 0;
+  const weighted = drawn.map((move) => {
+    upTo += move.weight * dice.between(0.2, 5);
+    return { move, upTo };
+  });
   return {
-    moves: drawn.map((move) => ({ move, upTo: (upTo += move.weight * dice.between(0.2, 5)) })),
+    moves: weighted,
     depositions: deposing.length > 0 ? [dice.pick(deposing), dice.pick(deposing)] : [],
     leftovers: possible.filter(({ isWork }) => isWork && dice.chance(0.5)),
   };

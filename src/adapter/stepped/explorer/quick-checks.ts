@@ -47,7 +47,8 @@ export class QuickChecks implements Witness {
 
   completed({ id, op }: ClientOperation, completion: Completion): void {
     const check = this.#keys.get(op.key);
-    if (check?.complete(op, this.#invoked.get(id), completion, ++this.#time)) this.suspect('history');
+    if (check?.complete(op, this.#invoked.get(id), completion, ++this.#time))
+      this.suspect('history');
   }
 }
 

@@ -8,6 +8,7 @@ import type { Effect, Input } from '../contract.ts';
 import { Adversary } from './adversary.ts';
 import { absentIn, Calm } from './calm.ts';
 import { EpisodeRun } from './episode.ts';
+import { fatalOutputTest } from './fatal-output.ts';
 import { replayOf } from './policy.ts';
 import { drawProfile } from './profile.ts';
 import { QuickChecks } from './quick-checks.ts';
@@ -18,6 +19,9 @@ import { World } from './world.ts';
 
 /** The suspicion of an episode whose calm phase made no progress. */
 export const stall = 'stall';
+
+/** The suspicion of an episode in which a node has printed or logged a fatal line. */
+export const fatalLine = 'fatal line';
 
 /** What to run: these actions, or else the adversary's. */
 export interface Task {
@@ -55,20 +59,33 @@ export class QuickEpisode {
   readonly #checks: QuickChecks;
   readonly #run: EpisodeRun;
   readonly #endsCalm: boolean;
+  readonly #isFatal: (text: string) => boolean;
+  #hasFatalLine = false;
   readonly #kinds = new Set<string>();
-  #calm: { readonly policy: Calm; readonly from: number; readonly absent: readonly string[] } | undefined;
+  #calm:
+    | { readonly policy: Calm; readonly from: number; readonly absent: readonly string[] }
+    | undefined;
 
   constructor({ setup, workload, rules }: Shared, task: Task) {
     const checks = new QuickChecks(setup.workload);
-    const witnesses: Witness[] = [checks];
+    const log: Witness = { effect: (_, one) => one.type === 'log' && this.printed(one.text) };
+    const witnesses: Witness[] = [checks, log];
     const world = new World(setup, task.seed, workload, witnesses);
     // A rule goes first, because it names the wrong step before a quick check sees its result.
     if (task.hasRules)
-      witnesses.unshift(rulesWitness(rules, setup, () => world.nowNs, (name) => checks.suspect(name)));
+      witnesses.unshift(
+        rulesWitness(
+          rules,
+          setup,
+          () => world.nowNs,
+          (name) => checks.suspect(name),
+        ),
+      );
     const profile = task.actions ? undefined : drawProfile(setup, task.profile);
     const policy = profile
       ? new Adversary(world, profile, task.seed, setup.episode.ms)
       : replayOf(task.actions ?? []);
+    this.#isFatal = fatalOutputTest(setup);
     this.#task = task;
     this.#checks = checks;
     this.#run = new EpisodeRun(world, policy, () => checks.suspicion !== undefined);
@@ -99,6 +116,11 @@ export class QuickEpisode {
     }
   }
 
+  /** A test may excuse a fatal line, so the episode goes on. */
+  printed(text: string): void {
+    this.#hasFatalLine ||= this.#isFatal(text);
+  }
+
   /** The program has crashed or broken the contract. The episode's test will tell which. */
   fail(): void {
     this.#checks.suspect('crash');
@@ -108,7 +130,7 @@ export class QuickEpisode {
     const { inputs, trace } = this.#run.world;
     const variety = this.#kinds.size;
     const { seed, profile } = this.#task;
-    const { suspicion: name } = this.#checks;
+    const name = this.#checks.suspicion ?? (this.#hasFatalLine ? fatalLine : undefined);
     if (name !== undefined)
       return { inputs, variety, suspect: { seed, profile, name, actions: trace, absent: [] } };
     if (!this.#calm?.policy.hasStalled) return { inputs, variety };

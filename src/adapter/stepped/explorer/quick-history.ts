@@ -25,12 +25,20 @@ interface Version {
 
 /** Two values cannot each precede the other (Gibbons and Korach, Testing Shared Memories, 1997). */
 class Register implements KeyCheck {
-  readonly #versions: Version[] = [{ value: null, invoked: 0, known: 0, seen: -1, hasFailed: false }];
+  readonly #versions: Version[] = [
+    { value: null, invoked: 0, known: 0, seen: -1, hasFailed: false },
+  ];
 
   invoke({ f, value }: Invocation, time: number): Version | number {
     if (f === 'read') return time;
     const written = f === 'cas' ? (value as unknown[])[1] : value;
-    const version = { value: written, invoked: time, known: Infinity, seen: time, hasFailed: false };
+    const version = {
+      value: written,
+      invoked: time,
+      known: Infinity,
+      seen: time,
+      hasFailed: false,
+    };
     this.#versions.push(version);
     return version;
   }

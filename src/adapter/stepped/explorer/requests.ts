@@ -10,8 +10,8 @@ type Op = ClientOperation['op'];
 /** A key of the other workloads has a bit for each update, and indeterminate ones are costly. */
 const growingUpdatesMax = 12;
 
-/** The keys that a calm phase writes begin here. */
-const firstSpareKey = 9000;
+/** The keys or values that a calm phase writes begin here. */
+const firstSpare = 9000;
 
 /** The options of the workload that decide its operations. */
 interface Options {
@@ -40,13 +40,20 @@ function updateOf(workload: string, key: string, n: number): Op {
   return { f: 'add', key, value: workload === 'counter' ? 2 ** n : n + 1 };
 }
 
-/** Returns an update of a key that no other operation uses. */
-export const spareUpdate = (world: World, n: number): Op =>
-  updateOf(world.setup.workload, prefixOf(world) + (firstSpareKey + n), 0);
+/**
+ * Returns an update that no other operation makes: of a key of its own, unless there is only one.
+ */
+export function spareUpdate(world: World, n: number): Op {
+  const { workload, hasOneKey } = world.setup;
+  const [key, value] = hasOneKey ? [0, firstSpare + n] : [firstSpare + n, 0];
+  return updateOf(workload, prefixOf(world) + key, value);
+}
 
 /** A decided key is read by proposing a value that no other request has. */
 export const readOf = ({ setup }: World, key: string): Op =>
-  setup.workload === 'consensus' ? { f: 'decide', key, value: -1 } : { f: 'read', key, value: null };
+  setup.workload === 'consensus'
+    ? { f: 'decide', key, value: -1 }
+    : { f: 'read', key, value: null };
 
 export class Requests {
   readonly #world: World;
@@ -81,7 +88,9 @@ export class Requests {
 
   /** Reads the keys that were used last. */
   reads(count: number): Op[] {
-    return [...this.#world.clients.seen.keys()].slice(-count).map((key) => readOf(this.#world, key));
+    return [...this.#world.clients.seen.keys()]
+      .slice(-count)
+      .map((key) => readOf(this.#world, key));
   }
 
   update(): Op {
@@ -104,7 +113,8 @@ export class Requests {
     if (updates > 0 && dice.below(erasureOneIn) === 0) {
       const isEmpty = emptyValues && !slot.hadEmptyValue && !(deletes && dice.chance(0.5));
       slot.hadEmptyValue ||= isEmpty === true;
-      if (isEmpty || deletes) return isEmpty ? { f: 'write', key, value: '' } : { f: 'delete', key, value: null };
+      if (isEmpty || deletes)
+        return isEmpty ? { f: 'write', key, value: '' } : { f: 'delete', key, value: null };
     }
     const seen = this.#world.clients.seen.get(key) ?? null;
     // A node may treat the empty value as a missing key in a comparison.

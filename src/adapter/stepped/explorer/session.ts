@@ -1,4 +1,6 @@
-/** A search's use of the program's process: it sends several lines, and waits for their responses. */
+/**
+ * A search's use of the program's process: it sends several lines, and waits for their responses.
+ */
 
 import { maxLineLength } from '../contract.ts';
 import { type Borrowed, borrowProcess } from '../loop/programs.ts';
@@ -8,6 +10,8 @@ import type { Program } from '../system.ts';
 export class ProcessLost extends Error {}
 
 export class Session implements Disposable {
+  /** Gets what the program prints. */
+  onPrint: (text: string) => void = () => undefined;
   readonly #program: Program;
   readonly #env: object | undefined;
   #borrowed: Borrowed | undefined;
@@ -41,8 +45,13 @@ export class Session implements Disposable {
   #borrow(): Borrowed {
     const borrowed = borrowProcess(this.#program, this.#env, true);
     const lose = (): void => this.#lose();
-    // What the nodes print counts only in a test.
-    borrowed.process.listen({ read: (text) => this.#read(text), print: () => undefined, ended: lose, timedOut: lose });
+    const print = (text: string): void => void (text && this.onPrint(text));
+    borrowed.process.listen({
+      read: (text) => this.#read(text),
+      print,
+      ended: lose,
+      timedOut: lose,
+    });
     return borrowed;
   }
 

@@ -1,11 +1,14 @@
 /** Derives the set-up of an episode from its test and its system. */
 
-import type { Episode } from '../../../system-kind/episode.ts';
+import { type Episode, keepsOneKey } from '../../../system-kind/episode.ts';
+import { logRulesOf } from '../../../system-kind/events/log-rules.ts';
 import type { Named } from '../../../system-kind/step-loop.ts';
 import type { Options } from '../../system.ts';
 import { usualOperations } from '../commands.ts';
 import type { SteppedSystem } from '../system.ts';
 import type { Setup } from './setup.ts';
+
+const partsOf = ({ source, flags }: RegExp): [string, string] => [source, flags];
 
 export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Named): Setup {
   const { workload, workloadOptions, oddValues, clients, rate, sim } = spec;
@@ -13,6 +16,7 @@ export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Na
   const { operations = usualOperations, fifo = false } = stepped.declared;
   const { actions: _actions, search: _search, ...episode } = spec.episode as Episode;
   const goroutines = stepped.stalls && sim?.goroutines;
+  const { fatal, ignore } = logRulesOf(stepped.system.logs);
   return {
     workload,
     workloadOptions,
@@ -28,6 +32,8 @@ export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Na
     opTimeoutMs: spec.longOpTimeoutMs ?? spec.opTimeoutMs,
     operations,
     isLeaderless: stepped.system.leaderless === true,
+    hasOneKey: keepsOneKey(workloadOptions),
+    logs: { fatal: fatal.map(partsOf), ignore: ignore.map(partsOf) },
     schedule: goroutines ? { ...goroutines, fifo } : undefined,
   };
 }

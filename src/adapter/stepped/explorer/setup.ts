@@ -19,6 +19,10 @@ export interface Setup extends Pick<TestSpec, WorkloadFields> {
   /** As the adapter declares them. */
   readonly operations: readonly string[];
   readonly isLeaderless: boolean;
+  /** Whether the nodes may have a single register, and ignore keys. */
+  readonly hasOneKey: boolean;
+  /** The sources and flags of the adapter's patterns. */
+  readonly logs: Readonly<Record<'fatal' | 'ignore', readonly (readonly [string, string])[]>>;
   /** For a glue that can stall its goroutines. */
   readonly schedule?: Schedule | undefined;
 }

@@ -8,6 +8,11 @@ import { opened } from '../../../system-kind/messages/values.ts';
 
 const typeField = /^(?:_*type|_*kind|tag|method|msg_?type|message_?type|f)$/i;
 
+const payloadField = /^(?:data|payload|body|bytes|buf|msg|message)$/i;
+
+/** The name of a node, a key or a slot in a map. A longer name with digits may be a type. */
+const dataName = /^[a-z]?\d+$/i;
+
 /** An envelope and an enum's variant each add a level. */
 const depthMax = 3;
 
@@ -16,12 +21,15 @@ const cachedMax = 10_000;
 
 const hashes = new Map<string, number>();
 
-/** Hashes a name. The result is odd for a field that holds a message's type. */
+/** The lowest bits of a name's hash tell what a field of that name holds. */
+const holds = { type: 1, payload: 2 };
+
+/** Hashes the name of a field, or a type. */
 export function hashOf(name: string): number {
   let hash = hashes.get(name);
   if (hash !== undefined) return hash;
-  // Names with digits are mostly data, such as the nodes or slots of a map.
-  hash = (mixName(0, name.replace(/\d+$/, '').slice(0, 40)) >> 2) * 2 + Number(typeField.test(name));
+  const kind = typeField.test(name) ? holds.type : payloadField.test(name) ? holds.payload : 0;
+  hash = (mixName(0, name.replace(dataName, '').slice(0, 40)) >> 3) * 4 + kind;
   if (hashes.size < cachedMax) hashes.set(name, hash);
   return hash;
 }
@@ -35,6 +43,7 @@ const shapeOfText = (text: string): number =>
 function shapeOfFields(fields: Record<string, unknown>, depth: number): number {
   let shape = 1;
   let nested = 0;
+  let highest = 0;
   for (const name in fields) {
     const value = fields[name];
     if (typeof value === 'boolean') shape = combined(shape, value ? 1 : 2);
@@ -42,12 +51,16 @@ function shapeOfFields(fields: Record<string, unknown>, depth: number): number {
     else if (Array.isArray(value)) shape = combined(shape, value.length === 0 ? 4 : 5);
     else if (typeof value === 'object') {
       const inner = depth > 1 ? shapeOfFields(value as typeof fields, depth - 1) : 0;
-      // A set of bits, so that the number of a map's entries does not count.
-      nested |= 1 << (mix(hashOf(name), inner) & 31);
-    } else if (hashOf(name) & 1)
+      // A set of bits and a maximum, so that the number of a map's entries does not count.
+      const part = mix(hashOf(name), inner) >>> 2;
+      nested |= 1 << (part & 31);
+      highest = Math.max(highest, part);
+    } else if (hashOf(name) & holds.type)
       shape = combined(shape, typeof value === 'number' ? value : hashOf(String(value)));
+    else if (typeof value === 'string' && hashOf(name) & holds.payload)
+      shape = combined(shape, shapeOf(value));
   }
-  return combined(shape, nested);
+  return combined(shape, nested + highest);
 }
 
 export function shapeOf(payload: unknown): number {

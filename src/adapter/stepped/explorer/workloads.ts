@@ -1,4 +1,6 @@
-/** The workloads whose operations are single requests of a stepped node. Episodes run only these. */
+/**
+ * The workloads whose operations are single requests of a stepped node. Episodes run only these.
+ */
 
 import { consensus } from '#workloads/consensus';
 import { counter } from '#workloads/counter';

@@ -198,13 +198,14 @@ export class World {
   #start(node: WorldNode): void {
     const { nodes, options, tickMs, schedule } = this.setup;
     const bits = mix(this.#seed, 64 * ++node.starts + node.index);
+    // Each start has a time of its own, because a library may use that as its seed or its epoch.
+    if (this.nowNs > 0) this.#setTime(this.nowNs + 1e6);
+    const now = this.clockOf(node) - (this.nowNs > 0 ? 0 : node.index);
     node.isUp = true;
     node.nextTickMs = this.elapsedMs + node.skewMs + 1 + (mix(bits, 1) % Math.ceil(tickMs));
     this.links.reconnect(node);
     for (const witness of this.#witnesses) witness.started?.(node);
-    // Nodes that start in one step get different times, because a library may use that as its seed.
     const { name } = node;
-    const now = this.clockOf(node) - node.index;
     this.#step.push({
       type: 'start',
       node: name,
@@ -341,10 +342,12 @@ export class World {
       if (effect.role === node.role && effect.term === node.term) return;
       node.role = effect.role;
       node.term = effect.term;
-      if (effect.role === 'leader') [this.latestLeader, this.elections] = [node, this.elections + 1];
+      if (effect.role === 'leader')
+        [this.latestLeader, this.elections] = [node, this.elections + 1];
     } else if (effect.type === 'apply' || effect.type === 'snapshot') {
       node.applied = Math.max(node.applied, effect.index);
-      if (effect.type === 'apply') this.highestApplied = Math.max(this.highestApplied, effect.index);
+      if (effect.type === 'apply')
+        this.highestApplied = Math.max(this.highestApplied, effect.index);
     } else if (effect.type === 'members') node.members = effect.members;
     this.#report(node, effect);
   }

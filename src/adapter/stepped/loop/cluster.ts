@@ -14,10 +14,10 @@ import { mixName } from '../../../sim/mix.ts';
 import { Network } from '../../../sim/network.ts';
 import { defaultSimOptions, type SimOptions } from '../../../sim/test-options.ts';
 import { faultSurface } from '../../../sim/world.ts';
+import type { Episode } from '../../../system-kind/episode.ts';
 import { batchGapNsOf, persistMsOf } from '../../../system-kind/events/allowances.ts';
 import { EventList } from '../../../system-kind/events/event-list.ts';
 import { EventRecorder, roleEvents } from '../../../system-kind/events/recorder.ts';
-import type { Episode } from '../../../system-kind/episode.ts';
 import type { PlayedEpisode } from '../../../system-kind/stage.ts';
 import type { LoopCluster, LoopContext } from '../../../system-kind/step-loop.ts';
 import { awaitsRequest } from '../../events.ts';
@@ -130,7 +130,11 @@ export class StepLoopCluster implements LoopCluster {
     });
     this.#conditions = { ...options.network };
     this.#network = this.#createNetwork(all);
-    const output = new ProgramOutput({ logOf: (node) => this.#observer.logOf(node), nowNs, hasUnmarkedCleanup: stepped.hasUnmarkedCleanup });
+    const output = new ProgramOutput({
+      logOf: (node) => this.#observer.logOf(node),
+      nowNs,
+      hasUnmarkedCleanup: stepped.hasUnmarkedCleanup,
+    });
     const roundTrips = new RoundTrips(stepped, context, output);
     const pace = new Pace(program.timing, options);
     [this.#roundTrips, this.#pace] = [roundTrips, pace];
@@ -181,7 +185,13 @@ export class StepLoopCluster implements LoopCluster {
 
   async play(episode: Episode): Promise<PlayedEpisode> {
     const [stepped, context, roundTrips] = [this.#stepped, this.#context, this.#roundTrips];
-    const parts = { stepped, context, roundTrips, observer: this.#observer, recorder: this.#recorder };
+    const parts = {
+      stepped,
+      context,
+      roundTrips,
+      observer: this.#observer,
+      recorder: this.#recorder,
+    };
     this.#isPlaying = true;
     const played = await playEpisode(parts, episode);
     this.#isPlaying = false;

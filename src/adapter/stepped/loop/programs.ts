@@ -55,14 +55,20 @@ export interface Borrowed {
 }
 
 /** Starts a process of the program. If it `isShared`, it may be that of an earlier test. */
-export function borrowProcess(program: Program, env: object | undefined, isShared: boolean): Borrowed {
+export function borrowProcess(
+  program: Program,
+  env: object | undefined,
+  isShared: boolean,
+): Borrowed {
   const variables = JSON.stringify(env ?? {});
   const { process, tests } = (isShared ? take(program, variables) : undefined) ?? {
     process: new OrdinaryProcess(program, env),
     tests: 0,
   };
   const release = (isSound: boolean): void =>
-    isShared && isSound ? keep(program, { process, env: variables, tests: tests + 1 }) : process.close();
+    isShared && isSound
+      ? keep(program, { process, env: variables, tests: tests + 1 })
+      : process.close();
   return { process, release };
 }
 

@@ -11,7 +11,7 @@ import { toleranceOf } from '../../../run/rules/traits.ts';
 import { nodesOf } from '../../../run/spec/build-spec.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import type { Episode } from '../../../system-kind/episode.ts';
+import { type Episode, longestKeyLife } from '../../../system-kind/episode.ts';
 import type { StepLoop } from '../../../system-kind/step-loop.ts';
 import type { FinalCheck } from '../../../system-kind/tolerance.ts';
 import { systems } from '../../../systems/index.ts';
@@ -28,8 +28,18 @@ import { electionTimeoutOf } from './space.ts';
 /** For a module. The explorer runs fewer of a program whose steps cost more. */
 const episodesPerSeed = 9;
 
-/** In election timeouts. The test's own episode is short, because it costs as much as ten others. */
-const timeouts = { shortest: 6, longest: 26, own: 3, request: 1, patientRequest: 10, retry: 0.5, recovery: 60 };
+/**
+ * In election timeouts. The test's own episode is short, because it costs as much as ten others.
+ */
+const timeouts = {
+  shortest: 6,
+  longest: 26,
+  own: 3,
+  request: 1,
+  patientRequest: 10,
+  retry: 0.5,
+  recovery: 60,
+};
 
 const requestsPerTimeout = { fewest: 0.5, most: 8 };
 
@@ -50,10 +60,14 @@ function workloadOf(subject: HuntSubject, loop: StepLoop, seed: number, random: 
   const weighted = [...workloads, 'consensus'].filter((name) => possible.includes(name));
   const workload = deal(weighted, seed, 'workload');
   const { maxValueSize = Infinity } = systems.get(subject.system) ?? {};
-  const isText = takesStrings(subject, workload) && takesOddValues(subject) && workload === 'register';
+  const isText =
+    takesStrings(subject, workload) && takesOddValues(subject) && workload === 'register';
   const encoding = isText && subject.oddValues === undefined ? deal(upTo(6), seed, 'values') : -1;
   // A later write would hide a lost one, so some keys have a short life.
-  const keys = { activeKeys: pick(random, [1, 1, 2, 3]), operationsPerKey: pick(random, [2, 4, 12, 150]) };
+  const keys = {
+    activeKeys: pick(random, [1, 1, 2, 3]),
+    operationsPerKey: pick(random, [2, 4, 12, longestKeyLife]),
+  };
   const options: Record<string, object> = {
     register: {
       ...keys,
@@ -62,22 +76,34 @@ function workloadOf(subject: HuntSubject, loop: StepLoop, seed: number, random: 
       delete: loop.operations.includes('delete'),
       erasureOneIn: pick(random, [2, 8]),
       ...(isText && random.below(3) === 0 && { emptyValues: true }),
-      ...(encoding === 0 && { valueSize: Math.min(maxValueSize - 2, pick(random, [64, 512, 2048])), paddedShare: 0.5 }),
+      ...(encoding === 0 && {
+        valueSize: Math.min(maxValueSize - 2, pick(random, [64, 512, 2048])),
+        paddedShare: 0.5,
+      }),
     },
     consensus: { activeKeys: 1, proposalsPerKey: pick(random, [2, 3, 3, 5]) },
   };
   const declared = defaultsOf(subject)?.workloadOptions?.[workload];
-  const workloadOptions = { ...(options[workload] ?? { activeKeys: keys.activeKeys }), ...declared };
+  const workloadOptions = {
+    ...(options[workload] ?? { activeKeys: keys.activeKeys }),
+    ...declared,
+  };
   return { workload, workloadOptions, oddValues: encoding === 1 };
 }
 
 /** Only a fault that breaks links lets the adversary lose messages. */
 function linksOf(kinds: readonly string[], loop: StepLoop, seed: number): Episode['links'] {
-  if (!kinds.some((kind) => ['partition', 'flapping', 'reset', 'loss'].includes(kind))) return 'reliable';
+  if (!kinds.some((kind) => ['partition', 'flapping', 'reset', 'loss'].includes(kind)))
+    return 'reliable';
   return kinds.includes('partition') && !loop.needsFifo && seed % 7 !== 0 ? 'datagram' : 'fifo';
 }
 
-function finalChecksOf(spec: TestSpec, subject: HuntSubject, kinds: readonly string[], spares: number): FinalCheck[] {
+function finalChecksOf(
+  spec: TestSpec,
+  subject: HuntSubject,
+  kinds: readonly string[],
+  spares: number,
+): FinalCheck[] {
   const { seed } = spec;
   if (seed % finalCheckOneIn === finalCheckOneIn - 1) {
     // A long outage would cost as much as ten tests.
@@ -85,7 +111,10 @@ function finalChecksOf(spec: TestSpec, subject: HuntSubject, kinds: readonly str
     return checks.length > 0 ? [deal(checks, Math.floor(seed / finalCheckOneIn), 'check')] : [];
   }
   // A drawn number of keys says nothing about the node.
-  const workloadOptions = { ...defaultsOf(subject)?.workloadOptions?.[spec.workload], ...subject.workloadOptions };
+  const workloadOptions = {
+    ...defaultsOf(subject)?.workloadOptions?.[spec.workload],
+    ...subject.workloadOptions,
+  };
   const isDue = spares === 0 && deal([true, false], seed, 'survivors');
   return isDue && allowsSurvivors({ ...spec, workloadOptions }, kinds) ? ['survivors'] : [];
 }
@@ -93,18 +122,28 @@ function finalChecksOf(spec: TestSpec, subject: HuntSubject, kinds: readonly str
 function outageOf(spec: TestSpec): Episode['outage'] {
   const kind = outageFaultOf(spec, 'failover');
   const { value } = toleranceOf(spec) ?? {};
-  const nodes = typeof value === 'number' ? Math.min(value, spec.nodes - 1) : expendable(nodesOf(spec), rolesOf(spec)).length;
+  const nodes =
+    typeof value === 'number'
+      ? Math.min(value, spec.nodes - 1)
+      : expendable(nodesOf(spec), rolesOf(spec)).length;
   return kind === 'kill' || kind === 'pause' ? { nodes, kind } : undefined;
 }
 
 /** Generates the test of a seed for the explorer. */
-export function episodeTest(subject: HuntSubject, space: HuntSpace, loop: StepLoop, seed: number): TestSpec {
+export function episodeTest(
+  subject: HuntSubject,
+  space: HuntSpace,
+  loop: StepLoop,
+  seed: number,
+): TestSpec {
   const random = independentStream(seed, 'episode');
   const { kinds, sizes } = agendaOf(subject, 'sim');
   const nodes = fittingNodes(subject, deal(sizes, seed, 'nodes'));
   const systemOptions = variedOptions(subject, space, { turn: seed });
   const t = electionTimeoutOf({ system: subject.system, systemOptions });
-  const ms = 1000 * (subject.time ?? 0) || Math.round(t * between(random, timeouts.shortest, timeouts.longest));
+  const ms =
+    1000 * (subject.time ?? 0) ||
+    Math.round(t * between(random, timeouts.shortest, timeouts.longest));
   const { sentinel: _, ...spec } = buildTest(subject, seed, {
     name: `hunt-${subject.system}`,
     world: 'sim',
@@ -128,12 +167,15 @@ export function episodeTest(subject: HuntSubject, space: HuntSpace, loop: StepLo
       followsEvents: true,
     },
   });
-  const changes = kinds.includes('membership') && (kinds.length === 1 || deal([true, false], seed, 'membership'));
+  const changes =
+    kinds.includes('membership') && (kinds.length === 1 || deal([true, false], seed, 'membership'));
   const spares = changes ? 2 : 0;
   const finalChecks = finalChecksOf(spec, subject, kinds, spares);
   const outage = finalChecks.includes('survivors') ? outageOf(spec) : undefined;
   // A larger cluster or a longer time must not multiply the cost.
-  const episodes = Math.ceil(episodesPerSeed * Math.min(1, 3 / nodes) * Math.min(1, (timeouts.longest * t) / ms));
+  const episodes = Math.ceil(
+    episodesPerSeed * Math.min(1, 3 / nodes) * Math.min(1, (timeouts.longest * t) / ms),
+  );
   const faults = kinds.filter(isExploredKind);
   return {
     ...spec,
@@ -141,6 +183,14 @@ export function episodeTest(subject: HuntSubject, space: HuntSpace, loop: StepLo
     nemesis: [],
     ...(subject.opTimeoutMs === undefined && { longOpTimeoutMs: timeouts.patientRequest * t }),
     ...(finalChecks.length > 0 && { finalChecks }),
-    episode: { seed, ms, faults, links: linksOf(kinds, loop, seed), spares, ...(outage && { outage }), search: { episodes } },
+    episode: {
+      seed,
+      ms,
+      faults,
+      links: linksOf(kinds, loop, seed),
+      spares,
+      ...(outage && { outage }),
+      search: { episodes },
+    },
   };
 }

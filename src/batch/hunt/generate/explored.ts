@@ -3,6 +3,7 @@
 import { implies } from '#checkers/consistency';
 import { declaredBy } from '../../../run/spec/guarantee.ts';
 import { known } from '../../../run/spec/known.ts';
+import { keepsOneKey } from '../../../system-kind/episode.ts';
 import type { StepLoop } from '../../../system-kind/step-loop.ts';
 import { systems } from '../../../systems/index.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
@@ -41,9 +42,12 @@ export function exploredWorkloads(subject: HuntSubject, loop: StepLoop): readonl
   const models = consistencyModels ?? declaredBy(known(systems, 'system', system), systemOptions);
   if (models && !implies(models, 'linearizable')) return [];
   if (timingOptions.some((name) => name in Object(sim))) return [];
-  const isFollowed = (name: string): boolean =>
-    Object.keys({ ...defaultsOf(subject)?.workloadOptions?.[name], ...subject.workloadOptions })
-      .every((option) => followedOptions.includes(option));
+  function isFollowed(name: string): boolean {
+    const options = { ...defaultsOf(subject)?.workloadOptions?.[name], ...subject.workloadOptions };
+    // An episode retires a counter or a set after a few updates.
+    if (keepsOneKey(options) && ['counter', 'set-full'].includes(name)) return false;
+    return Object.keys(options).every((option) => followedOptions.includes(option));
+  }
   const choices = workload === undefined ? workloadChoices(subject) : [workload];
   return choices.filter((name) => loop.workloads.includes(name) && isFollowed(name));
 }

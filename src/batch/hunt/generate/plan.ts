@@ -12,8 +12,8 @@ import type { HuntSubject } from '../subject.ts';
 import { loopTestCost } from './cost.ts';
 import { deal, upTo } from './deal.ts';
 import { clusterSizes, declaredSpace, kindsOf } from './declared.ts';
-import { type Focus, isElectionLayout } from './focus.ts';
 import { exploredWorkloads, fitsLoop } from './explored.ts';
+import { type Focus, isElectionLayout } from './focus.ts';
 
 type World = TestSpec['world'];
 
@@ -47,7 +47,9 @@ function turnOfSeed(seed: number): number | undefined {
 }
 
 const loopFor = ({ subject, world, space }: Setting): StepLoop | undefined =>
-  world === 'sim' && space && fitsLoop(subject) ? programSimulatorOf(subject.system)?.loop : undefined;
+  world === 'sim' && space && fitsLoop(subject)
+    ? programSimulatorOf(subject.system)?.loop
+    : undefined;
 
 /** Each focus once, and then the further turns, evenly spread. */
 function roundOf(owed: readonly SituationName[], setting: Setting): SituationName[] {

@@ -16,8 +16,8 @@ import { withinCost } from './cost.ts';
 import { withAffordableClients } from './costly-clients.ts';
 import { declaredSpace, kindsOf, toleratedKinds } from './declared.ts';
 import { withElections } from './election-test.ts';
-import { withFinalChecks } from './final-checks.ts';
 import { episodeTest } from './episode-test.ts';
+import { withFinalChecks } from './final-checks.ts';
 import { agendaOf, planOf } from './plan.ts';
 import { shuffledKinds, withScheduleStyle } from './schedule.ts';
 import { withShutdowns } from './shutdowns.ts';
@@ -177,7 +177,10 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
 const generateWhole = withFinalChecks(withShutdowns(withAffordableClients(generate)));
 
 function generateAny(subject: HuntSubject, seed: number): TestSpec {
-  const [{ isEpisode, costMax }, { space, loop }] = [planOf(subject, 'sim', seed), agendaOf(subject, 'sim')];
+  const [{ isEpisode, costMax }, { space, loop }] = [
+    planOf(subject, 'sim', seed),
+    agendaOf(subject, 'sim'),
+  ];
   if (isEpisode && loop && space) return episodeTest(subject, space, loop, seed);
   const test = generateWhole(subject, seed);
   if (costMax !== undefined) return subject.rate === undefined ? withinCost(test, costMax) : test;

@@ -222,6 +222,8 @@ export function realTestOf(repro: Pick<Repro, 'spec' | 'build'>): Repro['spec'] 
   // A schedule can name only the initial members.
   const spares = (episode && spareNames(repro.spec)) ?? [];
   const namesSpare = (entry: object): boolean =>
-    JSON.stringify(entry).match(/\bn\d+\b/g)?.some((node) => spares.includes(node)) === true;
+    JSON.stringify(entry)
+      .match(/\bn\d+\b/g)
+      ?.some((node) => spares.includes(node)) === true;
   return { ...spec, schedule: spec.schedule.filter((entry) => !namesSpare(entry)), world: 'real' };
 }

@@ -50,7 +50,13 @@ export const isOrdinary = (run: SimulatedOutcome): boolean =>
 
 /** Few requests, for a system that elects only on demand. */
 function isolationTest(like: TestSpec, forMs: number): TestSpec {
-  const { operations: _script, finalChecks: _checks, closedLoop: _loop, episode: _episode, ...spec } = like;
+  const {
+    operations: _script,
+    finalChecks: _checks,
+    closedLoop: _loop,
+    episode: _episode,
+    ...spec
+  } = like;
   const schedule = [{ at: 0, for: forMs, fault: isolate, target: 'leader' }];
   return { ...spec, schedule, time: forMs / 1000, clients: spec.nodes, rate: 5 };
 }

@@ -105,7 +105,8 @@ export function generatorOf(
 ): ((seed: number) => Contender) | undefined {
   const nemesis = relevantKinds(spec, unshrunk);
   // A built-in algorithm's faults must fit the options that are generated with them.
-  if (nemesis.length === 0 || algorithmOf(spec.system) !== undefined || spec.episode) return undefined;
+  if (nemesis.length === 0 || algorithmOf(spec.system) !== undefined || spec.episode)
+    return undefined;
   const subject = {
     ...pickFields(spec, ['system', 'systemFile', 'systemOptions', 'workload', 'nodes']),
     ...withoutUndefined(pickFields(spec, ['workloadFile', 'faultFiles', 'regions'])),
@@ -166,8 +167,7 @@ export async function* calibrations(
   run: RunAhead,
   simulate: Simulate,
 ): AsyncGenerator<Calibration> {
-  if (algorithmOf(repro.spec.system))
-    return yield* measured(repro, given, failsIn(repro, run));
+  if (algorithmOf(repro.spec.system)) return yield* measured(repro, given, failsIn(repro, run));
   const start: Calibration =
     given.scenarios && given.events ? given : { amplified: given.amplified, runs: 0, failed: 0 };
   const observer = new ScenarioObserver(repro.spec);

@@ -81,8 +81,13 @@ async function withOneKind(shrunk: Shrunk, isOver: () => boolean): Promise<Shrun
     if (isOver()) return undefined;
     const episode = { ...own, faults: [kind, ...operations] };
     const search = { episodes: episodesPerKind };
-    const { found } = await explorer.search(named({ ...spec, episode }), { ...episode, search }, name);
-    const other = found && (await shrinkQuickly({ ...spec, episode: { ...episode, ...found } }, isOver));
+    const { found } = await explorer.search(
+      named({ ...spec, episode }),
+      { ...episode, search },
+      name,
+    );
+    const other =
+      found && (await shrinkQuickly({ ...spec, episode: { ...episode, ...found } }, isOver));
     if (other && faultsOf(other).length <= faultsOf(shrunk).length) return other;
   }
   return undefined;
@@ -98,7 +103,13 @@ async function removeIdlePartitions({ smallest, fails }: EpisodeShrinking): Prom
   const idle = actionsOf(run)
     .filter((action) => action.do === 'inject' && action.fault.kind === 'partition')
     .filter((_, i) => windows[i]?.observation?.kind === 'missed');
-  if (idle.length > 0) await fails(withActions(run, actionsOf(run).filter((one) => !idle.includes(one))));
+  if (idle.length > 0)
+    await fails(
+      withActions(
+        run,
+        actionsOf(run).filter((one) => !idle.includes(one)),
+      ),
+    );
 }
 
 export async function shrinkEpisode(shrinking: EpisodeShrinking): Promise<void> {
@@ -106,15 +117,22 @@ export async function shrinkEpisode(shrinking: EpisodeShrinking): Promise<void> 
   const shrunk = await shrinkQuickly(smallest().spec, isOver);
   const simpler = shrunk && (await withOneKind(shrunk, isOver));
   const lists = shrunk?.lists ?? [];
-  const isSimpler = simpler !== undefined && (await fails(withActions(simpler, simpler.lists.at(-1) ?? [])));
+  const isSimpler =
+    simpler !== undefined && (await fails(withActions(simpler, simpler.lists.at(-1) ?? [])));
   // The final phase of a test differs from a calm phase, so the shortest list may pass.
   let back = 1;
-  while (!isSimpler && back <= lists.length && !(await fails(withActions(smallest(), lists.at(-back) ?? [])))) back *= 3;
+  while (
+    !isSimpler &&
+    back <= lists.length &&
+    !(await fails(withActions(smallest(), lists.at(-back) ?? [])))
+  )
+    back *= 3;
   if (back > 1 || lists.length === 0) {
     await fewerActions(actionsOf(smallest()), {
       timeoutMs: electionTimeoutOf(smallest().spec),
       isOver: limited(replaysMax.tests, isOver),
-      run: async (actions) => ((await fails(withActions(smallest(), actions))) ? actionsOf(smallest()) : undefined),
+      run: async (actions) =>
+        (await fails(withActions(smallest(), actions))) ? actionsOf(smallest()) : undefined,
     });
   }
   await removeIdlePartitions(shrinking);

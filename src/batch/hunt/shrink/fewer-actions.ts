@@ -13,7 +13,9 @@ export interface Trials {
 
 type Selects = (action: Action, index: number) => boolean;
 
-/** Actions that are often irrelevant together: a kind of fault or of operation, or all at a node. */
+/**
+ * Actions that are often irrelevant together: a kind of fault or of operation, or all at a node.
+ */
 function groupsOf(actions: readonly Action[]): Selects[] {
   const namesOf = (action: Action): string[] => {
     if (action.do === 'inject') return [`fault ${action.fault.kind}`];
@@ -29,7 +31,8 @@ function merged(actions: readonly Action[], mostMs: number): Action[] {
   const all: Action[] = [];
   for (const action of actions) {
     const last = all.at(-1);
-    const ms = last?.do === 'time' && action.do === 'time' && !last.holds ? last.ms + action.ms : Infinity;
+    const ms =
+      last?.do === 'time' && action.do === 'time' && !last.holds ? last.ms + action.ms : Infinity;
     if (ms <= mostMs) all[all.length - 1] = { ...action, do: 'time', ms };
     else all.push(action);
   }
@@ -55,10 +58,14 @@ class Shrinker {
     return true;
   }
 
-  /** Partitions stay: without their messages, none would be needed, and none would explain the loss. */
+  /**
+   * Partitions stay: without their messages, none would be needed, and none would explain the loss.
+   */
   remove(selects: Selects): Promise<boolean> {
     const kept = new Set(
-      this.best.flatMap((one) => (one.do === 'inject' && one.fault.kind === 'partition' ? one.id : [])),
+      this.best.flatMap((one) =>
+        one.do === 'inject' && one.fault.kind === 'partition' ? one.id : [],
+      ),
     );
     const stays = (one: Action): boolean => kept.has(one.do === 'heal' ? one.of : one.id);
     return this.attempt(this.best.filter((one, i) => stays(one) || !selects(one, i)));

@@ -9,7 +9,6 @@ import { fraction, independentStream, type Random, shuffle } from '#packages/cor
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Episode } from '../../../system-kind/episode.ts';
 import { algorithmOf } from '../../../systems/index.ts';
-import { electionTimeoutOf } from '../generate/space.ts';
 import { type Amplified, type Calibration, withParts } from '../repro/calibration.ts';
 import { withAllStalls, withOtherSites } from './goroutines.ts';
 
@@ -148,11 +147,21 @@ const episodesPerVariation = 24;
  * to the shapes of steps, so they reach the same situation after an edit has changed all timing.
  * The search also replays the repro's actions on nodes with other random numbers.
  */
-function episodeVariation(test: TestSpec, { actions, ...episode }: Episode, random: Random): TestSpec {
+function episodeVariation(
+  test: TestSpec,
+  { actions, ...episode }: Episode,
+  random: Random,
+): TestSpec {
   const { operations: _, ...spec } = withOtherSites(withAllStalls(test), fraction(random));
   const seed = random.below(2 ** 31);
   const search = { episodes: episodesPerVariation, like: actions };
-  return { ...spec, seed, time: episode.ms / 1000, schedule: [], episode: { ...episode, seed, search } };
+  return {
+    ...spec,
+    seed,
+    time: episode.ms / 1000,
+    schedule: [],
+    episode: { ...episode, seed, search },
+  };
 }
 
 function reshaped(spec: TestSpec, number: number, random: Random): TestSpec {
