@@ -32,7 +32,7 @@ export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Na
     opTimeoutMs: spec.longOpTimeoutMs ?? spec.opTimeoutMs,
     operations,
     isLeaderless: stepped.system.leaderless === true,
-    hasOneKey: keepsOneKey(workloadOptions),
+    hasOneKey: ['register', 'consensus'].includes(workload) && keepsOneKey(workloadOptions),
     logs: { fatal: fatal.map(partsOf), ignore: ignore.map(partsOf) },
     schedule: goroutines ? { ...goroutines, fifo } : undefined,
   };

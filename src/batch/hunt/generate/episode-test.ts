@@ -129,6 +129,16 @@ function outageOf(spec: TestSpec): Episode['outage'] {
   return kind === 'kill' || kind === 'pause' ? { nodes, kind } : undefined;
 }
 
+/** `t` is the election timeout. */
+const simOf = (loop: StepLoop, seed: number, t: number): object => ({
+      stepLoop: {},
+      stepMs: t / stepsPerTimeout,
+      ...(loop.canStall && drawStalls(independentStream(seed, 'goroutines'), t / stepsPerTimeout)),
+      clients: { retryPauseMs: Math.min(60_000, timeouts.retry * t) },
+      shortFinalPhase: true,
+      followsEvents: true,
+    });
+
 /** Generates the test of a seed for the explorer. */
 export function episodeTest(
   subject: HuntSubject,
@@ -158,14 +168,7 @@ export function episodeTest(
     opTimeoutMs: defaultsOf(subject)?.opTimeoutMs ?? Math.ceil(timeouts.request * t),
     recoveryTimeoutMs: Math.max(timeouts.recovery * t, defaultsOf(subject)?.recoveryTimeoutMs ?? 0),
     checkTimeoutMs: 120_000,
-    sim: {
-      stepLoop: {},
-      stepMs: t / stepsPerTimeout,
-      ...(loop.canStall && drawStalls(independentStream(seed, 'goroutines'), t / stepsPerTimeout)),
-      clients: { retryPauseMs: Math.min(60_000, timeouts.retry * t) },
-      shortFinalPhase: true,
-      followsEvents: true,
-    },
+    sim: simOf(loop, seed, t),
   });
   const changes =
     kinds.includes('membership') && (kinds.length === 1 || deal([true, false], seed, 'membership'));
