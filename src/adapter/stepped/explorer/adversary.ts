@@ -11,7 +11,7 @@ import type { Action } from '../../../system-kind/episode.ts';
 import type { Effect } from '../contract.ts';
 import { Dice } from './dice.ts';
 import { Mail } from './mail.ts';
-import { type Means, type Move, recovery } from './moves.ts';
+import type { Means, Move } from './moves.ts';
 import { WorldNode } from './node.ts';
 import { decommission, operate } from './operator.ts';
 import { Plan } from './plan.ts';
@@ -24,6 +24,9 @@ import type { World } from './world.ts';
 
 /** A reaction has this chance in the first steps of its signature. It then falls quadratically. */
 const reaction = { chance: 0.7, steps: 3 };
+
+/** A step is rare until its signature has occurred more often. */
+const rareCount = 2;
 
 /** These bound the work of nodes that never stop sending, and of eager clients. */
 const limits = { deliveriesPerStride: 2000, actionsPerBeat: 100, followUps: 20, planned: 100 };
@@ -47,10 +50,12 @@ export class Adversary implements Policy {
   /** By signature: how often it has occurred. */
   readonly #counts = new Map<number, number>();
   readonly #syncing = new Set<WorldNode>();
-  #reactions: { readonly move: Move; readonly target: WorldNode; readonly due: number }[] = [];
+  #reactions: { readonly move: Pick<Move, 'make'>; readonly target: WorldNode; readonly due: number }[] = [];
   readonly #lengthMs: number;
   /** Undefined until an update has succeeded. */
   #endMs: number | undefined;
+  /** Whether a probe has made the last move. */
+  #isEnding = false;
   #deposeAtMs: number;
   #elections = 0;
   #progress = 0;
@@ -75,7 +80,7 @@ export class Adversary implements Policy {
   }
 
   react(action: Action, effects: readonly Effect[]): void {
-    if (this.#mail.isEased || this.#plan.length > limits.planned) return;
+    if (this.#mail.isEased || this.#isEnding || this.#plan.length > limits.planned) return;
     const only = 'node' in action ? this.#world.nodeOf(action.node) : undefined;
     if (only) this.#reactAt(only, action, effects);
     else for (const node of this.#world.nodes) this.#reactAt(node, action, effects);
@@ -138,7 +143,7 @@ export class Adversary implements Policy {
     this.#followUps = 0;
     plan.pass(beats);
     plan.healDue(world.elapsedMs + beats * plan.beatMs);
-    if (!this.#mail.isEased) this.#planMoves(beats);
+    if (!this.#mail.isEased && !this.#isEnding) this.#planMoves(beats);
     this.#planRequests(beats);
     return true;
   }
@@ -221,32 +226,40 @@ export class Adversary implements Policy {
 
   #reactAt(node: WorldNode, action: Action, effects: readonly Effect[]): void {
     const dice = this.#dice;
-    const { key, reactions, probing } = this.#profile;
+    const { key, reactions } = this.#profile;
     if (this.#world.faults.size > 0 && this.#hasSlowDisk(node)) action.holds ??= [node.name, 1];
     const signature = signatureOf(action, effects, node, this.#world);
     const bits = mix(key, signature);
     if (signature === 0) return;
     const count = (this.#counts.get(signature) ?? 0) + 1;
     this.#counts.set(signature, count);
-    const isWrite = (one: Effect): boolean => one.type === 'write' && one.node === node.name;
-    // The steps that a cluster takes before its second election are common ones.
-    if (
-      count <= 2 &&
-      this.#world.elections > 1 &&
-      effects.some(isWrite) &&
-      dice.chance(probing / count)
-    )
-      this.#reactions.push({ move: recovery, target: node, due: this.#world.trace.length });
+    if (count <= rareCount && this.#probeAt(node, action, effects)) return;
     if (unit(bits) >= reactions) return;
     if (!dice.chance(reaction.chance * Math.min(1, reaction.steps / count) ** 2)) return;
     // The signature mostly decides the move, its target and its delay, so that they recur.
     const move = this.#moveAt(dice.chance(0.7) ? unit(mix(bits, 1)) : dice.fraction());
     if (move === undefined) return;
+    const isWrite = (one: Effect): boolean => one.type === 'write' && one.node === node.name;
     const writes = move.interruptsWrite ? effects.filter(isWrite).length : 0;
     if (writes > 0) action.holds = [node.name, 1 + dice.below(writes)];
     const target = writes > 0 ? node : this.#targetOf(unit(mix(bits, 2)), node, action);
     const lag = writes > 0 || unit(mix(bits, 3)) < 0.6 ? 0 : Math.floor(dice.between(1, 12));
     this.#reactions.push({ move, target, due: this.#world.trace.length + lag });
+  }
+
+  /** Returns whether it probes this step, which is a rare one. */
+  #probeAt(node: WorldNode, action: Action, effects: readonly Effect[]): boolean {
+    const world = this.#world;
+    const { probe, probing } = this.#profile;
+    if (!probe?.applies(world, node, effects) || !this.#dice.chance(probing)) return false;
+    const sender = action.do === 'deliver' ? world.nodeOf(action.from) : undefined;
+    if (probe.endsAfter !== undefined) {
+      [this.#isEnding, this.#reactions] = [true, []];
+      this.#endMs = world.elapsedMs + probe.endsAfter * this.#plan.beatMs;
+    }
+    const move = { make: (means: Means) => probe.make(means, node, sender) };
+    this.#reactions.push({ move, target: node, due: world.trace.length });
+    return true;
   }
 
   /** The node itself, the sender of its message, or a leader. */

@@ -41,7 +41,7 @@ export class EpisodeRun {
   take(effects: readonly Effect[]): void {
     const { world, policy } = this;
     const taken = world.trace.at(-1);
-    if (taken && effects.length > 0) policy.react?.(taken, effects);
+    if (taken) policy.react?.(taken, effects);
     world.perform(effects);
     policy.follow?.(this.#action);
   }

@@ -38,12 +38,12 @@ const needs =
   ({ episode }: Setup): boolean =>
     kinds.some((kind) => episode.faults.includes(kind));
 
-const canPartition = (setup: Setup): boolean => needs('partition')(setup) && setup.nodes.length > 1;
-const canCrash = needs('kill', 'power-loss');
+export const canPartition = (setup: Setup): boolean => needs('partition')(setup) && setup.nodes.length > 1;
+export const canCrash = needs('kill', 'power-loss');
 const always = (): boolean => true;
 
 /** Replaces the partition, so that a majority is often connected. */
-function partition(plan: Plan, shape: object, targets: readonly WorldNode[]): void {
+export function partition(plan: Plan, shape: object, targets: readonly WorldNode[]): void {
   plan.healAll('partition');
   plan.inject({ kind: 'partition', style: 'drop', ...shape }, targets);
 }
@@ -75,7 +75,7 @@ function cutLinks({ plan }: Means): void {
   if (cuts.length > 0) partition(plan, { shape: 'graph', direction: 'out', cuts }, nodes);
 }
 
-function crashOf(plan: Plan, losesWrites = false): FaultSpec {
+export function crashOf(plan: Plan, losesWrites = false): FaultSpec {
   const isKill =
     !plan.allows('power-loss') || (plan.allows('kill') && !losesWrites && plan.dice.chance(0.25));
   if (isKill) return { kind: 'kill' };
@@ -105,7 +105,7 @@ function pause({ plan }: Means, node: WorldNode): void {
   plan.inject({ kind: 'pause' }, [node], plan.dice.between(0.5, 5) * timeout);
 }
 
-const jump = (plan: Plan, nodes: readonly WorldNode[], beats: number): void =>
+export const jump = (plan: Plan, nodes: readonly WorldNode[], beats: number): void =>
   plan.inject({ kind: 'clock', mode: 'jump', offsetMs: Math.round(beats * plan.beatMs) }, nodes, 0);
 
 function timeOut({ plan }: Means, node: WorldNode): void {
@@ -117,21 +117,6 @@ function setClockBack(means: Means, node: WorldNode): void {
   const { plan } = means;
   if (plan.allows('partition') && plan.nodes.length > 1) isolate(means, node);
   jump(plan, [node], -plan.dice.between(0.25, 10) * timeout);
-}
-
-/**
- * A probe of the node's recovery. The next few messages usually repair what a node has recovered
- * wrongly, so it gets none until it has campaigned with that state.
- */
-function recover({ plan }: Means, node: WorldNode): void {
-  plan.healAll('partition');
-  plan.inject(
-    { kind: 'partition', shape: 'isolate', direction: 'in', style: 'drop' },
-    [node],
-    plan.allows('clock') ? 1 : 2.5 * timeout,
-  );
-  plan.inject(crashOf(plan, true), [node], 0);
-  if (plan.allows('clock')) jump(plan, [node], 2 * timeout);
 }
 
 function redeliver({ plan, mail }: Means, node: WorldNode): void {
@@ -154,7 +139,7 @@ function update({ plan, requests }: Means, node: WorldNode): void {
     );
 }
 
-/** A probe for stale reads. A node that does not lead may serve them too. */
+/** A node that does not lead may serve stale reads too. */
 function read({ plan, requests }: Means): void {
   const nodes = plan.dice.chance(0.2) ? plan.nodes : plan.servers;
   for (const node of nodes) for (const op of requests.reads(2)) plan.invoke(node, op);
@@ -171,13 +156,6 @@ const impairment = (kind: string, parameters: (beatMs: number) => object = () =>
 });
 
 const isFault = true;
-
-/** Made only after a rare step. */
-export const recovery: Move = {
-  weight: 0,
-  isPossible: (setup) => canCrash(setup) && canPartition(setup),
-  make: recover,
-};
 
 export const moves: Readonly<Record<string, Move>> = {
   isolate: { weight: 4, deposes: 1, isFault, isPossible: canPartition, make: isolate },

@@ -5,7 +5,8 @@
  */
 
 import { Dice } from './dice.ts';
-import { type Move, moves, recovery } from './moves.ts';
+import { type Move, moves } from './moves.ts';
+import { type Probe, probes } from './probes.ts';
 import { beatsPerTimeout, type Setup } from './setup.ts';
 
 export interface Profile {
@@ -42,7 +43,8 @@ export interface Profile {
   readonly depositions: readonly Move[];
   /** Moves at a leader that has just been deposed, which leave it with uncommitted work. */
   readonly leftovers: readonly Move[];
-  /** The chance that a node's recovery is probed after a write of a new signature. */
+  /** Its probe, if any, and the chance of that at a rare step. */
+  readonly probe: Probe | undefined;
   readonly probing: number;
   /** Whether a calm phase checks liveness at the end. */
   readonly endsCalm: boolean;
@@ -76,6 +78,7 @@ export function drawProfile(setup: Setup, key: number): Profile {
   // A long stride is like a pause of all nodes.
   const stride = dice.pick(delays || faults.includes('pause') ? [1, 2, 3, 4, 6] : [1, 2]);
   const operates = faults.includes('transfer') || setup.spares.length > 0;
+  const probe = probes.find((one) => one.isPossible(setup) && dice.chance(one.share));
   return {
     key,
     reactions: dice.between(0.05, 0.5),
@@ -93,7 +96,8 @@ export function drawProfile(setup: Setup, key: number): Profile {
     batching: dice.sometimes(0.3, 0.2, 0.9),
     syncBeats: dice.sometimes(faults.length > 0 ? 0.5 : 0, 1, 20),
     ...drawMoves(dice, setup),
-    probing: dice.sometimes(recovery.isPossible(setup) ? 0.4 : 0, 0.3, 1),
-    endsCalm: dice.chance(0.5),
+    probe,
+    probing: probe ? dice.between(...probe.chance) : 0,
+    endsCalm: probe?.endsAfter !== undefined || dice.chance(0.3),
   };
 }

@@ -38,7 +38,7 @@ function inputOf(action: Action): number {
   return hashOf(action.do === 'operate' ? action.f : action.do);
 }
 
-/** Call it before the effects are performed. Returns 0 if the node has done nothing. */
+/** Call it before the effects are performed. Returns 0 if the node has had no message and no effect. */
 export function signatureOf(
   action: Action,
   effects: readonly Effect[],
@@ -51,5 +51,6 @@ export function signatureOf(
     const part = effect.node === node.name ? partOf(effect, node, world) : 0;
     if (part !== 0) parts |= 1 << (mix(part, 0) & 31);
   }
-  return parts === 0 ? 0 : mix(mix(inputOf(action), hashOf(node.role)), parts);
+  // A message may change only the node's memory.
+  return parts === 0 && action.do !== 'deliver' ? 0 : mix(mix(inputOf(action), hashOf(node.role)), parts);
 }
