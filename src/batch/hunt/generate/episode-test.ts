@@ -52,6 +52,9 @@ const workloads = ['register', 'register', 'register', 'register', 'counter', 's
 /** These have the whole final phase and one final check, which cost more than the search. */
 const finalCheckOneIn = 33;
 
+/** These have an episode of full length, because only a test shows which situations it reached. */
+const recordedOneIn = 7;
+
 const between = (random: Random, low: number, high: number): number =>
   low * (high / low) ** fraction(random);
 
@@ -154,6 +157,7 @@ export function episodeTest(
   const ms =
     1000 * (subject.time ?? 0) ||
     Math.round(t * between(random, timeouts.shortest, timeouts.longest));
+  const isRecorded = seed % recordedOneIn === recordedOneIn - 1;
   const { sentinel: _, ...spec } = buildTest(subject, seed, {
     name: `hunt-${subject.system}`,
     world: 'sim',
@@ -164,7 +168,7 @@ export function episodeTest(
     nodes,
     clients: 4 * nodes,
     rate: (1000 * between(random, requestsPerTimeout.fewest, requestsPerTimeout.most)) / t,
-    time: (timeouts.own * t) / 1000,
+    time: (isRecorded ? ms : Math.min(ms, timeouts.own * t)) / 1000,
     opTimeoutMs: defaultsOf(subject)?.opTimeoutMs ?? Math.ceil(timeouts.request * t),
     recoveryTimeoutMs: Math.max(timeouts.recovery * t, defaultsOf(subject)?.recoveryTimeoutMs ?? 0),
     checkTimeoutMs: 120_000,
@@ -193,7 +197,7 @@ export function episodeTest(
       links: linksOf(kinds, loop, seed),
       spares,
       ...(outage && { outage }),
-      search: { episodes },
+      search: { episodes: isRecorded ? Math.ceil(episodes / 2) : episodes },
     },
   };
 }

@@ -200,7 +200,7 @@ const burstSize = 4;
 
 /** A write at the end of a burst was read back. */
 export const writeOfBurst: Sign = (evidence) => {
-  if (evidence.spec.bursts === undefined) return false;
+  if ((evidence.spec.bursts ?? evidence.spec.episode) === undefined) return false;
   const sent = evidence.history.filter(
     ({ type, process }) => type === 'invoke' && process !== 'nemesis',
   );
