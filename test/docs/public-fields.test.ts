@@ -17,7 +17,11 @@ import { apiReferenceOf, openProject } from '../../tools/docs/api.ts';
 import { regenerated } from '../../tools/docs/pages.ts';
 
 /** The page of each field that is new since `surface.txt`. */
-const documented: Readonly<Record<string, string>> = { replayed: 'nightly.md' };
+const documented: Readonly<Record<string, string>> = {
+  episode: 'formats.md',
+  explored: 'formats.md',
+  replayed: 'nightly.md',
+};
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));
 
