@@ -10,8 +10,19 @@ import raft from '../../examples/libraries/typescript/raft.ts';
 import { drive, explore, setupWith, toyCluster, upTo, worldOf } from './set-up.ts';
 
 const kinds = [
-  'partition', 'flapping', 'loss', 'reset', 'slow-link', 'bandwidth', 'client-cut',
-  'kill', 'power-loss', 'pause', 'slow-cpu', 'clock', 'disk',
+  'partition',
+  'flapping',
+  'loss',
+  'reset',
+  'slow-link',
+  'bandwidth',
+  'client-cut',
+  'kill',
+  'power-loss',
+  'pause',
+  'slow-cpu',
+  'clock',
+  'disk',
 ];
 
 const changing = (operations, faults = []) =>

@@ -43,7 +43,9 @@ describe('the shape of a payload', () => {
   });
 
   it('tells apart many nested variants, numbered types, and encoded bodies', () => {
-    assertDistinct(...'abcdefghijklmnopqrstuvwxyz'.split('').map((name) => ({ msg: { [name]: {} } })));
+    assertDistinct(
+      ...'abcdefghijklmnopqrstuvwxyz'.split('').map((name) => ({ msg: { [name]: {} } })),
+    );
     assertDistinct({ type: 'Phase1' }, { type: 'Phase2' });
     assertDistinct({ to: 1, data: protobuf(3) }, { to: 1, data: protobuf(4) });
   });

@@ -17,7 +17,7 @@ import { decommission, operate } from './operator.ts';
 import { Plan } from './plan.ts';
 import type { Policy } from './policy.ts';
 import type { Profile } from './profile.ts';
-import { Requests } from './requests.ts';
+import { Requests, readOf } from './requests.ts';
 import { beatsPerTimeout } from './setup.ts';
 import { signatureOf } from './signature.ts';
 import type { World } from './world.ts';
@@ -27,6 +27,12 @@ const reaction = { chance: 0.7, steps: 3 };
 
 /** A step is rare until its signature has occurred more often. */
 const rareCount = 2;
+
+/**
+ * Of an episode. A reaction causes steps of new signatures, which could cause reactions without
+ * end.
+ */
+const mostReactions = { probes: 6, others: 60 };
 
 /** These bound the work of nodes that never stop sending, and of eager clients. */
 const limits = { deliveriesPerStride: 2000, actionsPerBeat: 100, followUps: 20, planned: 100 };
@@ -50,7 +56,11 @@ export class Adversary implements Policy {
   /** By signature: how often it has occurred. */
   readonly #counts = new Map<number, number>();
   readonly #syncing = new Set<WorldNode>();
-  #reactions: { readonly move: Pick<Move, 'make'>; readonly target: WorldNode; readonly due: number }[] = [];
+  #reactions: {
+    readonly move: Pick<Move, 'make'>;
+    readonly target: WorldNode;
+    readonly due: number;
+  }[] = [];
   readonly #lengthMs: number;
   /** Undefined until an update has succeeded. */
   #endMs: number | undefined;
@@ -59,8 +69,10 @@ export class Adversary implements Policy {
   #deposeAtMs: number;
   #elections = 0;
   #progress = 0;
+  #updates = 0;
   #deliveries = 0;
   #followUps = 0;
+  readonly #left = { ...mostReactions };
 
   constructor(world: World, profile: Profile, seed: number, lengthMs: number) {
     this.#world = world;
@@ -105,6 +117,7 @@ export class Adversary implements Policy {
     const progress = world.clients.updates + world.elections;
     if (progress > this.#progress) this.#followProgress(action);
     this.#progress = progress;
+    this.#updates = world.clients.updates;
   }
 
   #planDelivery(): boolean {
@@ -217,9 +230,15 @@ export class Adversary implements Policy {
     const plan = this.#plan;
     const dice = this.#dice;
     const { requests } = this.#means;
-    const eagerness = this.#world.clients.updates === 0 ? 0.85 : this.#profile.eagerness;
-    if (++this.#followUps >= limits.followUps || !dice.chance(eagerness)) return;
+    const { clients, nodes } = this.#world;
+    if (++this.#followUps >= limits.followUps) return;
     const node = action && 'node' in action ? this.#world.nodeOf(action.node) : undefined;
+    const rivals = nodes.filter((one) => one !== node && one.role === 'leader');
+    const isUpdate = clients.updates > this.#updates;
+    if (isUpdate && dice.chance(0.5))
+      for (const rival of rivals) plan.invoke(rival, readOf(this.#world, clients.updatedKey));
+    const isUrgent = clients.updates === 0 || (rivals.length > 0 && !isUpdate);
+    if (!dice.chance(isUrgent ? 0.85 : this.#profile.eagerness)) return;
     plan.invoke(node ?? dice.pick(plan.servers), requests.update());
     if (dice.chance(0.3)) plan.invoke(dice.pick(plan.servers), requests.read());
   }
@@ -238,7 +257,7 @@ export class Adversary implements Policy {
     if (!dice.chance(reaction.chance * Math.min(1, reaction.steps / count) ** 2)) return;
     // The signature mostly decides the move, its target and its delay, so that they recur.
     const move = this.#moveAt(dice.chance(0.7) ? unit(mix(bits, 1)) : dice.fraction());
-    if (move === undefined) return;
+    if (move === undefined || --this.#left.others < 0) return;
     const isWrite = (one: Effect): boolean => one.type === 'write' && one.node === node.name;
     const writes = move.interruptsWrite ? effects.filter(isWrite).length : 0;
     if (writes > 0) action.holds = [node.name, 1 + dice.below(writes)];
@@ -252,6 +271,7 @@ export class Adversary implements Policy {
     const world = this.#world;
     const { probe, probing } = this.#profile;
     if (!probe?.applies(world, node, effects) || !this.#dice.chance(probing)) return false;
+    if (--this.#left.probes < 0) return false;
     const sender = action.do === 'deliver' ? world.nodeOf(action.from) : undefined;
     if (probe.endsAfter !== undefined) {
       [this.#isEnding, this.#reactions] = [true, []];

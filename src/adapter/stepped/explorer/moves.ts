@@ -38,7 +38,8 @@ const needs =
   ({ episode }: Setup): boolean =>
     kinds.some((kind) => episode.faults.includes(kind));
 
-export const canPartition = (setup: Setup): boolean => needs('partition')(setup) && setup.nodes.length > 1;
+export const canPartition = (setup: Setup): boolean =>
+  needs('partition')(setup) && setup.nodes.length > 1;
 export const canCrash = needs('kill', 'power-loss');
 const always = (): boolean => true;
 

@@ -1,12 +1,13 @@
 /**
  * Probes follow a rare step: one of the first of its signature, in a cluster that is already
- * serving. What such a step gets wrong is usually repaired by the next messages, or hidden by the next fault.
+ * serving. What such a step gets wrong is usually repaired by the next messages, or hidden by the
+ * next fault.
  */
 
 import type { Effect } from '../contract.ts';
 import { canCrash, canPartition, crashOf, jump, type Means, partition } from './moves.ts';
 import type { WorldNode } from './node.ts';
-import { beatsPerTimeout as timeout, type Setup } from './setup.ts';
+import { type Setup, beatsPerTimeout as timeout } from './setup.ts';
 import type { World } from './world.ts';
 
 export interface Probe {
@@ -37,7 +38,9 @@ const recovery: Probe = {
   },
 };
 
-/** An exchange of several messages loses one of its two ends, and the cluster must still recover. */
+/**
+ * An exchange of several messages loses one of its two ends, and the cluster must still recover.
+ */
 const interruption: Probe = {
   share: 0.45,
   chance: [0.02, 0.2],

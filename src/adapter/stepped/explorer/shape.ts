@@ -55,8 +55,10 @@ function shapeOfFields(fields: Record<string, unknown>, depth: number): number {
       const part = mix(hashOf(name), inner) >>> 2;
       nested |= 1 << (part & 31);
       highest = Math.max(highest, part);
-    } else if (typeof value === 'number' && hashOf(name) & holds.type) shape = combined(shape, value);
-    else if (typeof value === 'string' && hashOf(name) & holds.type) shape = combined(shape, hashOf(value));
+    } else if (typeof value === 'number' && hashOf(name) & holds.type)
+      shape = combined(shape, value);
+    else if (typeof value === 'string' && hashOf(name) & holds.type)
+      shape = combined(shape, hashOf(value));
     else if (typeof value === 'string' && hashOf(name) & holds.payload)
       shape = combined(shape, shapeOf(value));
   }

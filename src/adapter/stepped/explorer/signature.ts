@@ -38,7 +38,9 @@ function inputOf(action: Action): number {
   return hashOf(action.do === 'operate' ? action.f : action.do);
 }
 
-/** Call it before the effects are performed. Returns 0 if the node has had no message and no effect. */
+/**
+ * Call it before the effects are performed. Returns 0 if the node has had no message and no effect.
+ */
 export function signatureOf(
   action: Action,
   effects: readonly Effect[],
@@ -52,5 +54,7 @@ export function signatureOf(
     if (part !== 0) parts |= 1 << (mix(part, 0) & 31);
   }
   // A message may change only the node's memory.
-  return parts === 0 && action.do !== 'deliver' ? 0 : mix(mix(inputOf(action), hashOf(node.role)), parts);
+  return parts === 0 && action.do !== 'deliver'
+    ? 0
+    : mix(mix(inputOf(action), hashOf(node.role)), parts);
 }

@@ -134,13 +134,13 @@ function outageOf(spec: TestSpec): Episode['outage'] {
 
 /** `t` is the election timeout. */
 const simOf = (loop: StepLoop, seed: number, t: number): object => ({
-      stepLoop: {},
-      stepMs: t / stepsPerTimeout,
-      ...(loop.canStall && drawStalls(independentStream(seed, 'goroutines'), t / stepsPerTimeout)),
-      clients: { retryPauseMs: Math.min(60_000, timeouts.retry * t) },
-      shortFinalPhase: true,
-      followsEvents: true,
-    });
+  stepLoop: {},
+  stepMs: t / stepsPerTimeout,
+  ...(loop.canStall && drawStalls(independentStream(seed, 'goroutines'), t / stepsPerTimeout)),
+  clients: { retryPauseMs: Math.min(60_000, timeouts.retry * t) },
+  shortFinalPhase: true,
+  followsEvents: true,
+});
 
 /** Generates the test of a seed for the explorer. */
 export function episodeTest(

@@ -11,8 +11,21 @@ import { workloadChoices } from './workload.ts';
 
 /** The kinds of fault for which the explorer has a move. */
 const exploredKinds = [
-  'partition', 'flapping', 'loss', 'reset', 'slow-link', 'bandwidth', 'client-cut',
-  'kill', 'power-loss', 'pause', 'slow-cpu', 'clock', 'disk', 'membership', 'transfer',
+  'partition',
+  'flapping',
+  'loss',
+  'reset',
+  'slow-link',
+  'bandwidth',
+  'client-cut',
+  'kill',
+  'power-loss',
+  'pause',
+  'slow-cpu',
+  'clock',
+  'disk',
+  'membership',
+  'transfer',
 ];
 
 export const isExploredKind = (kind: string): boolean => exploredKinds.includes(kind);
@@ -29,8 +42,16 @@ const timingOptions = ['network', 'disk', 'stepMs', 'bootClocks'];
 
 /** The options of a workload that an episode's clients follow. */
 const followedOptions = [
-  'activeKeys', 'operationsPerKey', 'proposalsPerKey', 'readShare', 'cas', 'delete',
-  'emptyValues', 'erasureOneIn', 'valueSize', 'paddedShare',
+  'activeKeys',
+  'operationsPerKey',
+  'proposalsPerKey',
+  'readShare',
+  'cas',
+  'delete',
+  'emptyValues',
+  'erasureOneIn',
+  'valueSize',
+  'paddedShare',
 ];
 
 /**
