@@ -51,7 +51,7 @@ const change = (site: Site, operator: Operator, text: string, span: Span = site.
   end: span.end,
 });
 
-/** The tests of loops are left out, because nearly all those mutants would loop for ever. */
+/** The tests of loops are omitted, because nearly all those mutants would loop for ever. */
 function isCondition(site: Site): boolean {
   const parent = parentOf(site);
   const isBranch = parent?.type === 'IfStatement' || parent?.type === 'ConditionalExpression';

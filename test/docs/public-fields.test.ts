@@ -19,7 +19,7 @@ import { regenerated } from '../../tools/docs/pages.ts';
 /** The page of each field that is new since `surface.txt`. */
 const documented: Readonly<Record<string, string>> = {
   episode: 'formats.md',
-  explored: 'formats.md',
+  explored: 'stepped-nodes.md',
   replayed: 'nightly.md',
 };
 

@@ -192,7 +192,7 @@ export class EventOutcomes {
       op.type = 'info';
       return;
     }
-    // Beside `swapped`, a status says only that the server answered.
+    // Beside `swapped`, a status says only that the server responded.
     if (hasStatus && !(isConditional(f) && this.#hasFlagBesideStatus)) return;
     if (isRead(f) && !isZero(op.value)) return;
     for (const [other, flags] of this.#flags) {

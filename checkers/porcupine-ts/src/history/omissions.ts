@@ -111,7 +111,7 @@ export class Omissions {
   #standsAlone(request: Request, { field, names }: Convention, affirms: boolean): boolean {
     const { f, fields } = request;
     if (field.meaning === 'found') return false;
-    // Beside `swapped`, a status says only that the server answered.
+    // Beside `swapped`, a status says only that the server responded.
     if (affirms && !isConditional(f)) return true;
     if (isRead(f) && !isZero((fields.result ?? fields.value)?.value)) return true;
     return reportsOf(request).some((one) => !names.has(plainName(one.name)) && isReport(one));
@@ -123,7 +123,7 @@ export class Omissions {
     return !fields.outcomes.some((one) => plainName(one.name) === name);
   }
 
-  /** A read without a value has found nothing, whoever recorded it. */
+  /** A read without a value has found nothing, in the file of any client. */
   #isInDoubt({ f, fields }: Request, field: Field): boolean {
     if (field.meaning !== 'found') return true;
     const own = fields.isValueRequested === true || f === 'contains' ? undefined : fields.value;

@@ -81,7 +81,7 @@ const nonIdempotentOneIn = 3;
  * For a share of the tests, a workload of `add` or `append`. An emulated operation does not count,
  * because its compare-and-set fails when it is applied again.
  */
-export function drawNonIdempotent(subject: ProbedSubject, random: Random): string | undefined {
+function drawNonIdempotent(subject: ProbedSubject, random: Random): string | undefined {
   const declared = Object.entries(nonIdempotent).flatMap(([operation, name]) =>
     subject.ownOperations?.includes(operation) ? name : [],
   );
