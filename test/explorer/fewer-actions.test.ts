@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { fewerActions } from '#src/batch/hunt/shrink/fewer-actions';
+import { fewerActions, withoutEmptyPartitions } from '#src/batch/hunt/shrink/fewer-actions';
 import { upTo } from './set-up.ts';
 
 const numbered = (actions) => actions.map((action, i) => ({ ...action, id: i + 1 }));
@@ -71,5 +71,26 @@ describe('shrinking the actions of an episode', () => {
 
   it('stops when the trials are over', async () => {
     assert.equal((await shrunk(numbered(steps(40)), () => undefined, 3)).runs, 3);
+  });
+});
+
+describe('a partition of a shrunk episode', () => {
+  it('is removed if it encloses only other faults', () => {
+    const inject = (id, kind) => ({ do: 'inject', id, fault: { kind }, nodes: ['n1'] });
+    const heal = (id, of) => ({ do: 'heal', id, of });
+    const actions = [
+      inject(1, 'partition'),
+      inject(2, 'kill'),
+      heal(3, 2),
+      heal(4, 1),
+      inject(5, 'partition'),
+      { do: 'time', id: 6, ms: 100 },
+      heal(7, 5),
+      inject(8, 'partition'),
+    ];
+    assert.deepEqual(
+      withoutEmptyPartitions(actions).map(({ id }) => id),
+      [2, 3, 5, 6, 7, 8],
+    );
   });
 });

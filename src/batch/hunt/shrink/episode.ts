@@ -9,7 +9,7 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Action } from '../../../system-kind/episode.ts';
 import { electionTimeoutOf } from '../generate/space.ts';
 import type { Run } from '../runner.ts';
-import { fewerActions } from './fewer-actions.ts';
+import { fewerActions, withoutEmptyPartitions } from './fewer-actions.ts';
 
 export interface EpisodeShrinking {
   /** The last run for which `fails` held. */
@@ -60,7 +60,8 @@ async function shrinkQuickly(spec: TestSpec, isOver: () => boolean): Promise<Shr
       return result.actions;
     },
   });
-  return { spec, name: first.name, lists };
+  const shortest = withoutEmptyPartitions(lists.at(-1) ?? []);
+  return { spec, name: first.name, lists: [...lists, shortest] };
 }
 
 const faultsOf = ({ lists }: Shrunk): string[] =>
@@ -126,8 +127,8 @@ export async function shrinkEpisode(shrinking: EpisodeShrinking): Promise<void> 
     back <= lists.length &&
     !(await fails(withActions(smallest(), lists.at(-back) ?? [])))
   )
-    back *= 3;
-  if (back > 1 || lists.length === 0) {
+    back = back === 1 ? 2 : 3 * back;
+  if (back > 2 || lists.length === 0) {
     await fewerActions(actionsOf(smallest()), {
       timeoutMs: electionTimeoutOf(smallest().spec),
       isOver: limited(replaysMax.tests, isOver),

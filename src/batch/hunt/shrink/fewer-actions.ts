@@ -96,3 +96,18 @@ export async function fewerActions(actions: readonly Action[], trials: Trials): 
     }
   }
 }
+
+/**
+ * Removes the partitions that enclose only other faults. They explain no lost message.
+ */
+export function withoutEmptyPartitions(actions: readonly Action[]): readonly Action[] {
+  const isFault = (one: Action): boolean => one.do === 'inject' || one.do === 'heal';
+  const empty = new Set(
+    actions.flatMap((one, i) => {
+      if (one.do !== 'inject' || one.fault.kind !== 'partition') return [];
+      const healAt = actions.findIndex((other) => other.do === 'heal' && other.of === one.id);
+      return healAt > i && actions.slice(i, healAt).every(isFault) ? one.id : [];
+    }),
+  );
+  return actions.filter((one) => !empty.has(one.do === 'heal' ? one.of : one.id));
+}
