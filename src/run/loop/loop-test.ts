@@ -12,6 +12,7 @@ import { MessageCapture } from '../../sim/runtime/net/capture.ts';
 import type { SimLog } from '../../sim/runtime/node-log.ts';
 import { SimTimeline } from '../../sim/timeline.ts';
 import { TraceHash } from '../../sim/trace-hash.ts';
+import type { Episode } from '../../system-kind/episode.ts';
 import { roleEvents } from '../../system-kind/events/recorder.ts';
 import type { PlayedEpisode, Stage } from '../../system-kind/stage.ts';
 import { type Stall, stallRemark } from '../../system-kind/stall.ts';
@@ -103,7 +104,8 @@ export class LoopTest {
       onEvent: (event) => this.#onEvent(event),
       onNodeEvent: (event) => this.#onNodeEvent(event),
       onActivity: points
-        ? (node, what) => this.#isRecording && points.activity(node, what, this.#nowMs)
+        ? (node, what) =>
+            (this.#isRecording || this.#isPlaying) && points.activity(node, what, this.#nowMs)
         : undefined,
       onEnd: (end) => this.#onEnd(end),
       onStall: (stall) => this.#onStall(stall),
@@ -116,6 +118,11 @@ export class LoopTest {
     return this.#control.phase === 'recording';
   }
 
+  /** An episode precedes the recording, but is the test's workload. */
+  get #isPlaying(): boolean {
+    return this.#job.spec.episode !== undefined && this.#episode === undefined;
+  }
+
   get #nowMs(): number {
     return (this.#timeline.nowNs() - this.#originNs) / 1e6;
   }
@@ -124,7 +131,7 @@ export class LoopTest {
   async run(): Promise<ProgramRun> {
     using cluster = this.#cluster;
     const { episode } = this.#job.spec;
-    this.#episode = episode && (await cluster.play(episode));
+    this.#episode = episode && (await this.#play(episode));
     const started = (episode ? Promise.resolve() : cluster.start()).catch((error: unknown) => {
       throw error instanceof BadInput ? new SeedFailure(error.message, { cause: error }) : error;
     });
@@ -148,6 +155,15 @@ export class LoopTest {
     const logs = this.#logsAs((log) => log.stamped(this.#originNs));
     writeWorkerFiles(folder, { ...this.#lines, logs, assertions: [] });
     this.#cluster.system.writeFiles(folder, this.#originNs);
+  }
+
+  async #play(episode: Episode): Promise<PlayedEpisode> {
+    const points = this.#points;
+    // The length of an episode is known only at its end.
+    if (points) points.spec = { ...points.spec, time: Infinity };
+    const played = await this.#cluster.play(episode);
+    if (points) points.spec = played.spec;
+    return played;
   }
 
   #execute(): Promise<Executed> {
@@ -209,8 +225,10 @@ export class LoopTest {
   }
 
   #onNodeEvent(event: NodeEvent): void {
-    if (this.#job.spec.episode && this.#episode === undefined)
+    if (this.#isPlaying) {
+      if (event.source === 'log') this.#points?.line(event.node, event.text, this.#nowMs);
       return this.#features?.add(event, this.#nowMs);
+    }
     if (!this.#isRecording) {
       if (event.source === 'event' && event.text === roleEvents.leader) this.#firstElection = event;
       return;

@@ -34,7 +34,7 @@ describe('the step loop', () => {
       join(created.cwd, 'node.mjs'),
       `import { writeSync } from 'node:fs';
       const every = 5;
-      let data, writes, writesInProcess = 0;
+      let data, writes;
       export default (inputs) => inputs.flatMap(({ type, node, records, body }) => {
         if (type === 'start') [data, writes] = [Object.assign({}, ...records), 0];
         if (type !== 'request') return [];
@@ -270,7 +270,9 @@ describe('the step loop', () => {
   }
 
   it('keeps the results before a malformed line, and names its cause', async () => {
-    const { dissent } = store(`if (++writesInProcess === 80) writeSync(3, '[{"type":\\n')`);
+    const { dissent, edit } = store(`if (startSeed % 53 === 0) writeSync(3, '[{"type":\\n')`);
+    edit('node.mjs', 'body }) => {', "body, seed }) => { if (type === 'start') startSeed = seed;");
+    edit('node.mjs', 'let data,', 'let startSeed, data,');
     const { runs, undecidedSeeds } = jsonIn(
       await dissent(`${hunt} --nemesis none --runs 20 --json`, 2),
     );

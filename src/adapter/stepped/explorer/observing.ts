@@ -38,6 +38,7 @@ export class Observing implements Witness {
       reports.onEvent(effect);
     else if (type === 'log' || type === 'panic')
       for (const line of effect.text.trimEnd().split(/\r?\n/)) reports.log(line);
+    else if (type === 'write' && effect.replace) reports.onReplace();
     else if (type === 'stacks') reports.onStacks(effect.stacks);
     else if (type === 'stall') reports.onStall(effect.site, effect.ms);
   }
