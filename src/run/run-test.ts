@@ -28,7 +28,7 @@ import { dropLargeData } from './folder/node-data.ts';
 import { runFiles } from './folder/run-files.ts';
 import { withAllowance } from './load/node-cpu.ts';
 import { requireRealLeader } from './loop/missing-leader.ts';
-import { nodesOf, refuseUnknownGroups } from './spec/build-spec.ts';
+import { refuseUnknownGroups, targetableNodes } from './spec/build-spec.ts';
 import { concealed, revealed } from './spec/credentials.ts';
 import { known, workloadsOf } from './spec/known.ts';
 import { migrated } from './spec/migrate.ts';
@@ -138,7 +138,7 @@ async function prepare(given: TestSpec, { hosts, network }: RunOptions): Promise
   const chosen = withNetwork(masked, known(systems, 'system', given.system), network);
   const spec = hosts === undefined ? chosen : onHosts(chosen, hosts);
   known(workloadsOf(spec.system), 'workload', spec.workload);
-  validateSchedule(spec.schedule, { nodes: nodesOf(spec) });
+  validateSchedule(spec.schedule, { nodes: targetableNodes(spec) });
   if (spec.regions) refuseUnknownGroups(spec, known(systems, 'system', spec.system));
   refuseUnsupportedHere(spec);
   // Throws for a missing credential.

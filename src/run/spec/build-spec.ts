@@ -159,7 +159,7 @@ export function withDefaults(spec: TestSpec, file: string): TestSpec {
   );
   // Custom faults and workloads are loaded when the test is run.
   if ((spec.faultFiles ?? []).length === 0) {
-    validateSchedule(spec.schedule, { nodes: nodesOf(spec) }, `${file}: schedule`);
+    validateSchedule(spec.schedule, { nodes: targetableNodes(spec) }, `${file}: schedule`);
   }
   const known = { ...migrated(spec), systemOptions: given };
   if (spec.workloadFile !== undefined) return known;
@@ -546,3 +546,9 @@ export const nodeNames = (count: number, first = 1): string[] =>
 /** The initial members. */
 export const nodesOf = ({ nodes, firstNode }: Pick<TestSpec, 'nodes' | 'firstNode'>): string[] =>
   nodeNames(nodes, firstNode);
+
+/**
+ * The nodes that a test's schedule may name. That of an episode also describes faults of spares.
+ */
+export const targetableNodes = (spec: TestSpec): readonly string[] =>
+  nodeNames(spec.nodes + (spec.episode?.spares ?? 0), spec.firstNode);

@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
+import { runTest } from '#src/run/run-test';
+import { withDefaults } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { writeProject } from '../../../bench/catalogue/all.ts';
 import { useProjects } from './support.ts';
@@ -42,6 +44,21 @@ describe('the explorer', () => {
       assert.fail('no test found it');
     });
   }
+
+  it('leaves a test that can be stored and run, although a fault hit a joining node', async () => {
+    const twin = await subjectOf('install-skips-state', 'twin');
+    for (let seed = 1; seed < 200; seed += 1) {
+      const { search: _, ...episode } = drawTest(twin, seed).episode;
+      if (episode.spares === 0) continue;
+      const { shortened } = await runSimulated({ ...drawTest(twin, seed), episode, time: 15 });
+      const spare = `n${shortened.nodes + 1}`;
+      if (!shortened.schedule.some(({ target }) => [target].flat().includes(spare))) continue;
+      const stored = withDefaults(JSON.parse(JSON.stringify(shortened)), 'a repro');
+      const { cwd } = project();
+      return assert.notEqual((await runTest(stored, { store: cwd })).results.valid, false);
+    }
+    assert.fail('no fault hit a joining node');
+  });
 });
 
 describe('a decommissioned node', () => {

@@ -15,7 +15,7 @@ import { formatFields } from '#packages/core/format-fields';
 import { readUserJson } from '#packages/core/user-files/json';
 import { validated } from '../../../run/folder/document.ts';
 import { writeWhole } from '../../../run/folder/folder.ts';
-import { nodesOf, withDefaults } from '../../../run/spec/build-spec.ts';
+import { targetableNodes, withDefaults } from '../../../run/spec/build-spec.ts';
 import { specSchema, type TestSpec } from '../../../run/spec/spec.ts';
 import { canObserve } from '../../../run/triggers/observable.ts';
 import { corpusPathOf } from '../states/corpus-folder.ts';
@@ -112,7 +112,7 @@ export class PointStore {
     const { system, systemFile } = this.#subject;
     const specs = tests.map((test) => {
       if (!test.schedule.every(({ fault }) => kinds.includes(fault.kind))) return undefined;
-      validateSchedule(test.schedule, { nodes: nodesOf(test) }, file);
+      validateSchedule(test.schedule, { nodes: targetableNodes(test) }, file);
       return withDefaults(
         { ...test, system, world: this.#world, ...(systemFile && { systemFile }) },
         file,
