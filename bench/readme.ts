@@ -11,8 +11,8 @@ import { join } from 'node:path';
 const commands = [
   ['transactions', '--only', '(rw-register|list-append).* strict-serializable'],
   ['porcupine', '--only', 'warm', '--rounds', '3'],
-  ['stepped-rate', '--seconds', '120'],
-  ['catalogue', '--seeds', '4110007,4220009,4330013'],
+  ['catalogue', '--cpu', '20', '--seeds', '5100011'],
+  ['catalogue', '--part', 'held-out', '--cpu', '45', '--seeds', '5100011'],
 ] as const;
 
 for (const [name, ...args] of commands) {
