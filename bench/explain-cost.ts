@@ -19,7 +19,8 @@ async function replaySeconds(repro: string): Promise<string> {
     'replay',
     repro,
   ]);
-  if (!stdout.includes('Suspect:')) throw new Error(`${repro} was not traced:\n${stderr}${stdout}`);
+  if (/No source lines/.test(stdout) || !/ at \S+:\d+/.test(stdout))
+    throw new Error(`${repro} was not traced:\n${stderr}${stdout}`);
   return cpuSeconds.toFixed(1);
 }
 

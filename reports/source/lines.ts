@@ -3,7 +3,7 @@
 import { shorten } from '../kit/text.ts';
 import { type CitedStep, citedStep, type Moment, proximityTo } from './blame.ts';
 import { type FieldChange, fieldChanges } from './changes.ts';
-import { type FileNames, fileNames, placeKey, stackText } from './places.ts';
+import { type FileNames, fileNames, stackText } from './places.ts';
 import type { Place, SourceLine, SourceStep } from './types.ts';
 
 const changesShown = 2;
@@ -110,47 +110,15 @@ function precedingSnapshot(
   return latest?.record?.effect?.type === 'snapshot' ? [latest] : [];
 }
 
-/** The block near the violation that the fewest steps have run, here and in the `baseline`. */
-function suspectLines(
-  steps: readonly SourceStep[],
-  baseline: readonly SourceStep[],
-  proximity: Proximity,
-  names: FileNames,
-): SourceLine[] {
-  const all = [...steps, ...baseline];
-  const counts = Map.groupBy(
-    all.flatMap(({ blocks }) => blocks),
-    placeKey,
-  );
-  const [rarest] = steps
-    // Every block of a start is rare.
-    .filter((step) => proximity(step) > 0 && (!step.isStart || proximity(step) === 1))
-    .flatMap((step) =>
-      step.blocks.map((block) => {
-        const count = counts.get(placeKey(block))?.length ?? 1;
-        return { step, block, count, score: proximity(step) / Math.sqrt(count) };
-      }),
-    )
-    .sort((a, b) => b.score - a.score);
-  if (rarest === undefined) return [];
-  const { step, block, count } = rarest;
-  const place =
-    stackText([block], names) + (block.function ? ` in ${shorten(block.function, 60)}` : '');
-  const text = `Suspect: ${step.node} ran ${place}, as did ${count} of ${all.length} steps`;
-  return [{ kind: 'suspect', node: step.node, timeMs: step.timeMs, stack: [block], text }];
-}
-
 export interface TracedFailure {
   /** The name of the violated rule or invariant. */
   readonly name: string;
   readonly moments: readonly Moment[];
   readonly steps: readonly SourceStep[];
-  /** The steps of passing tests. */
-  readonly baseline: readonly SourceStep[];
 }
 
-/** In the order of time, except that the suspect is last. */
-export function sourceLines({ name, moments, steps, baseline }: TracedFailure): SourceLine[] {
+/** In the order of time. */
+export function sourceLines({ name, moments, steps }: TracedFailure): SourceLine[] {
   const cited = moments.flatMap((moment) => citedStep(steps, moment) ?? []);
   const last = cited.at(-1);
   if (last === undefined) return [];
@@ -169,9 +137,5 @@ export function sourceLines({ name, moments, steps, baseline }: TracedFailure): 
     effectLines(one, names),
   );
   const changes = changeLines(steps, name, proximity, names).slice(0, factsShown - effects.length);
-  const facts = [...changes, ...effects];
-  return [
-    ...facts.sort((a, b) => a.timeMs - b.timeMs),
-    ...suspectLines(steps, baseline, proximity, names),
-  ];
+  return [...changes, ...effects].sort((a, b) => a.timeMs - b.timeMs);
 }

@@ -41,7 +41,7 @@ export interface SourceStep {
 
 /** A place that may explain a failure. */
 export interface SourceLine {
-  readonly kind: 'change' | 'effect' | 'suspect';
+  readonly kind: 'change' | 'effect';
   readonly node: string;
   readonly timeMs: number;
   /** A sentence that names the place. */

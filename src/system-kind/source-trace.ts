@@ -7,9 +7,6 @@ import type { TestSpec } from './spec.ts';
 /** A program traces itself if its environment has this variable. */
 export const traceVariable = 'DISSENT_TRACE';
 
-/** `blocks` records only the blocks that run, which is cheap. */
-export type TraceLevel = 'all' | 'blocks';
-
 /**
  * Prepares a traced program, for example by an instrumented build in the folder `scratch`. Returns
  * further variables for its environment, or rejects with the reason why it cannot be traced.

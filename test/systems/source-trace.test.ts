@@ -9,7 +9,7 @@ import { traceRecorder } from '#src/adapter/stepped/trace/recorder';
 /** `code` defines `start`, which returns an object with `tick`. Returns the trace of one tick. */
 async function traceOf(code: string) {
   const global = createContext({});
-  const tracer = new ModuleTracer(true, global);
+  const tracer = new ModuleTracer(global);
   runInContext(tracer.instrument(code, '/app/node.js'), global, '/app/node.js');
   const node = {};
   const step = tracer.traced(([{ type }]) => {
@@ -50,7 +50,7 @@ describe('a message in the step of a restart', () => {
 
   it('follows the whole recovery of a module', () => {
     const global = createContext({});
-    const tracer = new ModuleTracer(true, global);
+    const tracer = new ModuleTracer(global);
     const code = `class Raft { constructor() { this.term = 0; this.term = 1 } }
       let raft
       function step(inputs) {
@@ -149,13 +149,10 @@ describe('the source lines of a failure', () => {
       [1.5, 'n2'],
       [3.5, 'n3'],
     ].map(([timeMs, to]) => ({ node: 'n1', timeMs, to, effects: ['send'] }));
-    const baseline = [step(1, [], [19, 30])];
-    return sourceLines({ name: 'promise-respected', moments, steps, baseline }).map(
-      ({ text }) => text,
-    );
+    return sourceLines({ name: 'promise-respected', moments, steps }).map(({ text }) => text);
   }
 
-  it('name the change between two conflicting messages, and the rarest block', () => {
+  it('name the change between two conflicting messages', () => {
     const lines = linesWith(
       step(2, [set(30, { timer: '8' }), set(41, { votedFor: '-1' })], [30, 40]),
     );
@@ -163,7 +160,6 @@ describe('the source lines of a failure', () => {
       'n1: votedFor 2 → -1 at raft.go:41',
       'n1: votedFor -1 → 3 at raft.go:19',
       'n1 sent Vote to n3 at raft.go:20',
-      'Suspect: n1 ran raft.go:40, as did 1 of 6 steps',
     ]);
   });
 
@@ -173,7 +169,7 @@ describe('the source lines of a failure', () => {
     const moments = momentsOf({ anomalies: [], results: { evidence: { harm } } });
     const textsAfter = (...records) => {
       const steps = [step(1, records), step(2.7, [effect(9, 'panic')])];
-      return sourceLines({ name: '', moments, steps, baseline: [] }).map(({ text }) => text);
+      return sourceLines({ name: '', moments, steps }).map(({ text }) => text);
     };
     const [snapshot, panic] = [effect(5, 'snapshot'), 'n1 panic at raft.go:9'];
     assert.deepEqual(textsAfter(snapshot), ['n1 snapshot at raft.go:5', panic]);
@@ -190,7 +186,7 @@ describe('the source lines of a failure', () => {
     const moments = momentsOf({ anomalies: [{ events }], results: {} });
     const steps = [step(1, [effect(5, 'snapshot'), effect(7, 'apply'), effect(9, 'role')])];
     assert.deepEqual(
-      sourceLines({ name: '', moments, steps, baseline: [] }).map(({ text }) => text),
+      sourceLines({ name: '', moments, steps }).map(({ text }) => text),
       ['n1 snapshot at raft.go:5', 'n1 apply at raft.go:7'],
     );
   });
@@ -206,7 +202,6 @@ describe('the source lines of a failure', () => {
       name: '',
       moments,
       steps: [step(1, [6, 7, 8].map(applied))],
-      baseline: [],
     });
     assert.equal(line.text, 'n1 applied 7 at raft.go:5');
   });
@@ -223,11 +218,12 @@ describe('the source lines of a failure', () => {
     const steps = [
       step(0, [set(1, { commit: '1' })]),
       step(1, [set(8, { commit: '0' })], [8]),
-      { ...step(2, [], [4]), node: 'n2' },
+      { ...step(0, [set(1, { term: '1' })]), node: 'n2' },
+      { ...step(2, [set(4, { term: '2' })]), node: 'n2' },
     ];
     assert.deepEqual(
-      sourceLines({ name: '', moments, steps, baseline: [] }).map(({ text }) => text),
-      ['Suspect: n2 ran raft.go:4, as did 1 of 3 steps'],
+      sourceLines({ name: '', moments, steps }).map(({ text }) => text),
+      ['n2: term 1 → 2 at raft.go:4'],
     );
   });
 

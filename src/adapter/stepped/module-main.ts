@@ -53,10 +53,9 @@ process.on('uncaughtException', (error) => {
 });
 
 async function load(file: string): Promise<unknown> {
-  const level = process.env[traceVariable];
-  if (level === undefined) return importModule(file);
+  if (process.env[traceVariable] === undefined) return importModule(file);
   const { ModuleTracer } = await import('./trace/module/tracer.ts');
-  const tracer = new ModuleTracer(level === 'all', globalThis);
+  const tracer = new ModuleTracer(globalThis);
   return {
     default: tracer.traced(stepOf(await importModule(file, tracer.instrument.bind(tracer)))),
   };

@@ -10,48 +10,17 @@ import type { ReportData } from '#reports/run/types';
 import { momentsOf } from '#reports/source/blame';
 import { sourceLines } from '#reports/source/lines';
 import { recordingOf } from '#reports/source/recording';
-import type { SourceEvidence, SourceStep } from '#reports/source/types';
+import type { SourceEvidence } from '#reports/source/types';
 import { runFiles } from '../../../run/folder/run-files.ts';
 import { runFresh } from '../../../run/programs/run-program.ts';
-import { runInMemory } from '../../../run/run-in-memory.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { type TraceLevel, traceVariable } from '../../../system-kind/source-trace.ts';
+import { traceVariable } from '../../../system-kind/source-trace.ts';
 import { programSimulatorOf } from '../../../systems/index.ts';
-import { variationOf } from '../shrink/variations.ts';
 import { readSource } from './read-source.ts';
 import type { Repro } from './repro.ts';
 
-/** The variations that show which blocks are common. Limits in time would change the result. */
-const baselineLimits = { tests: 8, steps: 4000 };
-
 /** Tracing a long stall can take many minutes, for which the ordinary evidence must not wait. */
 const timeLimitSeconds = 60;
-
-type Traced = (spec: TestSpec, level: TraceLevel) => TestSpec;
-
-async function baselineOf(
-  repro: Repro,
-  traced: Traced,
-  signal: AbortSignal,
-): Promise<SourceStep[]> {
-  const passing: (readonly SourceStep[])[] = [];
-  for (
-    let number = 1, steps = 0;
-    number <= baselineLimits.tests && steps < baselineLimits.steps;
-    number += 1
-  ) {
-    const spec = traced(variationOf(repro, number), 'blocks');
-    const { verdict, sourceSteps = [] } = await runInMemory(spec, {
-      core: 'some',
-      usesCheckpoints: true,
-      signal,
-    });
-    signal.throwIfAborted();
-    steps += sourceSteps.length;
-    if (verdict.kind !== 'failed') passing.push(sourceSteps);
-  }
-  return passing.flat();
-}
 
 const outlineOf = (history: History): unknown => history.map(({ time, type }) => [time, type]);
 
@@ -64,10 +33,10 @@ async function trace(
   folder: string,
   repro: Repro,
   data: ReportData,
-  traced: Traced,
+  traced: TestSpec,
   signal: AbortSignal,
 ): Promise<SourceEvidence> {
-  const run = await runFresh({ spec: traced(repro.spec, 'all'), stopsAtCrash: true }, { signal });
+  const run = await runFresh({ spec: traced, stopsAtCrash: true }, { signal });
   signal.throwIfAborted();
   const { sourceSteps: steps = [] } = run;
   if (
@@ -84,11 +53,8 @@ async function trace(
         outlineOf((await readHistory(join(folder, runFiles.history))).history),
       );
   if (!isSame) return unavailable('the traced program took a different execution');
-  const baseline = steps.some(({ blocks }) => blocks.length > 0)
-    ? await baselineOf(repro, traced, signal)
-    : [];
   const name = data.results.failure?.name ?? '';
-  const lines = sourceLines({ name, moments: momentsOf(data), steps, baseline });
+  const lines = sourceLines({ name, moments: momentsOf(data), steps });
   const project = dirname(repro.spec.systemFile ?? '.');
   return {
     kind: 'traced',
@@ -113,12 +79,9 @@ export async function sourceEvidence(
   let signal: AbortSignal | undefined;
   try {
     const variables = await prepare(repro.spec, scratch);
-    const traced: Traced = (spec, level) => ({
-      ...spec,
-      env: { ...spec.env, ...variables, [traceVariable]: level },
-    });
+    const env = { ...repro.spec.env, ...variables, [traceVariable]: 'all' };
     signal = AbortSignal.timeout(1000 * timeLimitSeconds);
-    return await trace(folder, repro, data, traced, signal);
+    return await trace(folder, repro, data, { ...repro.spec, env }, signal);
   } catch (error) {
     if (signal?.aborted) return unavailable(`tracing took more than ${timeLimitSeconds} s`);
     const [reason = ''] = String(Object(error).message ?? error).split('\n');

@@ -66,7 +66,6 @@ const isTested = (file: string): boolean =>
   !ownFolders.some((folder) => file.startsWith(folder));
 
 export class ModuleTracer implements Probes {
-  readonly #readsState: boolean;
   readonly #sites: Place[] = [];
   readonly #files = new Set<string>();
   readonly #instances: Instances = new WeakMap();
@@ -75,8 +74,7 @@ export class ModuleTracer implements Probes {
   #turn: Turn | undefined;
 
   /** Installs itself in `global`, where the instrumented code and the glue find it. */
-  constructor(readsState: boolean, global: object) {
-    this.#readsState = readsState;
+  constructor(global: object) {
     Object.defineProperty(global, probesName, { value: this });
   }
 
@@ -130,12 +128,12 @@ export class ModuleTracer implements Probes {
 
   /** The glue calls this with each effect. */
   emitted(effect: object): void {
-    const turn = this.#readsState ? this.#turn : undefined;
+    const turn = this.#turn;
     turn?.located.set(effect, [...turn.changes.splice(0), { ...effect, stack: this.#stack() }]);
   }
 
   #compare(place: Place | undefined): void {
-    if (!this.#readsState || this.#turn === undefined) return;
+    if (this.#turn === undefined) return;
     const { node, isStart, isServing } = this.#turn;
     const before = node.reading;
     if (before && isCurrent(before, node.roots, this.#instances)) return;
