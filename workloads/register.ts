@@ -19,7 +19,7 @@ import type { Completion, Invocation, Operation } from '#packages/core/history/o
 import { fraction, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { durability, readOfKey } from './durability.ts';
-import { emptyValueErrors } from './empty-value.ts';
+import { readsAsMissing } from './empty-value.ts';
 import { fractionOption } from './key-options.ts';
 import {
   completing,
@@ -156,7 +156,7 @@ const planOf = (
     return { op, state: { nextValue: nextValue + 1, seen, hadEmptyValue, nullWrite } };
   },
   learn(state, event) {
-    if (event.error === emptyValueErrors.readsAsMissing && canCheckDeletes(consistencyModels))
+    if (readsAsMissing(event.error) && canCheckDeletes(consistencyModels))
       return { ...state, nullWrite: 'due' };
     if (event.type !== 'ok') return state;
     if (retiresKey(event, state, options)) return 'retired';

@@ -5,7 +5,10 @@
 
 import { missed, type Observation } from './observation.ts';
 
-/** Each row has a correct design and a bug with the same symptom in `test/protocol/excuses`. */
+/**
+ * Each row has a correct design and a bug with the same symptom in `test/protocol/excuses`, or in
+ * `test/integration/sim-verdicts/inferences` if a declaration tells them apart.
+ */
 export const excuseTable = {
   'unmapped-message': {
     cause: 'only a message without a mapping could justify a step',
@@ -118,6 +121,22 @@ export const excuseTable = {
   'refused-size': {
     cause: 'an even cluster did not start',
     remedy: 'set `hunt.nodes` if the system refuses four nodes',
+  },
+  'empty-is-missing': {
+    cause: 'an empty value read like a missing key, so it was checked as a delete',
+    remedy: 'add `empty: stored` to `client.write`, or `empty: missing` if that is intended',
+  },
+  'empty-refused': {
+    cause: 'the server refused or altered an empty value, so no more were sent',
+    remedy: 'add `empty: stored` to `client.write`, or `empty: refused` if that is intended',
+  },
+  'integers-only': {
+    cause: 'the system returned an integer but not a string, so no test had large or odd values',
+    remedy: 'declare `values: strings`, or `values: integers` if that is intended',
+  },
+  'rejected-value': {
+    cause: 'a write of a large or odd key or value kept failing, but an ordinary one succeeded',
+    remedy: 'declare `values: strings`, with `maxValueSize` if there is a limit',
   },
 } as const;
 

@@ -107,7 +107,7 @@ function simulationOf(
 
 function startedKind(declared: System, file?: string): SystemKind<Options> {
   const system = withServerOption(declared);
-  const { name, server, install, flags = [], workloads, maxValueSize } = system;
+  const { name, server, install, flags = [], workloads, maxValueSize, values } = system;
   const kind = userSystem(system, file);
   const installed = async (options: Options) =>
     server && requireServer({ name, server, flags, ...(install && { install }) }, options);
@@ -117,6 +117,7 @@ function startedKind(declared: System, file?: string): SystemKind<Options> {
     ...guaranteeOf(system, file),
     ...(workloads && { workloads }),
     ...(maxValueSize && { maxValueSize }),
+    ...(values && { values }),
     options: checked(system, kind.options),
     flags: [...flags, ...(hasVersions(system) ? [versionFlag] : [])].map(flagOf),
     leaderless: isLeaderless(system),

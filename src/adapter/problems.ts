@@ -166,6 +166,7 @@ export const systemData = {
   leaderless: allowed(z.boolean(), 'true, false'),
   // The smoke test of an adapter writes values of this size.
   maxValueSize: integer(24, 2 ** 32),
+  values: allowed(z.enum(['integers', 'strings']), 'integers, strings'),
   workloads: allowed(z.array(z.string()).min(1), 'a list of workload names'),
   defaults: fieldsOf({
     nodes: integer(0, 25),

@@ -529,6 +529,11 @@ export interface System extends NodeSetup, ClientSide {
   /** The largest value that the system stores, in bytes of JSON. No test sends a larger one. */
   readonly maxValueSize?: number;
   /**
+   * Whether it stores only integers, or also strings of any content up to `maxValueSize`. By
+   * default a hunt tries a string, and tests may have their large or odd values rejected.
+   */
+  readonly values?: 'integers' | 'strings';
+  /**
    * What hunts may vary without breaking the system's guarantee; a function if that depends on the
    * options.
    */

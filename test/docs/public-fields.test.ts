@@ -21,6 +21,7 @@ const documented: Readonly<Record<string, string>> = {
   episode: 'formats.md',
   explored: 'stepped-nodes.md',
   replayed: 'nightly.md',
+  values: 'adapter-reference.md',
 };
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));

@@ -445,8 +445,11 @@ const rows: Record<
   ],
 };
 
+/** `test/integration/sim-verdicts/inferences.test.ts` tests these on a server. */
+const inferences = ['empty-is-missing', 'empty-refused', 'integers-only', 'rejected-value'];
+
 describe('excuses', () => {
-  for (const name of Object.keys(excuseTable)) {
+  for (const name of Object.keys(excuseTable).filter((one) => !inferences.includes(one))) {
     const [scenario, excusedAs, rule] = rows[name];
     it(`${name} is recorded for the design that needs it`, async () =>
       assert.deepEqual(await scenario(false), [excusedAs]));

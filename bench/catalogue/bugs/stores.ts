@@ -53,6 +53,19 @@ export const storeBugs = [
       ],
     },
   ]),
+  ...bugsIn(fixture('replica/journal'), [
+    {
+      name: 'store-retries-fsync',
+      defect: 'after a failed fsync, it syncs again and acknowledges the write',
+      edits: [['{mode}', 'retries-fsync']],
+    },
+    {
+      name: 'store-drops-empty',
+      defect: 'it takes an empty value for a deletion, although its adapter says otherwise',
+      design: [["body: '{value}'", '$&, empty: stored']],
+      edits: [['{mode}', 'drops-empty']],
+    },
+  ]),
   ...bugsIn(fixture('verdicts/small-store'), [
     {
       name: 'store-forgets-locks',

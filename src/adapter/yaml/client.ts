@@ -71,8 +71,7 @@ function requestFor(call: Call, described: DescribedClient, keys: KeysOf) {
         .update(call.key, call.value)
         .then(unusedResult, indeterminateIfPadded(call.value));
   if (write && purpose === 'empty-value' && call.f === 'write')
-    return () =>
-      keys('write').writeEmpty(call.key, call.value, described.delete).catch(indeterminate);
+    return () => keys('write').writeEmpty(call.key, call.value, described).catch(indeterminate);
   return undefined;
 }
 

@@ -72,26 +72,30 @@ export class Keys {
   }
 
   /** `value` is what reads must return afterwards: "", or null. */
-  async writeEmpty(
-    key: string,
-    value: unknown,
-    deletion: ClientRequest | undefined,
-  ): Promise<null> {
-    const found = this.#seen.emptyForm ?? (await this.#findEmptyForm(key, deletion));
+  async writeEmpty(key: string, value: unknown, client: DescribedClient): Promise<null> {
+    const declared = client.write?.empty;
+    const found = this.#seen.emptyForm ?? (await this.#findEmptyForm(key, client));
     // Another client may have found out meanwhile.
     this.#seen.emptyForm ??= found;
     const form = this.#seen.emptyForm;
-    if (value === null && form !== 'missing') return this.update(key, null).then(() => null);
+    const isMissing = form === 'missing' || form === 'missing-json';
+    if (value === null && !isMissing) return this.update(key, null).then(() => null);
     if (form === 'unsendable') throw new Inapplicable(emptyValueErrors.unsendable);
-    if (form === 'missing' && value !== null)
-      throw new Inapplicable(emptyValueErrors.readsAsMissing);
-    const text = form === 'json' ? '""' : '';
+    if (form === 'refused')
+      throw new Inapplicable(emptyValueErrors[declared ? 'declaredRefused' : 'refused']);
+    if (isMissing && value !== null)
+      throw new Inapplicable(emptyValueErrors[declared ? 'declaredMissing' : 'readsAsMissing']);
+    const text = form === 'json' || form === 'missing-json' ? '""' : '';
     this.last = (await this.#exchange.update(this.#requests, key, value, { text })).response;
     return null;
   }
 
-  async #findEmptyForm(beside: string, deletion: ClientRequest | undefined): Promise<EmptyForm> {
-    if (isTyped(this.#requests.read)) return 'json';
+  /** A declaration leaves only the encoding to find out, so that the workload sees any loss. */
+  async #findEmptyForm(beside: string, client: DescribedClient): Promise<EmptyForm> {
+    const { write: { empty: declared } = {}, delete: deletion } = client;
+    if (declared === 'refused') return declared;
+    const asJson = declared === 'missing' ? 'missing-json' : 'json';
+    if (isTyped(this.#requests.read)) return asJson;
     const key = this.#seen.probeKey(beside);
     const read = () => this.#exchange.read(this.#requests, key, true);
     const missing = (await read()).value;
@@ -100,17 +104,18 @@ export class Keys {
     await this.#exchange.update(this.#requests, key, 'a', { text: escaped });
     const { value, response } = await read();
     if (value !== 'a') throw new Inapplicable(emptyValueErrors.unverified);
-    if (!mentions(response, escaped)) return 'json';
+    if (!mentions(response, escaped)) return asJson;
     if (!mayBeRaw(this.#requests)) return 'unsendable';
+    if (declared !== undefined) return declared === 'stored' ? 'bytes' : declared;
     try {
       await this.#exchange.update(this.#requests, key, '', { text: '' });
     } catch (error) {
-      this.#seen.emptyForm ??= 'unsendable';
+      this.#seen.emptyForm ??= 'refused';
       throw error;
     }
     const stored = (await read()).value;
     // The former value means that the write was lost, which the workload should see.
-    if (stored !== null && stored !== '' && stored !== 'a') return 'unsendable';
+    if (stored !== null && stored !== '' && stored !== 'a') return 'refused';
     if (missing === '' || stored === null) return 'missing';
     if (deletion === undefined) return 'bytes';
     await this.#exchange.delete(deletion, key);

@@ -103,10 +103,14 @@ export interface ReadRequest extends ClientRequest {
   readonly decode?: 'base64' | 'hex' | 'json';
 }
 
+/** What a server does with a write of the empty value. */
+export const emptyValueKinds = ['stored', 'missing', 'refused'] as const;
+export type EmptyValue = (typeof emptyValueKinds)[number];
+
 /** It has both `read` and `write`, or both `acquire` and `release`, or all four. */
 export interface DescribedClient extends Rules {
   readonly read?: ReadRequest;
-  readonly write?: ClientRequest;
+  readonly write?: ClientRequest & { readonly empty?: EmptyValue };
   readonly delete?: ClientRequest;
   readonly cas?: ClientRequest & { readonly ifMissing?: ClientRequest };
   readonly add?: ClientRequest & { readonly read?: ReadRequest };
@@ -382,7 +386,10 @@ const conditional = (failure: string, more: Readonly<Record<string, z.ZodType>> 
 
 const clientFields = {
   read: readRequest,
-  write: request(ruleFields),
+  write: request({
+    ...ruleFields,
+    empty: allowed(z.enum(emptyValueKinds), emptyValueKinds.join(', ')),
+  }),
   cas: conditional('a failed comparison', { ifMissing: request(casFields) }),
   delete: request({ ...ruleFields, missing: rule }),
   add: request({ ...ruleFields, field, read: readRequest }),

@@ -77,6 +77,8 @@ export interface ProbedSubject extends HuntSubject {
   readonly hasCostlyStart?: boolean;
   /** What the clients of a user's adapter serve without emulation. */
   readonly ownOperations?: readonly string[];
+  /** The system did not return a string, and does not declare that it stores none. */
+  readonly lostString?: true;
 }
 
 /**

@@ -22,6 +22,7 @@ import { readBackCheckers } from './read-back.ts';
 import { type Watched, withEarliest, withSymptoms } from './signature.ts';
 import { unlessSilent } from './silent-nodes.ts';
 import { unlessUnsupported } from './unsupported-calls.ts';
+import { valueClaims } from './value-claims.ts';
 import {
   type CheckResults,
   checkersOf,
@@ -108,7 +109,7 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
     if (result.valid !== true) checkers[readBack.name] = result;
     claims.push(...checkerClaims(readBack, result, history));
   }
-  claims.push(...finalClaims(run));
+  claims.push(...finalClaims(run), ...valueClaims(run));
   claims.push(...faultClaims(run.spec, faultWindowsOf(history)));
   const found = findings(run, options).filter((finding) => isSelected(finding, by));
   const kept = await unlessUnsupported(run, checkers, found);

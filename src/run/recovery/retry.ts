@@ -14,6 +14,8 @@ export interface Probe {
    * "not the leader".
    */
   readonly reach?: 'own' | 'refused' | 'any';
+  /** It has an ordinary key and value, in place of those that the system may reject. */
+  readonly isSubstitute?: true;
   /** Called before each attempt: a write may take effect, however its response is treated. */
   readonly onSend?: () => void;
   /** Undefined if the outcome shows service. */
@@ -99,7 +101,7 @@ export const backoffNs = (attempts: number): number =>
   Math.min(2 ** (attempts - 1) * pausesMs.first, pausesMs.longest) * 1e6;
 
 /** How a request ended after all of its retries. */
-export type Result = Pick<RequestRecord, 'outcome' | 'attempts' | 'error'>;
+export type Result = Pick<RequestRecord, 'outcome' | 'attempts' | 'error' | 'isSubstitute'>;
 
 /** Sends the probes in turn until one is served. The error is the last one of the first probe. */
 export async function send(
@@ -119,7 +121,9 @@ export async function send(
       for (const probe of probes) {
         if (signal.aborted) return { outcome: 'failed', attempts };
         const own = await attempt(probe, timeoutMs);
-        if (own === undefined) return { outcome: 'served', attempts };
+        const { isSubstitute } = probe;
+        if (own === undefined)
+          return { outcome: 'served', attempts, ...(isSubstitute && { isSubstitute }) };
         error ??= own;
       }
       if (clock.nowNs() >= deadlineNs && !signal.aborted) {

@@ -61,6 +61,8 @@ export const probeSchema = z.discriminatedUnion('kind', [
     attempts: z.number(),
     /** `departed`: the node turned out to have left the cluster. */
     outcome: z.enum(['served', 'failed', 'silent', 'departed']),
+    /** It was served only with an ordinary key and value in place of its own. */
+    isSubstitute: z.literal(true).optional(),
     redirectedTo: z.string().optional(),
     error: z.string().optional(),
     ...interval,

@@ -26,7 +26,7 @@ import { concealed, revealed } from './credentials.ts';
 import { known, workloadNameFor, workloadsOf } from './known.ts';
 import { networkFor } from './network-of.ts';
 import type { TestSpec } from './spec.ts';
-import { storesStructure, type ValueTypes, valueTypesOf } from './value-types.ts';
+import { asDeclared, storesStructure, type ValueTypes, valueTypesOf } from './value-types.ts';
 import { worldKindOf } from './worlds.ts';
 
 /** Whether the clients support this call. */
@@ -225,6 +225,8 @@ export interface Supported {
   readonly stringWorkloads: readonly string[];
   /** Those that the key-value client serves without emulation. */
   readonly ownOperations: readonly OptionalOperation[];
+  /** The system did not return a string, and does not declare that it stores none. */
+  readonly lostString?: true;
 }
 
 /** A collection that is stored as one value soon outgrows a smaller `maxValueSize`. */
@@ -235,10 +237,12 @@ const collectionBytes = 4096;
  * types.
  */
 export function supportedBy(
-  { nativeWorkloads = [], workloads: declared, maxValueSize = Infinity }: SystemKind,
+  kind: SystemKind,
   system: Pick<RunningSystem, 'serves' | 'emulation'>,
-  { keyValue, native }: ValueTypes,
+  probed: ValueTypes,
 ): Supported {
+  const { nativeWorkloads = [], workloads: declared, maxValueSize = Infinity } = kind;
+  const { keyValue, native } = asDeclared(probed, kind);
   const lacksStructures = keyValue === 'integers' || maxValueSize < collectionBytes;
   const serves: Serves = (call) =>
     servesOf(system)(call) && !(lacksStructures && storesStructure(call, system));
@@ -251,7 +255,8 @@ export function supportedBy(
   const ownOperations = (Object.keys(optionalCalls) as OptionalOperation[]).filter(
     (f) => servesOf(system)(optionalCalls[f]) && system.emulation?.(optionalCalls[f]) === undefined,
   );
-  return { workloads, stringWorkloads, ownOperations };
+  const lostString = kind.values === undefined && (keyValue === 'integers' || keyValue === 'lists');
+  return { workloads, stringWorkloads, ownOperations, ...(lostString && { lostString }) };
 }
 
 /**

@@ -82,6 +82,16 @@ export async function valueTypesOf(
   return { keyValue, native };
 }
 
+/** A declaration overrides the probe, whose result a bug may have caused. */
+export function asDeclared(
+  probed: ValueTypes,
+  { values, nativeWorkloads = [] }: SystemKind,
+): ValueTypes {
+  if (values === undefined) return probed;
+  if (values === 'strings') return { keyValue: 'strings', native: nativeWorkloads };
+  return { keyValue: probed.keyValue === 'lists' ? 'lists' : 'integers', native: [] };
+}
+
 /**
  * Whether the command stores a list or an object, as an emulated one for a collection or a lock
  * does.

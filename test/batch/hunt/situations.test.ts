@@ -35,7 +35,7 @@ describe('the situations of a hunt', () => {
   it('each have a test before any has a second, and in every round', () => {
     const foci = [...new Set(agendaOf(full, 'sim').round)];
     const fociOf = (...range) => seeds(...range).map((seed) => planOf(full, 'sim', seed).name);
-    assert.equal(foci.length, 27);
+    assert.equal(foci.length, 28);
     assert.deepEqual(fociOf(foci.length), foci);
     const { length } = agendaOf(full, 'sim').round;
     for (const from of [0, 117, 2 ** 40])

@@ -126,6 +126,15 @@ describe('situations', () => {
     }
   });
 
+  it('failed-sync finds a store that retries or ignores a failed fsync', async () => {
+    const subject = { system: await loadSystemFile(join(folder, 'journal.yaml')) };
+    const test = drawTest(subject, seedOf(subject, 'failed-sync'));
+    const result = (mode) => resultOf(subject, 'failed-sync', test, { mode });
+    assert.match(await result('retries-fsync'), /^failed/);
+    assert.match(await result('ignores-fsync'), /^failed/);
+    assert.equal(await result('correct'), 'shown');
+  });
+
   describe('of starts and stops', () => {
     const single = { system: 'lifecycle', workload: 'register', nodes: 1, rate: 10 };
     before(() => loadSystemFile(join(folder, 'lifecycle.yaml')));

@@ -17,6 +17,7 @@ const onAll = (at: number, ms: number, fault: Slot['fault']): Slot => ({
 const terminate = { kind: 'kill', graceMs: 30_000 };
 const full = { kind: 'disk', mode: 'error', code: 'ENOSPC', once: false };
 const blackout = { kind: 'power-loss', unsynced: 'lost' };
+const failedSync = { kind: 'disk', mode: 'error', code: 'EIO', only: 'fsync', once: true };
 const noClients = { kind: 'client-cut' };
 
 /**
@@ -61,6 +62,22 @@ export const tornWrites = relative((_, { t, nodes }) => {
   );
   const at = endOf(tears) + 6.5 * t;
   return [...tears, onAll(at, 10, blackout), onAll(at, t, noClients)];
+});
+
+/**
+ * The sync of one write fails on all nodes, which lose power once they have had time to acknowledge
+ * it. The next write to its page would make it durable, so the delays begin short.
+ */
+export const failedSyncs = relative((_, { t }) => {
+  const rounds = upTo(4).flatMap((round) => {
+    const [at, delay] = [Math.round(3.5 * round * t), Math.ceil(t / 100) * 2 ** round];
+    return [
+      { ...onAll(at, 1.5 * t, failedSync), until: { disk: 'write', delay } as const },
+      { ...onAll(at + 1, 10, blackout), on: { disk: 'write', delay: delay + 2 } as const },
+    ];
+  });
+  // A node may refuse writes until it restarts, and then fires no trigger.
+  return [...rounds, onAll(endOf(rounds) + t, 10, blackout)];
 });
 
 /**

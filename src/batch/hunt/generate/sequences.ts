@@ -67,6 +67,7 @@ const table = {
   'even-split': { family: 'script', generate: script.evenSplit, weight: 0 },
   'double-restart': { family: 'script', generate: script.doubleRestart, weight: 0 },
   'torn-writes': { family: 'script', generate: script.tornWrites, weight: 0 },
+  'failed-syncs': { family: 'script', generate: script.failedSyncs, weight: 0 },
   'restart-and-blackout': { family: 'script', generate: script.restartAndBlackout, weight: 0 },
   'restart-and-failover': { family: 'script', generate: script.restartAndFailover, weight: 0 },
   'missed-writes': { family: 'script', generate: script.missedWrites, weight: 0 },

@@ -4,6 +4,7 @@
  */
 
 import type { Claim } from '#packages/core/claim';
+import { excuse, excused } from '#packages/core/excuse';
 import type { FaultWindow } from '#packages/core/metrics/faults';
 import { missed } from '#packages/core/observation';
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -11,18 +12,25 @@ import { systems } from '../../../systems/index.ts';
 import { agendaOf } from '../generate/plan.ts';
 import { showsElections } from '../protocol-depth.ts';
 import type { Run } from '../runner.ts';
-import type { HuntSubject } from '../subject.ts';
+import type { HuntSubject, ProbedSubject } from '../subject.ts';
 import { requestsIn } from './requests.ts';
 import { situations } from './table.ts';
+
+const withoutStrings: Claim = {
+  kind: 'scenario',
+  name: 'large-values',
+  observation: excused([excuse('integers-only')]),
+  tests: 0,
+};
 
 /**
  * Returns a missed, optional claim for each situation that concerns the hunt, with a remedy. It
  * stands until a test reaches the situation.
  */
-export function owedClaims(subject: HuntSubject, world: TestSpec['world']): Claim[] {
+export function owedClaims(subject: ProbedSubject, world: TestSpec['world']): Claim[] {
   const { space, owed, outOfReach } = agendaOf(subject, world);
   if (space === undefined) return [];
-  return [...owed, ...outOfReach.keys()].flatMap((name): Claim[] => {
+  const claims = [...owed, ...outOfReach.keys()].flatMap((name): Claim[] => {
     const { title: cause, remedy: usual, ownRemedy } = situations[name];
     const other = (ownRemedy && systems.get(subject.system)?.remedies?.[ownRemedy]) || usual;
     if (cause === undefined) return [];
@@ -30,6 +38,7 @@ export function owedClaims(subject: HuntSubject, world: TestSpec['world']): Clai
     const observation = missed({ cause, remedy, isOptional: true });
     return [{ kind: 'scenario', name, observation, tests: 0 }];
   });
+  return subject.lostString ? [...claims, withoutStrings] : claims;
 }
 
 const once = { kind: 'observed', counts: { tests: 1 } } as const;

@@ -62,6 +62,20 @@ export const laterRequest: Matcher = (fault, { history }) => {
   );
 };
 
+/**
+ * Matches a disk error during which one write was acknowledged, which was the last before a power
+ * loss and was read back. If none was acknowledged, `laterRequest` suffices.
+ */
+export const lastWriteBeforePowerLoss: Matcher = (fault, evidence) => {
+  const [first, second] = evidence.writes.filter(({ endNs }) => endNs >= fault.startNs);
+  if (first === undefined || first.endNs > fault.endNs) return laterRequest(fault, evidence);
+  return some(
+    of('power-loss'),
+    ({ startNs }) => startNs < (second?.endNs ?? Infinity),
+    earlierWrite((write) => write === first),
+  )(evidence);
+};
+
 /** Matches a fault after whose end a lock was acquired. */
 export const laterAcquire: Matcher = ({ endNs }, { writes }) =>
   writes.some(({ op }) => op.f === 'acquire' && op.time >= endNs);

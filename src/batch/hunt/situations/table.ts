@@ -363,6 +363,22 @@ const table = {
     sign: is.some(is.outage, is.duringBytes(backlogBytes), shows.laterRequest),
     remedy: smallerValues,
   },
+  // Many keys, so that no later write replaces the lost one.
+  'failed-sync': {
+    title: 'a power loss just after a failed sync',
+    bug: 'store-retries-fsync',
+    needs: [
+      need.simulation,
+      need.swarm,
+      need.ownAdapter,
+      need.ownIo,
+      need.fault('disk'),
+      need.fault('power-loss'),
+    ],
+    focus: scripted('failed-syncs', { limits: 'default', workloadOptions: { activeKeys: 200 } }),
+    sign: is.some(is.of('disk', { only: 'fsync' }), is.hitCalls, shows.lastWriteBeforePowerLoss),
+    remedy: 'ignore this if the server does not sync its writes',
+  },
 
   'start-crash': {
     title: 'a crash in a first start',

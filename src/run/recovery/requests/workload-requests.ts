@@ -9,6 +9,7 @@ import { errorShape } from '#packages/core/metrics/client-errors';
 import { isReadOnly } from '#packages/core/metrics/read-only';
 import type { Marker } from '#workloads/native';
 import type { Workload } from '#workloads/workload';
+import { systems } from '../../../systems/index.ts';
 import { workloadOf } from '../../folder/recorded.ts';
 import { alwaysWrites } from '../../rules/activity.ts';
 import type { TestSpec } from '../../spec/spec.ts';
@@ -149,7 +150,10 @@ export class WorkloadRequests {
     return [...own, ...this.#withPlainValue(last)];
   }
 
-  /** A system may reject large or odd values, unless it has accepted others of the same size. */
+  /**
+   * A system may reject large or odd values, unless it declares that it stores strings or has
+   * accepted others of the same size.
+   */
   #withPlainValue(write: Pair): readonly Probe[] {
     const { spec } = this.#run;
     const { valueSize, paddedShare, ...workloadOptions } = spec.workloadOptions;
@@ -159,8 +163,8 @@ export class WorkloadRequests {
       valueSize === undefined
         ? spec.oddValues === true
         : paddedShare !== undefined || !this.#history.some(isAccepted);
-    if (!mayBeRejected) return [];
+    if (!mayBeRejected || systems.get(spec.system)?.values === 'strings') return [];
     const plain = workloadOf({ spec: { ...spec, workloadOptions, oddValues: false } });
-    return [this.probe(write, isResponse, plain)];
+    return [{ ...this.probe(write, isResponse, plain), isSubstitute: true }];
   }
 }
