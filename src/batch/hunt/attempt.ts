@@ -17,6 +17,8 @@ import type { TestFacts } from './tested.ts';
 export interface Origin {
   readonly seed: number;
   readonly spec?: TestSpec | undefined;
+  /** The hunt cannot pass without a later test, which may do the first check of determinism. */
+  readonly isFollowed?: boolean;
 }
 
 /** What a hunt keeps of one test: its outcome without the history, unless it failed. */

@@ -105,6 +105,7 @@ class LoopModes {
   #fallback: keyof Mode | undefined;
   #tests = 0;
   #dueAt = 1;
+  #hasCompared = false;
   readonly #compared = new Set<string>();
 
   async run(
@@ -112,6 +113,7 @@ class LoopModes {
     run: RunTest,
     hasShim: () => boolean,
     findDifference: FindDifference,
+    isFollowed: boolean,
   ): Promise<LoopRun> {
     let spec = given;
     const timed = async (mode: Mode) => {
@@ -125,7 +127,7 @@ class LoopModes {
     let difference: string | undefined;
     let discarded: Discarded | undefined;
     if (this.#fallback === undefined) {
-      const plain = await this.#plain(timed);
+      const plain = await this.#plain(timed, isFollowed);
       if (plain && 'outcome' in plain) return plain;
       discarded = plain;
       if (this.#fallback === 'shim') difference = await findDifference(spec, { isolated: true });
@@ -156,13 +158,17 @@ class LoopModes {
   }
 
   /** Returns the run that counts, unless the test must run again in a fallback. */
-  async #plain(run: (mode: Mode) => Promise<LoopRun>): Promise<LoopRun | Discarded | undefined> {
+  async #plain(
+    run: (mode: Mode) => Promise<LoopRun>,
+    isFollowed: boolean,
+  ): Promise<LoopRun | Discarded | undefined> {
     const shared = await run({}).catch((error: unknown) => {
       // The simulated runtime has its own loader, in which a module may still start.
       if (this.#tests === 1 && codeOf(error) === 'exited-at-start') return undefined;
       throw error;
     });
-    if (shared === undefined || !this.#needsComparison(shared.outcome)) return shared;
+    if (shared === undefined || !this.#needsComparison(shared.outcome, isFollowed)) return shared;
+    this.#hasCompared = true;
     const { traceHash } = shared.outcome;
     const isolated = await run({ isolated: true });
     const isSame = isolated.outcome.traceHash === traceHash;
@@ -181,33 +187,38 @@ class LoopModes {
     return (await run({ isolated: true })).outcome.traceHash === outcome.traceHash;
   }
 
-  #needsComparison(outcome: SimulatedOutcome): boolean {
+  #needsComparison(outcome: SimulatedOutcome, isFollowed: boolean): boolean {
     const { size } = this.#compared;
     for (const { signature } of symptomsIn(outcome.verdict)) this.#compared.add(signature);
     if (this.#compared.size > size) return true;
-    const isOverdue = this.#tests === 1 || this.#tests >= this.#dueAt + restartPatience;
     const restarts = restartsIn(outcome);
+    if (!this.#hasCompared) {
+      // No hunt may pass without this one, but a failure should not wait for it.
+      if (!isFollowed && restarts > 0) this.#postpone();
+      return !isFollowed;
+    }
+    const isOverdue = this.#tests >= this.#dueAt + restartPatience;
     if (restarts > manyRestarts && this.#tests < this.#dueAt + 3 * restartPatience) return false;
     if (!this.#isDue || !(isOverdue || (restarts > 0 && restarts <= fewRestarts))) return false;
-    // The first test shows whether the program repeats at all.
-    if (this.#tests > 1 || restarts > 0) this.#postpone();
+    this.#postpone();
     return true;
   }
 }
 
 /**
  * The result has the test as it ran. A mode that the user has chosen stays. `hasShim` tells whether
- * the simulated runtime can run the program on this platform.
+ * the simulated runtime can run the program on this platform. For `isFollowed`, see `Origin`.
  */
 export async function runInLoop(
   spec: TestSpec,
   run: RunTest,
   hasShim: () => boolean,
   findDifference: FindDifference,
+  isFollowed = false,
 ): Promise<LoopRun> {
   const { isolated, shim } = spec.sim?.stepLoop ?? {};
   if (isolated !== undefined || shim !== undefined) return { spec, outcome: await run(spec) };
   const modes = states().get(spec.system) ?? new LoopModes();
   states().set(spec.system, modes);
-  return modes.run(spec, run, hasShim, findDifference);
+  return modes.run(spec, run, hasShim, findDifference, isFollowed);
 }

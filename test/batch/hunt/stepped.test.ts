@@ -169,7 +169,7 @@ describe('the mode of the step loop', () => {
   };
 
   /** `program` gets the mode and the seed, and returns what is special about the outcome. */
-  async function hunt(program, tests = 30, hasShim = true) {
+  async function hunt(program, tests = 30, hasShim = true, followed = 0) {
     using _ = enterCommandScope();
     const [results, runs] = [[], []];
     for (const seed of upTo(tests)) {
@@ -190,6 +190,7 @@ describe('the mode of the step loop', () => {
           run,
           () => hasShim,
           async () => 'a field',
+          seed < followed,
         ),
       );
     }
@@ -220,12 +221,18 @@ describe('the mode of the step loop', () => {
       assert.deepEqual(await modeIf(plain, running, frozen), {});
   });
 
-  it('is checked late, but still checked, if all tests have very many restarts', async () => {
-    const firstCheck = async (restarts) => {
-      const { runs } = await hunt(() => ({ faults: Array(restarts).fill(restart) }));
+  it('is checked before a hunt can pass, however many restarts its tests have', async () => {
+    const firstCheck = async (followed) => {
+      const { runs } = await hunt(() => ({ faults: Array(40).fill(restart) }), 4, true, followed);
       return runs.findIndex(({ isolated }) => isolated);
     };
-    assert.deepEqual([await firstCheck(15), await firstCheck(16)], [1, 19]);
+    assert.deepEqual([await firstCheck(0), await firstCheck(3)], [1, 4]);
+  });
+
+  it('is checked at once if a test fails', async () => {
+    const verdict = { kind: 'failed', by: 'crash', name: 'x', signature: 'x' };
+    const { runs } = await hunt((_, seed) => seed === 1 && { verdict }, 2, true, 3);
+    assert.deepEqual(runs, [{}, {}, { isolated: true }]);
   });
 
   it('is checked in tests with few restarts, or else a little later', async () => {
