@@ -87,7 +87,18 @@ export const episodeSchema = z.strictObject({
    * Before the test, this many episodes run with quick checks, and so do variants of `like`. If one
    * seems to fail, it becomes the test.
    */
-  search: z.strictObject({ episodes: z.int().min(0), like: actionsSchema.optional() }).optional(),
+  search: z
+    .strictObject({
+      episodes: z.int().min(0),
+      like: actionsSchema.optional(),
+      /** The most episodes and variants in all. */
+      limit: z.int().min(1).optional(),
+      /** Only an episode with this `suspicion` may become the test. */
+      only: z.literal(true).optional(),
+    })
+    .optional(),
+  /** What the quick checks call its failure. A search prefers that to any other. */
+  suspicion: z.string().optional(),
   /** If omitted, the adversary chooses them while the test runs. */
   actions: actionsSchema.optional(),
   /** With `actions` and `outage`: the nodes that stay down. */

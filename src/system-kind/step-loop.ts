@@ -88,19 +88,17 @@ export interface QuickRunner extends Disposable {
 
 /** Runs episodes in an ordinary process, without a record and without a verdict. */
 export interface Explorer {
-  /**
-   * Runs the episode's `search`. `found` is an episode that seems to fail, as `name` if that is
-   * given.
-   */
+  /** Runs the episode's `search`. `found` is an episode that seems to fail. */
   search(
     test: Named,
     episode: Episode,
-    name?: string,
   ): Promise<{
     readonly explored: Explored;
     /** For a variation without a suspect: the seed of the episode with the most kinds of effect. */
     readonly richest?: number | undefined;
-    readonly found?: Required<Pick<Episode, 'seed' | 'profile' | 'actions' | 'absent'>>;
+    readonly found?: Required<
+      Pick<Episode, 'seed' | 'profile' | 'actions' | 'absent' | 'suspicion'>
+    >;
   }>;
   quickRunner(test: Named, episode: Episode): QuickRunner;
 }

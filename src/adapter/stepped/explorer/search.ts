@@ -17,6 +17,15 @@ const rulesOneIn = 3;
 const variantsPerEpisode = 4;
 
 /**
+ * One of this many searches continues past a suspect, which might otherwise always hide a rarer
+ * one.
+ */
+const completeOneIn = 4;
+
+/** A command runs the episodes of a batch side by side. */
+const firstBatch = { module: 1, command: 16 };
+
+/**
  * The share of a search that a program can afford, so that a test costs about the same with any.
  */
 function shareOf({ program }: SteppedSystem, { hasClusters, hasTimers }: Abilities): number {
@@ -24,11 +33,7 @@ function shareOf({ program }: SteppedSystem, { hasClusters, hasTimers }: Abiliti
   return hasTimers ? share / 4 : share;
 }
 
-function tasksOf(
-  { seed, profile, search, absent }: Episode,
-  count: number,
-  seeksOne: boolean,
-): Task[] {
+function tasksOf({ seed, profile, search, absent, suspicion }: Episode, count: number): Task[] {
   const seedOf = (i: number): number => mixName(seed, `episode/${i}`);
   const drawn = Array.from({ length: count }, (_, i): Task => {
     const own = seedOf(i);
@@ -38,7 +43,7 @@ function tasksOf(
       seed: own,
       profile: profile ?? own,
       measuresVariety,
-      hasRules: seeksOne || profile !== undefined || (seed + i) % rulesOneIn === 0,
+      hasRules: (suspicion ?? profile) !== undefined || (seed + i) % rulesOneIn === 0,
     };
   });
   const { like: actions } = search ?? {};
@@ -55,17 +60,47 @@ function tasksOf(
       };
     },
   );
-  return [...drawn, ...variants];
+  return drawn.flatMap((task, i) => [
+    task,
+    ...variants.slice(i * variantsPerEpisode, (i + 1) * variantsPerEpisode),
+  ]);
 }
 
-/**
- * Each kind of suspicion is as likely to be chosen, so that a frequent failure hides no other. A
- * test excuses many stalls and fatal lines, so those come last.
- */
+/** A test excuses many stalls and fatal lines. */
+const isUnsafe = (name: string): boolean => name !== stall && name !== fatalLine;
+
+/** Whether a suspect of this name makes the rest of the search unnecessary. */
+function ends({ seed, suspicion }: Episode, name: string): boolean {
+  if (suspicion !== undefined) return name === suspicion;
+  return isUnsafe(name) && seed % completeOneIn !== 0;
+}
+
+/** Runs the tasks in growing batches, until one has a suspect that `ends` the search. */
+async function resultsOf(
+  host: Host,
+  tasks: readonly Task[],
+  episode: Episode,
+  firstSize: number,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (let size = firstSize; results.length < tasks.length; size *= 2) {
+    const names = results.flatMap(({ suspect }) => suspect?.name ?? []);
+    if (names.some((name) => ends(episode, name))) break;
+    const batch = tasks
+      .slice(results.length, results.length + size)
+      .map((task) => (names.includes(stall) ? { ...task, endsCalm: false } : task));
+    const ran = await host.run(batch);
+    results.push(...ran);
+    if (ran.length < batch.length) break;
+  }
+  return results;
+}
+
+/** Each kind of suspicion is as likely to be chosen, but stalls and fatal lines come last. */
 function chosenIn(results: readonly Result[], seed: number): Result['suspect'] {
   const suspects = results.flatMap(({ suspect }) => suspect ?? []);
   const names = [...new Set(suspects.map(({ name }) => name))];
-  const unsafe = names.filter((name) => name !== stall && name !== fatalLine);
+  const unsafe = names.filter(isUnsafe);
   const likeliest = unsafe.length > 0 ? unsafe : names;
   const name = likeliest[mix(seed, 0) % likeliest.length];
   return suspects
@@ -74,8 +109,9 @@ function chosenIn(results: readonly Result[], seed: number): Result['suspect'] {
 }
 
 function richestOf(tasks: readonly Task[], results: readonly Result[]): number | undefined {
-  const most = Math.max(1, ...results.map(({ variety }) => variety));
-  return tasks[results.findIndex(({ variety }) => variety === most)]?.seed;
+  // Among equals, one without another failure can pass.
+  const varieties = results.map(({ variety, suspect }) => variety - (suspect ? 0.5 : 0));
+  return tasks[varieties.indexOf(Math.max(1, ...varieties))]?.seed;
 }
 
 function hostOf(stepped: SteppedSystem, test: Named): Host {
@@ -85,25 +121,29 @@ function hostOf(stepped: SteppedSystem, test: Named): Host {
 
 export function explorerOf(stepped: SteppedSystem): Explorer {
   return {
-    async search(test, episode, sought) {
+    async search(test, episode) {
       using host = hostOf(stepped, test);
       const wanted = episode.search?.episodes ?? 0;
       const count = Math.ceil(wanted * shareOf(stepped, await host.abilities()));
-      const tasks = tasksOf(episode, count, sought !== undefined);
-      const results = await host.run(tasks);
-      const inputs = results.reduce((sum, one) => sum + one.inputs, 0);
-      const suspect = chosenIn(
-        results.filter(({ suspect }) => (sought ?? suspect?.name) === suspect?.name),
-        episode.seed,
+      const tasks = tasksOf(episode, count).slice(0, episode.search?.limit);
+      const results = await resultsOf(
+        host,
+        tasks,
+        episode,
+        firstBatch['module' in stepped.program ? 'module' : 'command'],
       );
+      const inputs = results.reduce((sum, one) => sum + one.inputs, 0);
+      const alike = results.filter(({ suspect }) => suspect && suspect.name === episode.suspicion);
+      const isNarrow = alike.length > 0 || episode.search?.only;
+      const suspect = chosenIn(isNarrow ? alike : results, episode.seed);
       const explored = {
         episodes: results.length,
         inputs,
         suspects: Number(suspect !== undefined),
       };
       if (suspect === undefined) return { explored, richest: richestOf(tasks, results) };
-      const { name: _, ...found } = suspect;
-      return { explored, found };
+      const { name, ...found } = suspect;
+      return { explored, found: { ...found, suspicion: name } };
     },
     quickRunner(test, { seed, profile = seed, absent }) {
       const host = hostOf(stepped, test);

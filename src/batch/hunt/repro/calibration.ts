@@ -67,6 +67,8 @@ export const calibrationSchema = z
     failed: z.int().min(1),
     /** If given, the variations are of this test. */
     amplified: amplifiedSchema.optional(),
+    /** For an episode: the search of each variation ends after this many. */
+    episodes: z.int().min(1).optional(),
     /** Programs only. */
     scenarios: groupsSchema.optional(),
     events: sharedEventsSchema.optional(),

@@ -158,6 +158,12 @@ function healthyUntilMs({ verdict, evidence, ends, endNs }: SimulatedOutcome): n
 }
 
 /**
+ * The searches of a replay are this many times as long as the longest that a failing variation has
+ * needed. That changes no measured run, and leaves room for an edit that makes the bug rarer.
+ */
+const searchMargin = 2;
+
+/**
  * As `measured`, with the scenarios and events that the runs reached, which need `findsPoints`. A
  * built-in algorithm has none, because its repro fixes its thresholds and timeouts.
  */
@@ -173,6 +179,7 @@ export async function* calibrations(
   const observer = new ScenarioObserver(repro.spec);
   const events = new EventCollector(start.events);
   let groups = start.scenarios ?? [];
+  let mostEpisodes = 0;
   const observed: RunAhead = async (spec, upcoming) => {
     const outcome = await run(spec, upcoming);
     if (outcome === undefined) return undefined;
@@ -182,6 +189,7 @@ export async function* calibrations(
       const control = await simulate(faultlessTest(spec));
       events.add(control, healthyUntilMs(control));
     }
+    if (hasFailed) mostEpisodes = Math.max(mostEpisodes, outcome.explored?.episodes ?? 0);
     if (hasFailed) events.addFailed(outcome);
     else events.add(outcome, isOrdinary(outcome) ? Infinity : 0);
     // Long faults are incidental to a failure without an election.
@@ -193,6 +201,12 @@ export async function* calibrations(
     return outcome;
   };
   for await (const calibration of measured(repro, start, failsIn(repro, observed))) {
-    yield { ...calibration, scenarios: groups, events: events.shared };
+    const episodes = start.runs > 0 ? start.episodes : searchMargin * mostEpisodes;
+    yield {
+      ...calibration,
+      ...(episodes && { episodes }),
+      scenarios: groups,
+      events: events.shared,
+    };
   }
 }

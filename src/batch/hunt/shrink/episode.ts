@@ -37,8 +37,8 @@ function limited(most: number, isOver: () => boolean): () => boolean {
 
 /** Ever shorter lists of actions, all of which seem to fail in the same way. */
 interface Shrunk {
+  /** With their `suspicion`. */
   readonly spec: TestSpec;
-  readonly name: string;
   readonly lists: readonly (readonly Action[])[];
 }
 
@@ -61,7 +61,8 @@ async function shrinkQuickly(spec: TestSpec, isOver: () => boolean): Promise<Shr
     },
   });
   const shortest = withoutEmptyPartitions(lists.at(-1) ?? []);
-  return { spec, name: first.name, lists: [...lists, shortest] };
+  const episode = spec.episode && { ...spec.episode, suspicion: first.name };
+  return { spec: { ...spec, episode }, lists: [...lists, shortest] };
 }
 
 const faultsOf = ({ lists }: Shrunk): string[] =>
@@ -72,7 +73,7 @@ const faultsOf = ({ lists }: Shrunk): string[] =>
  * fault is incidental, such as a crash that only decided whose election timer fired first.
  */
 async function withOneKind(shrunk: Shrunk, isOver: () => boolean): Promise<Shrunk | undefined> {
-  const { spec, name } = shrunk;
+  const { spec } = shrunk;
   const kinds = new Set(faultsOf(shrunk));
   const explorer = await explorerFor(spec);
   if (spec.episode === undefined || explorer === undefined || kinds.size < 2) return undefined;
@@ -81,12 +82,8 @@ async function withOneKind(shrunk: Shrunk, isOver: () => boolean): Promise<Shrun
   for (const kind of kinds) {
     if (isOver()) return undefined;
     const episode = { ...own, faults: [kind, ...operations] };
-    const search = { episodes: episodesPerKind };
-    const { found } = await explorer.search(
-      named({ ...spec, episode }),
-      { ...episode, search },
-      name,
-    );
+    const search = { episodes: episodesPerKind, only: true } as const;
+    const { found } = await explorer.search(named({ ...spec, episode }), { ...episode, search });
     const other =
       found && (await shrinkQuickly({ ...spec, episode: { ...episode, ...found } }, isOver));
     if (other && faultsOf(other).length <= faultsOf(shrunk).length) return other;
@@ -125,7 +122,7 @@ export async function shrinkEpisode(shrinking: EpisodeShrinking): Promise<void> 
   while (
     !isSimpler &&
     back <= lists.length &&
-    !(await fails(withActions(smallest(), lists.at(-back) ?? [])))
+    !(await fails(withActions(shrunk ?? smallest(), lists.at(-back) ?? [])))
   )
     back = back === 1 ? 2 : 3 * back;
   if (back > 2 || lists.length === 0) {

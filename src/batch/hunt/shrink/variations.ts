@@ -79,7 +79,7 @@ export function inRounds(spec: TestSpec, roundMs: number, rounds: number): TestS
 export interface Varied {
   readonly spec: TestSpec;
   readonly unshrunk?: Amplified | undefined;
-  readonly calibration?: Pick<Calibration, 'amplified'> | undefined;
+  readonly calibration?: Pick<Calibration, 'amplified' | 'episodes'> | undefined;
 }
 
 /**
@@ -123,7 +123,7 @@ const keepsSeed = ({ spec, unshrunk, calibration }: Varied, number: number): boo
 export function variationOf(varied: Varied, number: number): TestSpec {
   const random = independentStream(number, 'variation');
   const { episode } = varied.spec;
-  if (episode) return episodeVariation(varied.spec, episode, random);
+  if (episode) return episodeVariation(varied, episode, random);
   if (keepsSeed(varied, number)) return reshaped(varied.spec, number, random);
   const larger = largerTest(varied, number);
   // An edit changes the start too, so a rate must not depend on one.
@@ -148,13 +148,14 @@ const episodesPerVariation = 24;
  * The search also replays the repro's actions on nodes with other random numbers.
  */
 function episodeVariation(
-  test: TestSpec,
+  { spec: test, calibration }: Varied,
   { actions, ...episode }: Episode,
   random: Random,
 ): TestSpec {
   const { operations: _, ...spec } = withOtherSites(withAllStalls(test), fraction(random));
   const seed = random.below(2 ** 31);
-  const search = { episodes: episodesPerVariation, like: actions };
+  const limit = calibration?.episodes;
+  const search = { episodes: episodesPerVariation, like: actions, ...(limit && { limit }) };
   return {
     ...spec,
     seed,
@@ -162,6 +163,13 @@ function episodeVariation(
     schedule: [],
     episode: { ...episode, seed, search },
   };
+}
+
+/** Returns a variation whose search ignores other failures, or undefined if it has no search. */
+export function narrowed(variation: TestSpec): TestSpec | undefined {
+  const { episode } = variation;
+  if (episode?.search === undefined || episode.suspicion === undefined) return undefined;
+  return { ...variation, episode: { ...episode, search: { ...episode.search, only: true } } };
 }
 
 function reshaped(spec: TestSpec, number: number, random: Random): TestSpec {
