@@ -138,10 +138,15 @@ export const huntNotes = (result: HuntSummary): string[] => [
   ...guidanceLines(result),
 ];
 
-export const huntSummary = (result: HuntSummary): string[] => [
-  ...simplestFirst(result.failures).flatMap((one) => [...failureLines(one), '']),
-  ...verdictLines(result),
-];
+/** `printed`: the `foundLines` above it, whose evidence a single failure does not repeat. */
+export function huntSummary(result: HuntSummary, printed: readonly string[] = []): string[] {
+  const blocks = simplestFirst(result.failures).map((one) => {
+    const lines = failureLines(one);
+    const newAt = lines.findIndex((line, i) => i > 0 && line !== printed[i]);
+    return result.failures.length > 1 ? lines : lines.toSpliced(1, newAt - 1);
+  });
+  return [...blocks.flatMap((lines) => [...lines, '']), ...verdictLines(result)];
+}
 
 /** A failure ends most tests early, so their coverage would say little. */
 export function verdictLines(result: HuntSummary): string[] {

@@ -6,7 +6,12 @@ import { plain, plural } from '../kit/text.ts';
 import type { FailureRow, SignatureRow } from './types.ts';
 
 export const simplestFirst = <F extends FailureRow>(failures: readonly F[]): F[] =>
-  failures.toSorted((a, b) => a.faults - b.faults || a.operations - b.operations);
+  failures.toSorted(
+    (a, b) =>
+      Number(a.open ?? 0) - Number(b.open ?? 0) ||
+      a.faults - b.faults ||
+      a.operations - b.operations,
+  );
 
 export const logPlaceholder = '<text that only this crash logs>';
 

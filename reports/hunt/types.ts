@@ -128,6 +128,9 @@ export interface HuntSummary {
     readonly trouble?: string | undefined;
     readonly unshrunk?: boolean | undefined;
     readonly again?: { readonly runs: number; readonly failed: number } | undefined;
+    readonly variations?: { readonly runs: number; readonly failed: number } | undefined;
+    /** The project has a repro of it already. */
+    readonly open?: boolean | undefined;
     readonly amplified?: boolean | undefined;
     readonly shrinkSeconds: number;
   }[];

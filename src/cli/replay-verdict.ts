@@ -4,10 +4,12 @@ import { exitCodes } from '#packages/core/errors';
 import { invocation } from '#packages/core/invocation';
 import { nearMatchLines } from '#reports/hunt/entries';
 import { explainedLines } from '#reports/hunt/failure-lines';
+import { plain } from '#reports/kit/text';
 import { suiteFiles } from '#reports/replay/render';
 import type { Results } from '#reports/run/results';
 import type { ReportData } from '#reports/run/types';
 import { type KnownFailure, newSymptoms } from '../batch/hunt/known/match.ts';
+import { projectRepros } from '../batch/hunt/open-bugs.ts';
 import { summaryFrom } from '../batch/hunt/repro/explain.ts';
 import { outcomeIn } from '../batch/hunt/run-real.ts';
 import type { ReproRuns } from '../batch/replay/repro-runs.ts';
@@ -39,6 +41,19 @@ export function printFailure(
     others[0] && `other symptoms: ${others.join('; ')}`,
   ]);
   shell.line(lines.join('\n'));
+}
+
+/** If other failures have shown: whether the fix worked, and what is left to fix. */
+export function remainingLines(runs: ReproRuns): string[] {
+  const { recordedFate, otherFailures, repro, recurred } = runs;
+  if (recordedFate === undefined) return [];
+  const saved = projectRepros(repro.spec.system);
+  const others = otherFailures.map((one) => {
+    const path = saved.find(({ signature }) => signature === one)?.path;
+    return `  ${one}${path === undefined ? '' : ` (${path})`}`;
+  });
+  const fate = recurred === undefined ? [recordedFate] : [];
+  return [...fate, 'other failures remain:', ...others].map(plain);
 }
 
 /** The results with the verdict that remains without the known failures. */

@@ -65,7 +65,13 @@ import { envOption } from './env-option.ts';
 import { milliseconds, number, seconds } from './options.ts';
 import { enterProject } from './project.ts';
 import { reproFolderOf } from './project-repros.ts';
-import { concluded, printFailure, simulatedVerdict, withoutKnown } from './replay-verdict.ts';
+import {
+  concluded,
+  printFailure,
+  remainingLines,
+  simulatedVerdict,
+  withoutKnown,
+} from './replay-verdict.ts';
 import {
   diskProfileOption,
   nodeCpuOption,
@@ -242,6 +248,7 @@ async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): 
   const replayed = await replayAfter(stored, runs, options).finally(() => status.end());
   if (shell.signal.aborted) throw new Interrupted('stopped before the replay was finished');
   shell.line(describeReplay(replayed, repro));
+  for (const line of remainingLines(runs)) shell.line(line);
   if (replayed.warning !== undefined) shell.line(replayed.warning);
   const { variation: spec } = replayed;
   if (spec !== undefined && replayed.kind === 'same-failure' && repro.traceHash !== undefined) {

@@ -56,6 +56,10 @@ export const failureSchema = z.strictObject({
    * way.
    */
   again: z.strictObject({ runs: z.number().int(), failed: z.number().int() }).optional(),
+  /** In simulation: how many variations of the repro were run, and how many of them failed. */
+  variations: z.strictObject({ runs: z.number().int(), failed: z.number().int() }).optional(),
+  /** The project has a repro of this failure already, which `repro` names. */
+  open: z.boolean().optional(),
   /** The repro repeats the faults that preceded the failure. */
   amplified: z.boolean().optional(),
   /** Seconds that shrinking took. */
@@ -263,6 +267,7 @@ export function resultOf(
     ...identity,
     ...stopped,
     ...counts,
+    failures: counts.failures.toSorted((a, b) => Number(a.open ?? 0) - Number(b.open ?? 0)),
     seconds,
     seedsPerSecond: seconds === 0 ? 0 : counts.runs / seconds,
     neverReached: Object.keys(counts.coverage).filter((name) => counts.coverage[name] === 0),

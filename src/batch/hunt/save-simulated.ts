@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
+import { Stopwatch } from '../run-batch.ts';
 import { ignoreInterruption, type Workers } from '../worker/workers.ts';
 import type { Attempt } from './attempt.ts';
 import { type KnownFailure, newSymptoms, showing } from './known/match.ts';
@@ -17,6 +18,7 @@ import {
 import type { HuntLimits } from './run-hunt.ts';
 import { inconclusive } from './run-simulated.ts';
 import type { Run } from './runner.ts';
+import { calibrateBriefly } from './shrink/calibrate-briefly.ts';
 import { pooledCandidates } from './shrink/pooled.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
 import { shownMsOf, withOrigin } from './shrink/shrink-simulated.ts';
@@ -95,11 +97,26 @@ class SimulatedFailure implements FailureSource {
     else this.#repro = (await this.#shrinkInWorker()) ?? this.#repro;
   }
 
-  /** Recording the smallest test verifies the failure. */
   async shrink(onSmaller: (repro: Repro) => void): Promise<Repro | undefined> {
+    if (this.#isVerified) return this.#repro;
+    const { knownFailures, onRun } = this.#options;
+    const [watch, budgetMs] = [new Stopwatch(), this.#budgetMs];
+    const shrunk = await this.#shrunk(onSmaller);
+    if (shrunk === undefined) return undefined;
+    onSmaller(shrunk);
+    let runs = shrunk.origin.tried;
+    return calibrateBriefly(shrunk, this.#workers, {
+      shrinkingMs: 1000 * watch.seconds,
+      leftMs: budgetMs - 1000 * watch.seconds,
+      knownFailures,
+      onRun: () => onRun(++runs),
+    });
+  }
+
+  /** Recording the smallest test verifies the failure. */
+  async #shrunk(onSmaller: (repro: Repro) => void): Promise<Repro | undefined> {
     const { knownFailures, onRun } = this.#options;
     const { failure, origin } = this.original;
-    if (this.#isVerified) return this.#repro;
     // A run of a built-in algorithm takes hardly longer than passing it to another thread.
     if (this.#found === undefined) return this.#shrinkInWorker();
     const failed = this.#faultless ?? this.#found;

@@ -30,6 +30,7 @@ import {
   wrongStepBehind,
 } from './grouping.ts';
 import { newSymptoms } from './known/match.ts';
+import type { OpenBugs } from './open-bugs.ts';
 import type { SavedFailure, SaveRequest } from './repro/save-failure.ts';
 
 /** What the world of a hunt does with its failed tests. */
@@ -38,6 +39,7 @@ export interface FailureKeeper {
   save(attempt: Attempt, request: SaveRequest): SavedFailure;
   /** Whether the test also shows this failure without its faults. If omitted, that is unknown. */
   failsWithoutFaults?(attempt: Attempt, signature: string): Promise<boolean>;
+  readonly openBugs?: OpenBugs | undefined;
   /** Deletes the files of its run. */
   discard?(attempt: Attempt): void;
 }
@@ -124,7 +126,13 @@ export class Triage {
   }
 
   get isFull(): boolean {
-    return this.found >= this.#options.failuresMax;
+    return this.#wanted <= 0;
+  }
+
+  /** How many further failures end the search. Open bugs do not count. */
+  get #wanted(): number {
+    const fresh = [...this.#saved.values()].filter(({ open }) => open !== true);
+    return this.#options.failuresMax - fresh.length;
   }
 
   /** Whether the search must end, so that the deferred failures are shrunk within its budget. */
@@ -163,9 +171,11 @@ export class Triage {
     const kinds = kindsOf(tried);
     const needsItsFaults =
       this.#isLikeFaultless(first, tried) && (await this.#needsItsFaults(first, tried));
+    const open = this.#options.world.openBugs && (await this.#openBugLike(first, tried));
     // Other workers may have saved failures meanwhile.
     if (this.isFull) return undefined;
     const alike = this.#alike(first, tried, needsItsFaults);
+    if (alike.length === 0 && open) return this.#addOpen(open, tried);
     if (alike.length === 0) return this.#save(tried, first, this.#searchesFirst());
     const seen = newIdentities(before).map(bugOf);
     const isNew = (one: FailureIdentity): boolean =>
@@ -201,11 +211,36 @@ export class Triage {
     return cause ? [cause, ...all] : all;
   }
 
-  /** The saved failures that may have the same bug. */
-  #alike(failure: FailureIdentity, tried: Attempt, needsItsFaults = false): HuntFailure[] {
+  async #openBugLike(failure: FailureIdentity, tried: Attempt): Promise<HuntFailure | undefined> {
+    const { openBugs } = this.#options.world;
+    const added = new Set([...this.#saved.values()].map(({ repro }) => repro));
+    const others = openBugs?.candidates.filter(({ repro }) => !added.has(repro)) ?? [];
+    for (const one of this.#alike(failure, tried, true, others))
+      if (await openBugs?.isOpen(one)) return one;
+    return undefined;
+  }
+
+  #addOpen(open: HuntFailure, tried: Attempt): HuntCounts {
+    const shown = newFailuresOf(tried).map(({ signature }) => signature);
+    const signatures = [...new Set([...(open.signatures ?? []), ...shown])];
+    const failure = { ...open, seed: tried.seed, signatures };
+    this.#saved.set(tried.seed, failure);
+    this.#workloads.set(tried.seed, tried.facts.workload);
+    this.recurrences.add(tried.seed, tried.facts, open.faultKinds ?? []);
+    this.#options.onFailure?.(failure);
+    return countsOf(failure);
+  }
+
+  /** The failures that may have the same bug. */
+  #alike(
+    failure: FailureIdentity,
+    tried: Attempt,
+    needsItsFaults = false,
+    among: readonly HuntFailure[] = [...this.#saved.values()],
+  ): HuntFailure[] {
     const families = familiesOf(kindsOf(tried));
     const { workload } = tried.facts;
-    return [...this.#saved.values()].filter((saved) => {
+    return among.filter((saved) => {
       const { seed, faultKinds = [] } = saved;
       const symptoms = identitiesOf(saved);
       const [main] = symptoms;
@@ -254,8 +289,8 @@ export class Triage {
   }
 
   #searchesFirst(): boolean {
-    const { shrinkBudgetMs, workers, failuresMax } = this.#options;
-    const leftMs = this.found + 1 < failuresMax ? 1000 * this.#options.leftSeconds() : 0;
+    const { shrinkBudgetMs, workers } = this.#options;
+    const leftMs = this.#wanted > 1 ? 1000 * this.#options.leftSeconds() : 0;
     return leftMs > 0 && shrinkBudgetMs > inlineFractionMax * leftMs * workers;
   }
 

@@ -41,6 +41,8 @@ export interface ReplayRun extends ReplayEvidence {
   readonly verdict: Verdict;
   /** The preconditions of the failure that this variation did not reach. */
   readonly missing?: readonly string[];
+  /** If another failure has ended this variation: the run whose search ignored that failure. */
+  readonly narrowed?: ReplayRun;
   /** Further runs would add nothing. */
   readonly isLast?: boolean;
   readonly warning?: string | undefined;
@@ -52,7 +54,8 @@ export interface ReplayRun extends ReplayEvidence {
 /** Whether the stored test may have missed its bug because its execution has changed. */
 const needsVariations = (repro: Repro, { verdict, history, traceHash }: Outcome): boolean =>
   traceHash !== repro.traceHash &&
-  newSymptoms(verdict).length === 0 &&
+  // Only a calibration can tell that the recorded failure is gone while others remain.
+  (newSymptoms(verdict).length === 0 || repro.calibration !== undefined) &&
   // Each variation of a test that exceeds its work budget would cost as much.
   !overBudgetIn(history);
 
@@ -132,6 +135,8 @@ export class ReproRuns {
   readonly #passesToEnd: number;
   /** The variations that passed with evidence. */
   #passes = 0;
+  /** Those, and the ones that reached the preconditions before another failure ended them. */
+  #cleared = 0;
   started = 0;
   spentMs = 0;
   /** The lowest number of a run with a failure that is not known. */
@@ -139,7 +144,7 @@ export class ReproRuns {
   /** The lowest number of a run with the recorded failure. */
   recurred: number | undefined;
   error: unknown;
-  #seeksRecorded = false;
+  #seeksRecorded: boolean;
   #isOver = false;
   /** It runs on real clusters, but was found in simulation. */
   #wasSimulated = false;
@@ -150,6 +155,7 @@ export class ReproRuns {
     this.observer = new ScenarioObserver(repro.spec);
     this.#runsMax = runsMax;
     this.#passesToEnd = passesMax;
+    this.#seeksRecorded = repro.calibration !== undefined && !this.isReal;
   }
 
   /** `variations`: as the user requested, and then run in full. */
@@ -189,8 +195,11 @@ export class ReproRuns {
   get canStart(): boolean {
     if (this.#isOver || this.error !== undefined || this.started >= this.#runsMax) return false;
     if (this.#passesToEnd < Infinity && this.#isOutOfReach(givingUpAfter)) return false;
+    const counted = this.failed === undefined ? this.#passes : this.#cleared;
+    const isHidden = this.failed !== undefined && counted === 0;
+    if (this.#passesToEnd < Infinity && isHidden && this.started > givingUpAfter) return false;
     const running = this.started - this.runs.size;
-    if (this.#passes + running >= this.#passesToEnd) return false;
+    if (counted + running >= this.#passesToEnd) return false;
     return this.started === 0 || this.runs.has(0);
   }
 
@@ -202,6 +211,30 @@ export class ReproRuns {
     const isTooFew = !isProven(rate, this.#passes);
     if (this.#isOutOfReach(isTooFew ? 0 : givingUpAfter)) return unreachedText(this.#missing());
     return isTooFew && this.runs.size < this.#runsMax ? this.#tooFewText(rate) : undefined;
+  }
+
+  /** The new failures other than the recorded one, by the first signature of each run. */
+  get otherFailures(): string[] {
+    const firsts = [...this.runs]
+      .sort(([a], [b]) => a - b)
+      .filter(([, { verdict }]) => !this.showsRecorded(verdict))
+      .flatMap(([, { verdict }]) => newSymptoms(verdict)[0]?.signature ?? []);
+    return [...new Set(firsts)];
+  }
+
+  /**
+   * What the variations of a calibrated repro show about its own failure, if another came first.
+   */
+  get recordedFate(): string | undefined {
+    const { calibration } = this.repro;
+    const { failed, recurred } = this;
+    if (!calibration || this.isReal || failed === undefined || failed === recurred)
+      return undefined;
+    if (recurred !== undefined) return `the recorded failure remains, in variation ${recurred}`;
+    if (this.runs.size === 1) return undefined;
+    if (isProven(conditionalRate(calibration), this.#cleared))
+      return `the recorded failure is gone, in ${plural(this.#cleared, 'variation')}; ${strengthText(calibration, this.#cleared)}`;
+    return `it is unknown whether the recorded failure is gone: only ${this.#cleared} of ${plural(this.runs.size - 1, 'variation')} could have shown it`;
   }
 
   /** The time that it has been given, with an estimate for the runs in progress. */
@@ -222,7 +255,11 @@ export class ReproRuns {
 
   add(number: number, run: ReplayRun): void {
     this.runs.set(number, run);
-    if (number > 0 && isFullPass(run) && !run.missing?.length) this.#passes += 1;
+    const decisive = run.narrowed ?? run;
+    const isPass = isFullPass(decisive) && !decisive.missing?.length;
+    const wentFar = decisive.missing?.length === 0 && !this.showsRecorded(decisive.verdict);
+    if (number > 0 && isPass) this.#passes += 1;
+    if (number > 0 && (isPass || (wentFar && couldFail(decisive)))) this.#cleared += 1;
     if (newSymptoms(run.verdict).length > 0) this.failed = Math.min(number, this.failed ?? number);
     if (this.showsRecorded(run.verdict)) this.recurred = Math.min(number, this.recurred ?? number);
     this.#isOver ||=
@@ -249,7 +286,9 @@ export class ReproRuns {
   }
 
   #missing(): (readonly string[])[] {
-    return [...this.runs.values()].flatMap(({ missing }) => (missing ? [missing] : []));
+    return [...this.runs.values()]
+      .map((run) => run.narrowed ?? run)
+      .flatMap(({ missing, verdict }) => (missing && verdict.kind !== 'failed' ? [missing] : []));
   }
 
   /**
@@ -274,7 +313,9 @@ export class ReproRuns {
     return {
       status: 'failed',
       exitCode: exitCodeOf(verdict),
-      detail: `${what}${where}: ${(recorded ?? symptoms[0])?.signature}`,
+      detail: [`${what}${where}: ${(recorded ?? symptoms[0])?.signature}`, this.recordedFate]
+        .filter(Boolean)
+        .join('; '),
       explanation: symptoms.map((one) => `${one.signature}\n${one.explanation}`).join('\n\n'),
     };
   }

@@ -5,16 +5,23 @@ import type { TestSpec } from '../../run/spec/spec.ts';
 import { evidenceOf, verdictFor } from '../hunt/repro/evidence.ts';
 import { preconditionsOf } from '../hunt/repro/preconditions.ts';
 import { reachedEvents } from '../hunt/repro/shared-events.ts';
-import { variationOf } from '../hunt/shrink/variations.ts';
+import type { SimulatedOptions } from '../hunt/run-simulated.ts';
+import { narrowed, variationOf } from '../hunt/shrink/variations.ts';
 import type { ReplayRun, ReproRuns } from './repro-runs.ts';
 import { share } from './share.ts';
 
 interface VariationOptions {
-  /** With `findsPoints`. */
+  /** With `variationOptions`. */
   readonly run: (spec: TestSpec) => Promise<SimulatedOutcome>;
   readonly onVariation?: ((number: number, of: number) => void) | undefined;
   readonly onRun?: ((number: number, outcome: SimulatedOutcome) => void) | undefined;
 }
+
+/** A server must start anew, but the process of stepped nodes serves test after test. */
+export const variationOptions = ({ sim }: TestSpec): SimulatedOptions => ({
+  findsPoints: true,
+  usesCheckpoints: sim?.stepLoop !== undefined,
+});
 
 export async function runVariation(
   runs: ReproRuns,
@@ -22,11 +29,24 @@ export async function runVariation(
   { run, onVariation, onRun }: VariationOptions,
 ): Promise<ReplayRun> {
   onVariation?.(number, runs.expected);
-  const outcome = await run(variationOf(runs.repro, number));
+  const spec = variationOf(runs.repro, number);
+  const outcome = await run(spec);
   onRun?.(number, outcome);
+  const result = await resultOf(runs, outcome, run);
+  const isHidden = outcome.verdict.kind === 'failed' && !runs.showsRecorded(outcome.verdict);
+  const narrow = isHidden && runs.repro.calibration && narrowed(spec);
+  return narrow ? { ...result, narrowed: await resultOf(runs, await run(narrow), run) } : result;
+}
+
+async function resultOf(
+  runs: ReproRuns,
+  outcome: SimulatedOutcome,
+  run: VariationOptions['run'],
+): Promise<ReplayRun> {
   const result = { verdict: verdictFor(runs.repro, outcome), ...evidenceOf(runs.repro, outcome) };
   const needed = preconditionsOf(runs.repro.calibration);
-  if (needed.length === 0 || !['passed', 'idle'].includes(outcome.verdict.kind)) return result;
+  if (needed.length === 0 || outcome.verdict.kind === 'undecided') return result;
+  if (runs.showsRecorded(outcome.verdict)) return result;
   const events = runs.repro.calibration?.events;
   const reached = [
     ...(await runs.observer.reached(outcome, needed, run)),

@@ -129,7 +129,10 @@ async function finish(
   };
 }
 
-const failureOf = ({ origin, failure, spec, operations }: Repro, kept: Kept): HuntFailure => ({
+export const failureOf = (
+  { origin, failure, spec, operations, calibration }: Repro,
+  kept: Kept,
+): HuntFailure => ({
   seed: origin.seed,
   by: failure.by,
   invariant: failure.name,
@@ -138,6 +141,7 @@ const failureOf = ({ origin, failure, spec, operations }: Repro, kept: Kept): Hu
   faultKinds: [...new Set(spec.schedule.map(({ fault }) => fault.kind))],
   operations,
   repro: kept.path,
+  ...(calibration && { variations: { runs: calibration.runs, failed: calibration.failed } }),
   ...(kept.trouble !== undefined && { trouble: kept.trouble }),
   shrinkSeconds: 0,
 });

@@ -1,0 +1,90 @@
+/** The bugs that a project knows: those of the repros in the folder that its adapter declares. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { BadInput, HarnessFailure, Undecided } from '#packages/core/errors';
+import { getOrCreate } from '#packages/core/maps';
+import type { SimulatedOutcome } from '../../run/outcome.ts';
+import type { TestSpec } from '../../run/spec/spec.ts';
+import { besideAdapter } from '../../run/spec/system-files.ts';
+import { adapterOf } from '../../systems/index.ts';
+import type { HuntFailure } from '../formats/hunt-result.ts';
+import { findRepros } from '../replay/find-repros.ts';
+import { ignoreInterruption } from '../worker/workers.ts';
+import { showing } from './known/match.ts';
+import { loadRepro } from './repro/load-repro.ts';
+import { type Repro, readRepro } from './repro/repro.ts';
+import { failureOf } from './repro/save-failure.ts';
+import type { HuntSubject } from './subject.ts';
+
+export interface ProjectRepro {
+  readonly path: string;
+  readonly repro: Repro;
+  readonly signature: string;
+}
+
+/** Omits a file that cannot be read, which `replay` reports. */
+export function projectRepros(system: string): ProjectRepro[] {
+  const declared = adapterOf(system)?.repros;
+  if (declared === undefined) return [];
+  return findRepros(besideAdapter(system, declared)).flatMap((path) => {
+    try {
+      const repro = readRepro(path);
+      const { signature } = repro.failure;
+      return signature !== undefined && repro.spec.system === system
+        ? { path, repro, signature }
+        : [];
+    } catch (error) {
+      if (error instanceof BadInput) return [];
+      throw error;
+    }
+  });
+}
+
+type Simulate = (spec: TestSpec) => Promise<SimulatedOutcome>;
+
+/** Reads and runs repros only once a test has failed, so that a passing hunt pays nothing. */
+export class OpenBugs {
+  readonly #subject: HuntSubject;
+  readonly #simulate: Simulate;
+  readonly #stillFails = new Map<string, Promise<boolean>>();
+  #candidates: readonly HuntFailure[] | undefined;
+
+  constructor(subject: HuntSubject, simulate: Simulate) {
+    this.#subject = subject;
+    this.#simulate = simulate;
+  }
+
+  /** The failures of the simulated repros that have the hunt's options. Many may be fixed. */
+  get candidates(): readonly HuntFailure[] {
+    const { system, systemOptions = {} } = this.#subject;
+    const fits = ({ spec, traceHash }: Repro): boolean =>
+      traceHash !== undefined &&
+      Object.entries(systemOptions).every(([name, value]) =>
+        isDeepStrictEqual(value, spec.systemOptions[name]),
+      );
+    this.#candidates ??= projectRepros(system)
+      .filter(({ repro }) => fits(repro))
+      .map(({ path, repro, signature }) => ({
+        ...failureOf(repro, { path }),
+        signatures: [signature],
+        open: true,
+      }));
+    return this.#candidates;
+  }
+
+  /** Whether its stored test still fails. Otherwise a similar failure needs a repro of its own. */
+  isOpen({ repro: path }: HuntFailure): Promise<boolean> {
+    return getOrCreate(this.#stillFails, path, async () => {
+      try {
+        const { systemFile: adapter } = this.#subject;
+        const { spec, failure } = await loadRepro(path, adapter ? { adapter } : {});
+        return showing(failure.signature, await this.#simulate(spec)) !== undefined;
+      } catch (error) {
+        const isUnusable = [BadInput, Undecided, HarnessFailure].some(
+          (one) => error instanceof one,
+        );
+        return !isUnusable && (ignoreInterruption(error) ?? false);
+      }
+    });
+  }
+}
