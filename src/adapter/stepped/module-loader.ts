@@ -5,13 +5,13 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
-import Module from 'node:module';
+import Module, { createRequire, type ImportAttributes, isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { TransformOptions } from 'esbuild';
 import { BadInput } from '#packages/core/errors';
 import { ownFile } from '../../sim/runtime/loader/resolve.ts';
-import { declaredType } from '../../sim/runtime/loader/sources.ts';
+import { declaredType, readText } from '../../sim/runtime/loader/sources.ts';
 import { transformCached } from '../../sim/runtime/loader/transform-cache.ts';
 import { type TsxProject, tsxProject } from '../../sim/runtime/loader/tsconfig.ts';
 
@@ -42,7 +42,7 @@ const transformOutsideNodes = AsyncLocalStorage.bind(transformCached);
 function compile(file: string, { compilerOptions }: TsxProject): Compiled {
   const transform = (options: TransformOptions): string =>
     transformOutsideNodes(file, readFileSync(file, 'utf8'), {
-      loader: 'ts',
+      loader: file.endsWith('x') ? 'tsx' : 'ts',
       platform: 'node',
       target: `node${process.versions.node}`,
       sourcefile: file,
@@ -64,31 +64,52 @@ function compile(file: string, { compilerOptions }: TsxProject): Compiled {
   return { format: 'module', source: transform({ format: 'esm' }) };
 }
 
-const isTypeScript = (file: string): boolean => /\.[cm]?ts$/.test(file);
+const isTypeScript = (file: string): boolean => /\.(?:[cm]?ts|[jt]sx)$/.test(file);
+
+/** A name, or a module of JavaScript all of whose names are exported. */
+type Export = string | { readonly from: string };
 
 /** From esbuild's annotation. Node would look for those of `export *` in the uncompiled file. */
-function exportsOf(file: string, project: TsxProject, seen = new Set<string>()): string[] {
-  if (seen.has(file) || !isTypeScript(file)) return [];
+function exportsOf(file: string, project: TsxProject, seen = new Set<string>()): Export[] {
+  if (seen.has(file)) return [];
+  if (!isTypeScript(file)) return [{ from: isBuiltin(file) ? file : pathToFileURL(file).href }];
   seen.add(file);
   const [, list = ''] =
     /^0 && \(module\.exports = \{([^}]*)/m.exec(compile(file, project).source) ?? [];
+  const fileOf = (from: string): string =>
+    ownFile(from, file, project) ?? createRequire(file).resolve(from);
   return [...list.matchAll(/^ *(?:\.\.\.require\("(.*)"\)|([\w$]+))/gm)].flatMap(
-    ([, from = '', name]) => name ?? exportsOf(ownFile(from, file, project) ?? '', project, seen),
+    ([, from = '', name]) => name ?? exportsOf(fileOf(from), project, seen),
   );
 }
 
 const facadeSuffix = '?exports';
 
-/** An ES module with the exports of TypeScript that becomes CommonJS. */
-const facadeOf = (file: string, names: readonly string[]): string =>
+/** An ES module with the exports of JSON, or of TypeScript that becomes CommonJS. */
+const facadeOf = (file: string, exports: readonly Export[]): string =>
   [
     "import { createRequire } from 'node:module';",
     `const all = createRequire(${JSON.stringify(file)})(${JSON.stringify(file)});`,
-    'export default all.default;',
-    ...[...new Set(names)].map(
-      (name, i) => `const _${i} = all.${name}; export { _${i} as ${name} };`,
+    `export default all${isTypeScript(file) ? '.default' : ''};`,
+    ...[...new Set(exports)].map((one, i) =>
+      typeof one === 'string'
+        ? `const _${i} = all.${one}; export { _${i} as ${one} };`
+        : `export * from ${JSON.stringify(one.from)};`,
     ),
   ].join('\n');
+
+const fieldsOf = (json: string): string[] =>
+  Object.keys(Object(JSON.parse(readText(json)))).filter((name) =>
+    /^(?!default$)[A-Za-z_$][\w$]*$/.test(name),
+  );
+
+/** Node wants an attribute for an import of JSON, and finds no names in compiled TypeScript. */
+const needsFacade = (file: string, project: TsxProject, attributes?: ImportAttributes): boolean =>
+  file.endsWith('.json')
+    ? attributes?.type === undefined
+    : isTypeScript(file) &&
+      declaredType(file) !== 'module' &&
+      compile(file, project).source.includes('__toCommonJS(');
 
 const pathOf = (url = ''): string => (url.startsWith('file:') ? fileURLToPath(url) : '');
 
@@ -128,20 +149,19 @@ export function importModule(module: string, rewrite?: Rewrite): Promise<unknown
       if (areHooksOff) return next(specifier, context);
       const own = ownFile(specifier, pathOf(context.parentURL), project);
       const found = own ? { url: pathToFileURL(own).href } : next(specifier, context);
-      const file = pathOf(found.url);
-      const needsFacade =
-        isTypeScript(file) &&
+      const hasFacade =
         [...context.conditions].includes('import') &&
-        declaredType(file) !== 'module' &&
-        compile(file, project).source.includes('__toCommonJS(');
-      return { ...found, url: found.url + (needsFacade ? facadeSuffix : ''), shortCircuit: true };
+        needsFacade(pathOf(found.url), project, context.importAttributes);
+      return { ...found, url: found.url + (hasFacade ? facadeSuffix : ''), shortCircuit: true };
     },
     load(url, context, next) {
       const file = pathOf(url);
+      if (url.endsWith(facadeSuffix)) {
+        const exports = isTypeScript(file) ? exportsOf(file, project) : fieldsOf(file);
+        return { format: 'module', source: facadeOf(file, exports), shortCircuit: true };
+      }
       if (areHooksOff || !isTypeScript(file)) return next(url, context);
-      if (!url.endsWith(facadeSuffix)) return { ...compile(file, project), shortCircuit: true };
-      const source = facadeOf(file, exportsOf(file, project));
-      return { format: 'module', source, shortCircuit: true };
+      return { ...compile(file, project), shortCircuit: true };
     },
   });
   if (rewrite) rewriteSources(rewrite);
