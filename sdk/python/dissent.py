@@ -6,6 +6,7 @@ It needs no edits; see docs/sdk-python.md. Importing it redirects stdout to stde
 from __future__ import annotations
 
 import binascii
+import gc
 import json
 import os
 import random
@@ -23,6 +24,10 @@ _Key = tuple[int, str]  # The cluster and the name of a node.
 
 _BYTES_FIELD = "__bytes__"
 _effects: list[str] = []
+# A test that release 0.10.0 or an older one has stored must keep its random numbers.
+_IS_OLD_TEST = os.environ.get("DISSENT_GLUE_REVISION") == "1"
+_crashed: list[object] = []  # The nodes that _free_crashed has yet to free.
+_CRASHED_MAX = 256
 
 
 class Node(Protocol):
@@ -175,6 +180,52 @@ class Store:
         return None if f == "write" else self._values.get(key)
 
 
+class _Generators:
+    """Gives the module random a state for each node, which follows that node's seed."""
+
+    def __init__(self) -> None:
+        self._seed = random.seed
+        self._seeds: dict[_Key, int] = {}
+        self._states: dict[_Key, Any] = {}  # Of the nodes that have chosen a seed themselves.
+        self._has_chosen = False
+
+    def seed(self, a: Any = None, version: int = 2) -> None:
+        """Replaces random.seed."""
+        self._has_chosen = not _IS_OLD_TEST
+        self._seed(a, version)
+
+    def enter(self, key: _Key, first: dict[str, Any]) -> None:
+        if "seed" in first:
+            self._states.pop(key, None)
+        self._seeds[key] = first["seed"] << 32 if "seed" in first else self._seeds[key] + 1
+        self._has_chosen = key in self._states
+        if self._has_chosen:
+            random.setstate(self._states[key])
+        else:
+            self._seed(self._seeds[key])
+
+    def leave(self, key: _Key) -> None:
+        if self._has_chosen:
+            self._states[key] = random.getstate()
+
+
+_generators = _Generators()
+random.seed = _generators.seed
+
+
+def _free_crashed() -> None:
+    """A real crash runs no __del__, so what those print or emit must not count.
+
+    Only a collection frees a node with cycles. That is slow, so it serves many nodes at once.
+    """
+    gc.collect()
+    os.write(2, b"dissent: output of a crashed node\n")
+    _crashed.clear()
+    gc.collect()
+    sys.stderr.flush()
+    os.write(2, b"dissent: output of any node\n")
+
+
 def _step(
     running: dict[_Key, tuple[IO, Node]],
     start: Callable[[IO, Start], Node],
@@ -186,6 +237,7 @@ def _step(
     io.now = given["now"]
     try:
         if kind == "start":
+            _crashed.append(running.pop(key, None))
             if given.pop("cluster", None) is not None:
                 io._emit("clusters")
             if given["version"] != 1:
@@ -200,7 +252,7 @@ def _step(
         elif kind != "flush" or hasattr(node, kind):
             getattr(node, kind)()
     except Exception:
-        running.pop(key, None)
+        _crashed.append(running.pop(key, None))
         io._emit("panic", text=traceback.format_exc())
 
 
@@ -232,7 +284,6 @@ def serve(start: Callable[[IO, Start], Node]) -> None:
     """Runs all nodes. It calls start(io, input) for each of them, and again after every crash."""
     output = os.fdopen(_output, "w")
     running: dict[_Key, tuple[IO, Node]] = {}
-    seeds: dict[_Key, int] = {}
     level = os.environ.get("DISSENT_TRACE")
     step = _traced(running, level) if level else _step
 
@@ -241,12 +292,13 @@ def serve(start: Callable[[IO, Start], Node]) -> None:
         for given in (_decode_with_bytes if _BYTES_FIELD in line else _decode)(line):
             batches.setdefault((given.get("cluster", 0), given["node"]), []).append(given)
         for key, batch in batches.items():
-            # The module random then follows each node's own seed.
-            seeds[key] = batch[0]["seed"] << 32 if "seed" in batch[0] else seeds[key] + 1
-            random.seed(seeds[key])
+            _generators.enter(key, batch[0])
             for given in [*batch, {"type": "flush", "now": batch[-1]["now"]}]:
                 step(running, start, key, given)
+            _generators.leave(key)
         response = f"[{','.join(_effects)}]\n"
+        if len(_crashed) >= _CRASHED_MAX:
+            _free_crashed()
         _effects.clear()
         return response
 

@@ -166,7 +166,8 @@ def serve(main: Callable[[IO, Start], Node | Awaitable[Node]]) -> None:
         key = stepped._key
         if key in loops:
             loops[key].crash()
-        loops[key] = Loop(io, Clock(io.now, given["seed"], given.get("timers", False)))
+        clock = Clock(io.now, given["seed"], given.get("timers", False))
+        loops[key] = Loop(io, clock, given["seed"])
         return _Incarnation(stepped, io, loops[key], main, given)
 
     dissent_patches.install_guards()

@@ -107,9 +107,13 @@ class Loop(asyncio.BaseEventLoop):
     _ready: collections.deque[asyncio.Handle]
     _scheduled: list[asyncio.TimerHandle]
 
-    def __init__(self, io: dissent.IO, clock: Clock) -> None:
+    def __init__(self, io: dissent.IO, clock: Clock, seed: int) -> None:
         super().__init__()
         self.io, self.clock, self.numbers = io, clock, itertools.count()
+        # Stands in for the operating system's randomness, whatever seed the library chooses.
+        self.entropy: Any = (
+            random if dissent._IS_OLD_TEST else random.Random(f"{io.name} {seed} {io.now}")
+        )
         self.failure: BaseException | None = None
         self._clock_reads = 0  # In this turn.
         self._selector, self._clock_resolution = self, 1e-6

@@ -13,6 +13,7 @@ import functools
 import gc
 import os
 import random
+import re
 import signal
 import sys
 import threading
@@ -20,6 +21,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+import dissent
 import dissent_loop
 from dissent_clock import Clock
 from dissent_loop import Loop
@@ -121,23 +123,23 @@ def _install_datetime() -> None:
 
 def _install_random() -> None:
     """dissent.py seeds the module random."""
-    _patch(os, "urandom", lambda _, size: random.randbytes(size))
-    _patch(random, "_urandom", lambda _, size: random.randbytes(size))
+    for owner, name in ((os, "urandom"), (os, "getrandom"), (random, "_urandom")):
+        if hasattr(owner, name):
+            _patch(owner, name, lambda loop, size, flags=0: loop.entropy.randbytes(size))
     real_seed, real_as_completed = random.Random.seed, asyncio.as_completed
 
-    def seed(_: Loop, generator: random.Random, a: Any = None, version: int = 2) -> None:
-        real_seed(generator, random.getrandbits(64) if a is None else a, version)
+    def seed(loop: Loop, generator: random.Random, a: Any = None, version: int = 2) -> None:
+        real_seed(generator, loop.entropy.getrandbits(64) if a is None else a, version)
+
+    def seed_module(loop: Loop, a: Any = None, version: int = 2) -> None:
+        dissent._generators.seed(loop.entropy.getrandbits(64) if a is None else a, version)
 
     def as_completed(_: Loop, fs: Any, **options: Any) -> object:
         """The original would start coroutines in the order of their addresses."""
         return real_as_completed([asyncio.ensure_future(one) for one in fs], **options)
 
     _patch(random.Random, "seed", seed)
-    _patch(
-        random,
-        "seed",
-        lambda loop, *args, **options: seed(loop, vars(random)["_inst"], *args, **options),
-    )
+    _patch(random, "seed", seed_module)
     _patch(asyncio, "as_completed", as_completed)
 
 
@@ -222,13 +224,35 @@ def install() -> None:
     _guard(threading.Condition, "wait", "call", "a blocking wait for a thread")
     for name in ("alarm", "setitimer"):
         _guard(signal, name, "call", f"signal.{name}")
+    for name in ("mkfifo", "mknod"):  # They have no audit events.
+        _guard(os, name, "file", f"os.{name}")
 
 
 _AUDITED = {
     "socket.__new__": "socket",
     "socket.getaddrinfo": "socket",
     "subprocess.Popen": "thread",
-    "os.fork": "thread",
+    **dict.fromkeys(("os.fork", "os.forkpty", "os.exec", "os.posix_spawn", "os.system"), "thread"),
+}
+_IN_MEMORY = re.compile(r":memory:|file::memory:.*|file:.*[?&]mode=(memory|ro)\b.*|")
+_OUTPUTS = (os.devnull, 1, 2, os.environ.get("ANTITHESIS_SDK_LOCAL_OUTPUT"))
+
+
+def _opens_to_write(file: Any, _: object, flags: int) -> bool:
+    name = os.fspath(file) if isinstance(file, os.PathLike) else file
+    return bool(flags & (os.O_WRONLY | os.O_RDWR | os.O_CREAT)) and name not in _OUTPUTS
+
+
+# By audit event: whether a call with these arguments changes a file.
+_CHANGES_FILE: dict[str, Callable[..., bool]] = {
+    "open": _opens_to_write,
+    "sqlite3.connect": lambda database: not _IN_MEMORY.fullmatch(os.fsdecode(database)),
+    "os.mkdir": lambda path, *_: not os.path.isdir(path),
+    **{
+        f"os.{name}": lambda *_: True
+        for name in ("rename", "remove", "rmdir", "link", "symlink", "truncate")
+        + ("chmod", "chown", "utime", "setxattr", "removexattr")
+    },
 }
 
 
@@ -236,10 +260,11 @@ def _audit(event: str, args: tuple[Any, ...]) -> None:
     loop = dissent_loop.running
     if loop is None:
         return
+    if dissent._IS_OLD_TEST and event.startswith("os.") and event != "os.fork":
+        return  # Release 0.10.0 allowed these.
     if event in _AUDITED:
         loop.refuse(_AUDITED[event], event.replace("__new__", "socket"))
-    writes = event == "open" and args[2] & (os.O_WRONLY | os.O_RDWR)
-    if (writes or event == "sqlite3.connect") and args[0] not in (":memory:", os.devnull, 1, 2):
+    if event in _CHANGES_FILE and _CHANGES_FILE[event](*args):
         loop.refuse("file", f"{event}({args[0]!r})")
 
 

@@ -147,7 +147,7 @@ export const specSchema = z.strictObject({
    */
   independentDraws: z.boolean().optional(),
   /** 2 since release 0.5.0. It only tells whether a stored test must be migrated. */
-  ioModel: z.literal([1, 2, 3]).optional(),
+  ioModel: z.literal([1, 2, 3, 4]).optional(),
   /** If false, a power loss closes the node's connections, as a kill does. */
   halfOpen: z.boolean().optional(),
   world: z.enum(['real', 'sim']),

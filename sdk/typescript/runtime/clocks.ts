@@ -2,6 +2,7 @@
 
 import { current, type EventLoop } from './event-loop.ts';
 import { builtin, define, overlay, patch } from './patch.ts';
+import { isOldTest } from './revision.ts';
 
 function virtualDate(): DateConstructor {
   const date = overlay(Date, { now: (loop) => loop.readDate() }) as DateConstructor;
@@ -77,6 +78,8 @@ export function installClocks(): void {
       return [Math.floor(ms / 1000), (ms % 1000) * 1e6];
     },
   });
+  if (!isOldTest)
+    patch(builtin('node:os'), { uptime: (loop) => loop.readUptime('os.uptime') / 1000 });
   define(process, {
     hrtime: overlay(process.hrtime, {
       bigint: (loop) => BigInt(loop.readUptime('process.hrtime')) * 1_000_000n,

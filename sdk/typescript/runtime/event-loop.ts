@@ -2,6 +2,7 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { emit, type IO, type Unsupported } from '../io.ts';
+import { entropyOf } from './entropy.ts';
 import type { Timer, Timing } from './timer.ts';
 
 /** The loop of the node whose code is running. */
@@ -36,6 +37,7 @@ export class EventLoop {
   uptimeMs = 0;
   /** The wall clock at the node's start. */
   readonly originMs: number;
+  readonly entropy: () => number;
   readonly #io: IO;
   /** False in the stored tests of releases without `wake`, whose executions must stay the same. */
   readonly #hasTimers: boolean;
@@ -50,7 +52,8 @@ export class EventLoop {
   #failure: { readonly error: unknown } | undefined;
   #isUnsupported = false;
 
-  constructor(io: IO, hasTimers: boolean) {
+  constructor(io: IO, hasTimers: boolean, seed: number) {
+    this.entropy = entropyOf(seed, io.name, io.now);
     this.#io = io;
     this.#hasTimers = hasTimers;
     this.#lastNow = io.now;

@@ -1,28 +1,53 @@
 /** Refuses the calls of a node that would bypass the faults, or would complete in real time. */
 
 import type { Unsupported } from '../io.ts';
-import { builtin, define, original, overlay, patch, type Virtuals } from './patch.ts';
+import { current } from './event-loop.ts';
+import {
+  builtin,
+  type Callback,
+  define,
+  original,
+  overlay,
+  patch,
+  type Virtuals,
+} from './patch.ts';
+import { isOldTest } from './revision.ts';
 
-/** Synchronous reads stay allowed, because they load modules and configuration. */
-const files =
-  /^(open(dir)?|read(File|dir|link)|(write|append|copy)File|cp|mk(dir|dtemp)|rename|l?stat|access|exists|realpath|truncate|(un|sym)?link|rm(dir)?|watch(File)?|create\w+Stream)$/;
+/**
+ * Every function of `fs` but these. Synchronous reads load modules and configuration, and loggers
+ * write to descriptors that they have opened earlier. `installFileGuards` has the special cases.
+ */
+const files = new RegExp(
+  `^(?!(${[
+    '(access|exists|glob|[fl]?stat|statfs|open(dir|AsBlob)?|read(v|dir|File|link)?|realpath)Sync',
+    '(writev?|f(data)?sync|close)(Sync)?|fstat|(write|append)FileSync|mkdirSync',
+    'unwatchFile|Dir|Dirent|Stats|Utf8Stream|promises|constants|[A-Z]_OK|_.*',
+  ].join('|')})$)`,
+);
 
 const guarded: readonly (readonly [Unsupported, module: string, names: RegExp])[] = [
-  ['socket', 'net', /^(connect|create(Connection|Server)|Server|Socket)$/],
-  ['socket', 'dgram', /^createSocket$/],
-  ['socket', 'dns', /^(lookup|resolve|reverse)/],
-  ['socket', 'dns/promises', /^(lookup|resolve|reverse)/],
-  ['socket', 'http', /^(createServer|get|request)$/],
-  ['socket', 'https', /^(createServer|get|request)$/],
-  ['socket', 'http2', /^(connect|create(Secure)?Server)$/],
-  ['socket', 'tls', /^(connect|createServer)$/],
-  ['file', 'fs/promises', files],
+  ['socket', 'net', /^(connect|create(Connection|Server)|Server|(Bound)?Socket|Stream)$/],
+  ['socket', 'dgram', /^(create)?Socket$/],
+  ['socket', 'dns', /^(lookup|resolve|reverse|Resolver)/],
+  ['socket', 'dns/promises', /^(lookup|resolve|reverse|Resolver)/],
+  ['socket', 'http', /^((create)?Server|get|request|ClientRequest|WebSocket)$/],
+  ['socket', 'https', /^((create)?Server|get|request)$/],
+  ['socket', 'http2', /^(connect|create(Secure)?Server|performServerHandshake)$/],
+  ['socket', 'tls', /^(connect|(create)?Server|TLSSocket)$/],
+  ['socket', 'inspector', /^(open|waitForDebugger)$/],
+  ['socket', 'inspector/promises', /^(open|waitForDebugger)$/],
+  ['file', 'fs/promises', /^(?!constants$)/],
   ['file', 'fs', files],
-  ['thread', 'worker_threads', /^Worker$/],
-  ['thread', 'child_process', /^(exec|execFile|fork|spawn)$/],
+  ['file', 'sqlite', /^backup$/],
+  ['file', 'wasi', /^WASI$/],
+  ['file', 'zlib', /^(ZipFile|zipFiles)$/],
+  ['thread', 'worker_threads', /^(Worker|postMessageToThread)$/],
+  ['thread', 'child_process', /^((exec|execFile|spawn)(Sync)?|fork|ChildProcess)$/],
+  ['thread', 'cluster', /^fork$/],
   ['call', 'worker_threads', /^(Message|Broadcast)Channel$/],
   ['call', 'crypto', /^generate(Key|KeyPair|Prime)$/],
-  ['call', 'zlib', /^(create|[A-Z][a-z])/],
+  ['call', 'zlib', /^(create|(?!ZipFile)[A-Z][a-z])/],
+  ['call', 'ffi', /^(dlopen|DynamicLibrary)$/],
 ];
 
 /** Virtual functions that refuse. A message shows each name after the prefix. */
@@ -31,29 +56,91 @@ export const refusing = (what: Unsupported, prefix: string, names: readonly stri
     names.map((name) => [name, (loop) => loop.refuse(what, prefix + name)]),
   );
 
+/** Loads a module without its warning that it is experimental. Empty if this Node lacks it. */
+function quietly(module: string): Record<string, unknown> {
+  const warn = Reflect.get(process, 'emitWarning');
+  define(process, { emitWarning: () => undefined });
+  try {
+    return builtin(`node:${module}`);
+  } catch {
+    return {};
+  } finally {
+    define(process, { emitWarning: warn });
+  }
+}
+
+/** A getter may load much of Node, so its function is patched at its first use. */
+function guard(owner: object, virtuals: Virtuals): void {
+  for (const [name, virtual] of Object.entries(virtuals)) {
+    const found = Object.getOwnPropertyDescriptor(owner, name);
+    const patched = (): unknown => {
+      if (typeof Reflect.get(owner, name) === 'function') patch(owner, { [name]: virtual });
+      return Reflect.get(owner, name);
+    };
+    if (!found?.get) patched();
+    else
+      Object.defineProperty(owner, name, {
+        get: () => Object.defineProperty(owner, name, found) && patched(),
+        set: (value) => define(owner, { [name]: value }),
+      });
+  }
+}
+
+/** Refuses a call on a file, unless its arguments are harmless. */
+const unless =
+  (call: string, isHarmless: (...args: never[]) => unknown): Virtuals[string] =>
+  (loop, ...args) =>
+    isHarmless(...args) ? original : loop.refuse('file', call);
+
+const inMemory = /^(:memory:|file::memory:.*|file:.*[?&]mode=memory.*|)$/;
+
+/** An `import` of this module keeps the original class, so the methods must refuse too. */
+function installSqliteGuards(): void {
+  const sqlite = quietly('sqlite');
+  const methods = Object(Object(sqlite['DatabaseSync']).prototype);
+  for (const name of ['exec', 'prepare', 'createTagStore'].filter((one) => one in methods)) {
+    const real: Callback = methods[name];
+    methods[name] = function onlyInMemory(this: { location(): unknown }, ...args: unknown[]) {
+      if (this.location()) current.getStore()?.refuse('file', 'sqlite.DatabaseSync');
+      return real.apply(this, args);
+    };
+  }
+  guard(sqlite, {
+    DatabaseSync: unless('sqlite.DatabaseSync', (path) => inMemory.test(String(path))),
+  });
+}
+
+function installFileGuards(): void {
+  const fs = builtin('node:fs');
+  const assertions = process.env['ANTITHESIS_SDK_LOCAL_OUTPUT'];
+  const isOutput = (file: unknown): boolean => file === 1 || file === 2 || file === assertions;
+  patch(fs, {
+    openSync: unless('fs.openSync', (file, flags) => !flags || flags === 'r' || isOutput(file)),
+    writeFileSync: unless('fs.writeFileSync', isOutput),
+    appendFileSync: unless('fs.appendFileSync', isOutput),
+  });
+  if (isOldTest) return;
+  patch(fs, { mkdirSync: unless('fs.mkdirSync', (path) => fs.existsSync(path)) });
+  installSqliteGuards();
+}
+
 export function installGuards(): void {
   // Node creates these sockets at their first use.
   void [process.stdout, process.stderr];
   for (const [what, module, pattern] of guarded) {
-    const exports = builtin(`node:${module}`);
-    const names = Object.keys(exports).filter((name) => pattern.test(name));
-    patch(exports, refusing(what, `${module}.`, names));
+    const exports = quietly(module);
+    const names = Object.keys(exports).filter(
+      (name) => pattern.test(name) && !(isOldTest && name.endsWith('Sync')),
+    );
+    guard(exports, refusing(what, `${module}.`, names));
   }
-  patch(globalThis, {
-    ...refusing('socket', '', ['fetch']),
-    ...refusing('call', '', ['MessageChannel', 'BroadcastChannel']),
+  const calls = ['MessageChannel', 'BroadcastChannel', 'CompressionStream', 'DecompressionStream'];
+  guard(globalThis, {
+    ...refusing('socket', '', ['fetch', 'WebSocket', 'EventSource']),
+    ...refusing('call', '', calls),
   });
   define(globalThis, {
     Atomics: overlay(Atomics, refusing('call', 'Atomics.', ['wait', 'waitAsync'])),
   });
-  const fs = builtin('node:fs');
-  patch(fs, {
-    openSync: (loop, _: unknown, flags: unknown) =>
-      !flags || flags === 'r' ? original : loop.refuse('file', 'fs.openSync'),
-  });
-  for (const name of ['writeFileSync', 'appendFileSync'])
-    patch(fs, {
-      [name]: (loop, file: unknown) =>
-        file === 1 || file === 2 ? original : loop.refuse('file', `fs.${name}`),
-    });
+  installFileGuards();
 }

@@ -4,12 +4,17 @@
  */
 
 import { refusing } from './guards.ts';
-import { builtin, type Callback, define, original, overlay, patch } from './patch.ts';
+import { builtin, type Callback, define, dispatchers, original, overlay, patch } from './patch.ts';
+import { isOldTest } from './revision.ts';
+
+/** Node throws these at the call, instead of passing them to the callback. */
+const isBadArgument = (error: unknown): boolean =>
+  /^ERR_(INVALID_ARG|OUT_OF_RANGE|CRYPTO_INVALID_)/.test(Object(error).code);
 
 /** Has each function call its synchronous version, which is itself if it has no `Sync` twin. */
 function runInline(module: string, names: readonly string[]): void {
   const exports = builtin(module);
-  for (const name of names) {
+  for (const name of names.filter((one) => one in exports)) {
     const work: Callback = exports[`${name}Sync`] ?? exports[name];
     patch(exports, {
       [name](_, ...args: unknown[]) {
@@ -18,6 +23,7 @@ function runInline(module: string, names: readonly string[]): void {
         try {
           return void setImmediate(done as Callback, null, work(...args));
         } catch (error) {
+          if (isBadArgument(error) && !isOldTest) throw error;
           return void setImmediate(done as Callback, error);
         }
       },
@@ -39,11 +45,12 @@ async function digest(
 }
 
 /** These have no synchronous version. */
-const subtleJobs =
-  'sign verify encrypt decrypt deriveBits deriveKey generateKey exportKey wrapKey unwrapKey';
+const subtleJobs = `sign verify encrypt decrypt deriveBits deriveKey generateKey exportKey wrapKey
+  unwrapKey encapsulateBits encapsulateKey decapsulateBits decapsulateKey`.split(/\s+/);
 
 function installSubtle(): void {
-  const virtuals = { digest, ...refusing('call', 'crypto.subtle.', subtleJobs.split(' ')) };
+  const jobs = subtleJobs.filter((name) => name in crypto.subtle);
+  const virtuals = { digest, ...refusing('call', 'crypto.subtle.', jobs) };
   const module = builtin('node:crypto');
   // Node's module cannot get another `subtle`. The simulated runtime's copy can, and must, because
   // that runtime shares the object with Dissent.
@@ -52,6 +59,20 @@ function installSubtle(): void {
   const subtle = overlay(crypto.subtle, virtuals);
   define(module, { subtle, webcrypto: overlay(module.webcrypto, {}, { subtle }) });
   define(globalThis, { crypto: overlay(crypto, {}, { subtle }) });
+}
+
+function installWebAssembly(): void {
+  const real = Reflect.get(globalThis, 'WebAssembly');
+  const compile = async (_: unknown, bytes: unknown) => new real.Module(bytes);
+  async function instantiate(_: unknown, source: unknown, imports: unknown) {
+    const module = source instanceof real.Module ? source : new real.Module(source);
+    const instance = new real.Instance(module, imports);
+    return module === source ? instance : { module, instance };
+  }
+  const streams = refusing('call', 'WebAssembly.', ['compileStreaming', 'instantiateStreaming']);
+  const view = Object.create(real);
+  define(view, dispatchers(real, { compile, instantiate, ...streams }));
+  define(globalThis, { WebAssembly: view });
 }
 
 export function installThreadPool(): void {
@@ -72,4 +93,8 @@ export function installThreadPool(): void {
   // Loggers use these on stdout.
   runInline('node:fs', ['write', 'writev']);
   installSubtle();
+  if (isOldTest) return;
+  runInline('node:crypto', ['argon2', 'diffieHellman', 'encapsulate', 'decapsulate']);
+  runInline('node:fs', ['close', 'fstat', 'fsync', 'fdatasync']);
+  installWebAssembly();
 }

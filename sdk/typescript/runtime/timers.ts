@@ -3,6 +3,7 @@
 import { promisify } from 'node:util';
 import type { EventLoop } from './event-loop.ts';
 import { builtin, type Callback, define, dispatchers, original, overlay, patch } from './patch.ts';
+import { isOldTest } from './revision.ts';
 import { Timer } from './timer.ts';
 
 /** As in Node, a delay out of range is 1 ms. */
@@ -36,17 +37,38 @@ function sleep(start: (done: () => void) => unknown, value: unknown, signal?: Ab
   });
 }
 
+type Options = { signal?: AbortSignal };
+
+/** As in Node, the ticks keep their pace, and those that a slow consumer has missed are queued. */
+async function* ticks(_: EventLoop, ms: number, value: unknown, options?: Options) {
+  let due = 0;
+  let wake: (() => void) | undefined;
+  const timer = setInterval(() => {
+    due += 1;
+    wake?.();
+  }, ms);
+  try {
+    for (; ; due -= 1) {
+      if (due === 0 || options?.signal?.aborted)
+        await sleep((done) => (wake = done), value, options?.signal);
+      yield value;
+    }
+  } finally {
+    clearInterval(timer);
+  }
+}
+
 export function installTimers(): void {
   const [timers, promises] = [builtin('node:timers'), builtin('node:timers/promises')];
-  type Options = { signal?: AbortSignal };
+  async function* sleeps(_: EventLoop, ...args: unknown[]) {
+    for (;;) yield await promises.setTimeout(...args);
+  }
   patch(promises, {
     setTimeout: (_, ms: number, value: unknown, options?: Options) =>
       sleep((done) => setTimeout(done, ms), value, options?.signal),
     setImmediate: (_, value: unknown, options?: Options) =>
       sleep(setImmediate, value, options?.signal),
-    async *setInterval(_, ...args: unknown[]) {
-      for (;;) yield await promises.setTimeout(...args);
-    },
+    setInterval: isOldTest ? sleeps : ticks,
   });
   const functions = dispatchers(timers, {
     setTimeout: set(false),

@@ -6,13 +6,20 @@ import { algorithmOf, systems } from '../../systems/index.ts';
 import type { TestSpec } from './spec.ts';
 
 /**
- * Returns the `ioModel` of new tests of this system. Model 3 differs from model 2 only in the
- * clocks of stepped nodes, so only their tests have it.
+ * Returns the `ioModel` of new tests of this system. Models 3 and 4 differ from model 2 only in
+ * the clocks and the glue of stepped nodes, so only their tests have them.
  */
-export function currentIoModel(system: string): 2 | 3 {
+export function currentIoModel(system: string): 2 | 4 {
   const simulator = systems.get(system)?.simulation;
-  return simulator?.models.includes('bootClocks') ? 3 : 2;
+  return simulator?.models.includes('bootClocks') ? 4 : 2;
 }
+
+/** Asks the glue for the random numbers and the timing of release 0.10.0. */
+const oldGlue = { DISSENT_GLUE_REVISION: '1' };
+
+/** Whether the test has variables of `--env`, and not only those of its migration. */
+export const hasOwnVariables = ({ env = {} }: TestSpec): boolean =>
+  Object.keys(env).some((name) => !(name in oldGlue));
 
 /** Programs had no bandwidth limits, short reads, quiet calls or work budget. */
 function programOptions(sim: SimOptions): SimOptions {
@@ -44,6 +51,11 @@ function toModel2(spec: TestSpec): TestSpec {
  */
 export function migrated(stored: TestSpec): TestSpec {
   const spec = (stored.ioModel ?? 1) === 1 ? toModel2(stored) : stored;
-  if (spec.ioModel === 3 || currentIoModel(spec.system) === 2) return spec;
-  return { ...spec, ioModel: 3, ...(spec.sim && { sim: { ...spec.sim, bootClocks: true } }) };
+  if (spec.ioModel === 4 || currentIoModel(spec.system) === 2) return spec;
+  return {
+    ...spec,
+    ioModel: 4,
+    env: { ...spec.env, ...oldGlue },
+    ...(spec.ioModel !== 3 && spec.sim && { sim: { ...spec.sim, bootClocks: true } }),
+  };
 }

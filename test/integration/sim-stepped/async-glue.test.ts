@@ -84,6 +84,46 @@ describe('a library that init connects', () => {
     assert.match(await dissent(`test ${size}`, 2), /its own file.*appendFileSync.*raft\.ts/);
   });
 
+  it('may import JSON and TSX, and re-export a package from CommonJS, as with tsx', async () => {
+    const { cwd, dissent } = create();
+    for (const folder of ['lib', 'node_modules/pkg'])
+      mkdirSync(join(cwd, folder), { recursive: true });
+    const files = {
+      'package.json': '{"type": "module"}',
+      'config.json': '{"size": 3}',
+      'view.tsx': 'export const view: string = "tsx";',
+      'lib/package.json': '{}',
+      'lib/index.ts': "export * from 'pkg'; export * from './plain'; export * from 'node:path';",
+      'lib/plain.js': "exports.plain = 'js';",
+      'node_modules/pkg/index.js': "exports.packaged = 'pkg';",
+      'node.mts': `import config, { size } from './config.json';
+        import typed from './config.json' with { type: 'json' };
+        import { view } from './view';
+        import { packaged, plain, sep } from './lib';
+        const text = [config.size, size, typed.size, view, packaged, plain, sep].join();
+        export default ([{ node }]) => [{ type: 'panic', node, text }];`,
+      'dissent.yaml': 'name: imports\nstepped: { module: node.mts }\n',
+    };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+    assert.match(await dissent(`test ${size} ${inLoop}`, 1), /3,3,3,tsx,pkg,js,\//);
+  });
+
+  it('keeps the random numbers and the allowed calls of a test that 0.10.0 has stored', async () => {
+    const { cwd, dissent, edit } = create();
+    const node = `import { serve } from 'dissent/async-node';
+      export default serve(() => {
+        Math.random = () => 0;
+        throw new Error('drew ' + crypto.randomUUID());
+      });`;
+    writeFileSync(join(cwd, 'node.mjs'), node);
+    writeFileSync(join(cwd, 'dissent.yaml'), 'name: ids\nstepped: { module: node.mjs }\n');
+    assert.doesNotMatch(await dissent(`test ${size} ${inLoop}`, 1), /drew 00000000/);
+    const file = join(cwd, 'store/latest/test.json');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/("ioModel": ?)4/, '$13'));
+    edit('node.mjs', 'throw', "process.getBuiltinModule('fs').rmSync('x', { force: true }); $&");
+    assert.match(await dissent('replay store/latest', 1), /drew 00000000/);
+  });
+
   it('may require the glue from CommonJS, and gets the same results in both simulators', async () => {
     const { cwd, dissent } = create();
     cpSync(join(import.meta.dirname, 'conformance/probes/idioms.mjs'), join(cwd, 'idioms.mjs'));

@@ -46,7 +46,7 @@ describe('the clocks of stepped nodes', () => {
       const size = '--nodes 2 --time 1 --rate 10';
       await dissent(`test --seed 2 --nemesis none ${size} --sim-options ${options}`);
       const [file] = globSync(join(cwd, 'store/*/2*/test.json'));
-      writeFileSync(file, readFileSync(file, 'utf8').replace(/("ioModel": ?)3/, '$12'));
+      writeFileSync(file, readFileSync(file, 'utf8').replace(/("ioModel": ?)4/, '$12'));
       assert.match(await dissent(`replay ${join(file, '..')}`, 1), /the clocks differ/);
     });
   }

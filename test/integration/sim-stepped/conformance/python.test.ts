@@ -3,6 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fatalKindOf, isDisconnect } from '#packages/core/fatal-lines';
 import { copyOf, withNeeded } from '#src/adapter/sdk/files';
+import { splitAtMarks } from '#src/adapter/stepped/output-marks';
+import { hasOwnEntropy } from './entropy.ts';
 import { conforms } from './runner.ts';
 import type { Variant } from './variant.ts';
 
@@ -38,11 +40,23 @@ const variantOf = (kind: Variant['kind'], glue: string, limits?: Variant['limits
   },
 });
 
-conforms(variantOf('sync', 'dissent.py'));
+conforms(variantOf('sync', 'dissent.py'), (probe) => {
+  it('marks what the __del__ of a crashed node prints, even if that node has a cycle', async () => {
+    const { start, step, act, printed } = probe();
+    await start();
+    await step(0, act('finalizer'));
+    for (let i = 0; i < 300; i += 1) await start();
+    assert.match(printed(), /deleted/);
+    assert.doesNotMatch(JSON.stringify(splitAtMarks(printed())), /deleted/);
+  });
+});
 
 const asyncLimits: Variant['limits'] = {
   socket: ['socket', at('socket.socket')],
   file: ['file', at("open\\('wal'\\)")],
+  sqlite: ['file', at("sqlite3.connect\\('n1.db'\\)")],
+  mkdir: ['file', at("os.mkdir\\('data'\\)")],
+  rename: ['file', at("os.rename\\('a'\\)")],
   thread: ['thread', at('threading.Thread')],
   process: ['thread', at('loop.subprocess_exec')],
   run: ['call', at('loop.run_until_complete')],
@@ -66,6 +80,25 @@ conforms(variantOf('async', 'dissent_async.py', asyncLimits), (probe) => {
     const { start, texts, act } = probe();
     await start();
     assert.match(await texts(0, act('years')), /^\{2023\}$/);
+  });
+
+  it('allows the calls on files that change none', async () => {
+    const { start, texts, act } = probe();
+    await start();
+    assert.equal(await texts(0, act('harmless')), 'allowed');
+  });
+
+  hasOwnEntropy(probe);
+
+  it("keeps the library's own seed from batch to batch, until a restart", async () => {
+    const { start, texts, act } = probe();
+    await start();
+    const unseeded = await texts(0, act('draw'));
+    await texts(0, act('seeded'));
+    // Python's second number after the seed 42.
+    assert.equal(await texts(0, act('draw')), '0.025010755222666936');
+    await start();
+    assert.equal(await texts(0, act('draw')), unseeded);
   });
 
   it('lets tasks and executors take free locks', async () => {

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { wordsOf } from '#src/adapter/stepped/module-command';
+import { hasOwnEntropy } from './entropy.ts';
+import { harmlessModules, mixedModules, treatments } from './node-builtins.ts';
 import { conforms } from './runner.ts';
 import type { Variant } from './variant.ts';
 
@@ -22,6 +25,27 @@ const variantOf = (kind: Variant['kind']): Variant => ({
 
 const at = (call: string) => new RegExp(`^${call} at .*async\\.mjs:\\d+`);
 
+describe('the glue typescript-async', () => {
+  it('has a class for each built-in module and global of Node, and keeps to it', () => {
+    const probe = join(import.meta.dirname, 'probes/builtins.mjs');
+    const flags = process.execArgv.filter((one) => one.startsWith('--conditions'));
+    const args = ['--no-warnings', ...flags, probe, ...mixedModules];
+    const { modules, classes } = JSON.parse(String(execFileSync(process.execPath, args)));
+    const known = [...harmlessModules, ...mixedModules];
+    assert.deepEqual(
+      modules.filter((name) => !known.includes(name)),
+      [],
+    );
+    assert.equal(classes['fs.copyFileSync'], 'refused');
+    assert.deepEqual(
+      Object.entries(classes).filter(
+        ([name, kind]) => kind !== (treatments.get(name) ?? 'refused'),
+      ),
+      [],
+    );
+  });
+});
+
 conforms(variantOf('sync'));
 
 conforms(
@@ -30,6 +54,9 @@ conforms(
     limits: {
       socket: ['socket', at('net.createServer')],
       file: ['file', at('fs/promises.writeFile')],
+      sqlite: ['file', at('sqlite.DatabaseSync')],
+      mkdir: ['file', at('fs.mkdirSync')],
+      rename: ['file', at('fs.renameSync')],
       thread: ['thread', at('worker_threads.Worker')],
       subtle: ['call', at('crypto.subtle.generateKey')],
       keys: ['call', at('crypto.generateKeyPair')],
@@ -52,6 +79,21 @@ conforms(
       await start();
       assert.doesNotMatch(await texts(5, act('clocks')), /false|Error/);
     });
+
+    it('allows the calls on files that change none', async () => {
+      const { start, texts, act } = probe();
+      await start();
+      assert.equal(await texts(0, act('harmless')), 'allowed');
+    });
+
+    it('keeps the pace of an interval whose consumer takes time', async () => {
+      const { start, texts, act } = probe();
+      await start();
+      await texts(0, act('interval'));
+      assert.equal(await texts(150, { type: 'tick' }), '92');
+    });
+
+    hasOwnEntropy(probe);
 
     it('finishes 5 000 immediates, a compression and a digest within one step', async () => {
       const { start, texts, act } = probe();

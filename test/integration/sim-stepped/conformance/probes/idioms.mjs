@@ -4,7 +4,11 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { pbkdf2, subtle } from 'node:crypto';
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
-import { setImmediate as immediate, setTimeout as sleep } from 'node:timers/promises';
+import {
+  setInterval as every,
+  setImmediate as immediate,
+  setTimeout as sleep,
+} from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 
@@ -68,6 +72,17 @@ const idioms = {
   zlib: async () => String(await promisify(gunzip)(await promisify(gzip)('text'))),
   'zlib error': () => promisify(gunzip)('text'),
   pbkdf2: () => promisify(pbkdf2)('a', 'b', 1, 4, 'sha256'),
+  'pbkdf2 with a bad argument': () => pbkdf2('a', 'b', -1, 4, 'sha256', () => {}),
+  async 'an aborted interval'() {
+    const controller = new AbortController();
+    for await (const _ of every(1, 0, controller)) controller.abort();
+  },
+  async WebAssembly() {
+    const empty = Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0);
+    const instance = await WebAssembly.instantiate(await WebAssembly.compile(empty));
+    const both = await WebAssembly.instantiate(empty);
+    return [instance instanceof WebAssembly.Instance, Object.keys(both).sort()];
+  },
   async digest() {
     const first = await crypto.subtle.digest('SHA-256', Uint8Array.of(1));
     return Buffer.from(await subtle.digest({ name: 'SHA-1' }, first)).toString('hex');

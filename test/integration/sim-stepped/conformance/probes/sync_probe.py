@@ -6,6 +6,11 @@ from actions import Actions
 from dissent import serve
 
 
+class Finalized:
+    def __del__(self):
+        print("deleted")
+
+
 class Probe(Actions):
     tick_count = flush_count = 0
 
@@ -34,6 +39,9 @@ class Probe(Actions):
 
     def random(self):
         return random.random()
+
+    def finalizer(self):
+        self.cycle = self, Finalized()
 
     def panic(self):
         raise ValueError("boom")
