@@ -134,6 +134,29 @@ jobs:
         with:
           name: simulated-etcd-${{ matrix.go }}
           path: store/
+  conformance:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest supported releases, and the newest. A new release fails here until the SDKs know it.
+        include:
+          - { go: '1.26', node: '24', python: '3.9' }
+          - { go: stable, node: latest, python: '3.x' }
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: ${{ matrix.node }}
+      - uses: actions/setup-go@v7
+        with:
+          go-version: ${{ matrix.go }}
+      - uses: actions/setup-python@v6
+        with:
+          python-version: ${{ matrix.python }}
+      - run: npm ci --no-audit --no-fund
+      - run: .ci/job conformance
   mutants:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
