@@ -11,13 +11,14 @@
 
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { excuse, excused } from '#packages/core/excuse';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 // A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
 import { missed, type Observation, observed } from '#packages/core/observation';
 import type { Anomaly, CheckResult, ShippedChecker } from './checker.ts';
 
-interface Assertion {
+export interface Assertion {
   readonly id: string;
   readonly message: string;
   readonly assert_type: 'always' | 'sometimes' | 'reachability';
@@ -26,6 +27,8 @@ interface Assertion {
   readonly condition: boolean;
   readonly details?: unknown;
   readonly location?: { readonly file?: string; readonly begin_line?: number };
+  /** Added by Dissent: the cleanup of a crashed stepped node may have evaluated it. */
+  readonly mayBeCleanup?: true;
 }
 
 /**
@@ -87,7 +90,12 @@ export function assertionIn(line: string): Assertion | undefined {
   return typeof found?.id === 'string' && found.id !== platformProperty ? found : undefined;
 }
 
-const isBroken = ({ assert_type: type, must_hit: must, hit, condition }: Assertion): boolean =>
+export const isBroken = ({
+  assert_type: type,
+  must_hit: must,
+  hit,
+  condition,
+}: Assertion): boolean =>
   hit && (type === 'always' ? !condition : type === 'reachability' && !must);
 
 const isReached = ({ assert_type: type, hit, condition }: Assertion): boolean =>
@@ -102,6 +110,10 @@ export function reachedAssertionIn(line: string): string | undefined {
   return assertion !== undefined && isReached(assertion) ? assertion.message : undefined;
 }
 
+/** The same for lines that add nothing to each other but a node and a time. */
+export const outcomeKey = ({ id, hit, condition, mayBeCleanup }: Assertion): string =>
+  JSON.stringify([id, hit, condition, mayBeCleanup]);
+
 const claimOf = ({ assert_type: type, must_hit: must }: Assertion): AssertionOutcome['claim'] => {
   if (type !== 'reachability') return type;
   return must ? 'reachable' : 'unreachable';
@@ -113,6 +125,18 @@ export interface PassedAssertion {
   readonly node: string;
   readonly atMs: number | undefined;
 }
+
+/** The first line about each outcome of each assertion on each node. */
+export type AssertionLog = Map<string, PassedAssertion>;
+
+export function keepFirst(log: AssertionLog, passed: PassedAssertion): void {
+  const key = passed.node + outcomeKey(passed.assertion);
+  if (!log.has(key)) log.set(key, passed);
+}
+
+/** The lines of a simulation's log, with their times since the start of the workload. */
+export const linesSince = (log: AssertionLog, originNs: number): PassedAssertion[] =>
+  [...log.values()].map((one) => ({ ...one, atMs: Math.max(0, (one.atMs ?? 0) - originNs / 1e6) }));
 
 /** By file: its size over time. */
 function growthsIn(folder: string): ReadonlyMap<string, readonly Growth[]> {
@@ -231,10 +255,12 @@ export function judgeAssertions(
 ): CheckResult {
   const isExcused = excuses(history);
   const all = new Map<string, AssertionTally>();
+  const inCleanup = new Set<string>();
   for (const passed of lines) {
-    const { id } = passed.assertion;
+    const { id, message, mayBeCleanup } = passed.assertion;
     const known = all.get(id) ?? new AssertionTally(passed);
-    if (!isExcused(passed)) known.take(passed);
+    if (mayBeCleanup && isBroken(passed.assertion)) inCleanup.add(message);
+    else if (!isExcused(passed)) known.take(passed);
     all.set(id, known);
   }
   const judged = [...all.values()];
@@ -243,7 +269,12 @@ export function judgeAssertions(
     .filter(({ isMissing }) => isMissing)
     .map(({ outcome: { message } }) => message);
   const anomalies = judged.flatMap(({ broken }) => (broken ? [anomalyOf(broken)] : []));
-  const details = { assertions: all.size, notReached, outcomes };
+  const details = {
+    assertions: all.size,
+    notReached,
+    outcomes,
+    ...(inCleanup.size > 0 && { observation: excused([excuse('crash-cleanup', ...inCleanup)]) }),
+  };
   const [first] = anomalies;
   return first === undefined
     ? { valid: true, ...details }

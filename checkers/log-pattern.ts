@@ -115,7 +115,7 @@ async function search(context: CheckContext, pattern?: RegExp): Promise<LogPatte
       if (isIgnored) return;
       const name = isExcused(node, report)
         ? 'disk-fault'
-        : report.mayBeHandler && 'disconnected-task';
+        : (report.mayBeCleanup && 'crash-cleanup') || (report.mayBeHandler && 'disconnected-task');
       if (name) excuses = sumOfExcuses([...excuses, excuse(name, node)]);
       else keep(matchOf(node, report), found);
     });

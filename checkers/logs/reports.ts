@@ -7,7 +7,7 @@ import {
   isDisconnect,
   pythonThreadEnd,
 } from '#packages/core/fatal-lines';
-import { stoppingMark } from '#packages/core/log-marks';
+import { cleanupMarks, stoppingMark } from '#packages/core/log-marks';
 import { isStackFrame } from '#packages/core/panic';
 
 export interface Report {
@@ -21,6 +21,8 @@ export interface Report {
   readonly lines: string[];
   /** A lost connection ended a task, which seems to have served only that connection. */
   readonly mayBeHandler?: true;
+  /** It began between the `cleanupMarks`. */
+  readonly mayBeCleanup: boolean;
 }
 
 /** A pattern may take quadratic time in the characters of a line. */
@@ -46,6 +48,7 @@ export class ReportReader {
   #open: Report | undefined;
   #isStopping = false;
   #isInTraceback = false;
+  #mayBeCleanup = false;
 
   constructor(
     patterns: readonly RegExp[],
@@ -58,6 +61,10 @@ export class ReportReader {
   }
 
   line(text: string, number: number, timeMs?: number): void {
+    if (text === cleanupMarks.begin || text === cleanupMarks.end) {
+      this.#mayBeCleanup = text === cleanupMarks.begin;
+      return this.end();
+    }
     const start = text.slice(0, limits.characters);
     const line = (start.includes('\x1b') ? stripVTControlCharacters(start) : start).trimEnd();
     const kind = this.#kindOf(line);
@@ -72,7 +79,8 @@ export class ReportReader {
       return;
     }
     this.end();
-    if (isFirst) this.#open = { kind, text, number, timeMs, lines: [line] };
+    const mayBeCleanup = this.#mayBeCleanup;
+    if (isFirst) this.#open = { kind, text, number, timeMs, lines: [line], mayBeCleanup };
   }
 
   end(): void {

@@ -118,6 +118,11 @@ export const excuseTable = {
     cause: 'a lost connection ended a task that may only have served that connection',
     remedy: 'catch that error, or match it with logs.ignore or logs.fatal',
   },
+  'crash-cleanup': {
+    cause:
+      'a fatal line or a false assertion may come from the destructors of a crashed node, which a real crash would not run',
+    remedy: 'update the glue with `dissent init`, or use the simulator option `stepLoop.isolated`',
+  },
   'refused-size': {
     cause: 'an even cluster did not start',
     remedy: 'set `hunt.nodes` if the system refuses four nodes',

@@ -16,6 +16,12 @@ export const whileStopping = (line: string): string =>
     ? `${stoppingMark}\n${line}`
     : line;
 
+/** They enclose the output of a step in which old glue has also cleaned up a crashed node. */
+export const cleanupMarks = {
+  begin: 'dissent: a starting node or its crashed incarnation printed:',
+  end: 'dissent: end of that step',
+} as const;
+
 /** Begins the last message of a real stepped node whose glue, not its algorithm, is at fault. */
 export const contractViolationMark = 'stopped by Dissent:';
 

@@ -8,6 +8,7 @@ import type { HuntSummary } from './types.ts';
 
 /** What needs a change of the adapter precedes what a longer hunt reaches by itself. */
 const order = [
+  'assertion',
   'basic fault',
   'unchecked invariant',
   'situation',
@@ -36,6 +37,15 @@ function gapOf(claim: MissedClaim): Gap {
   return { rank: how.startsWith('run more tests') ? 'longer hunt' : 'situation', what, how };
 }
 
+/** The coverage point of an assertion whose only purpose is to be reached. */
+const isGoal = (point: string): boolean => /^(?:sometimes|reachable): /.test(point);
+
+/** Their author has asked for each, so none is left to the report. */
+function goalTexts({ coverage }: HuntSummary): string[] {
+  const goals = Object.keys(coverage).filter((point) => isGoal(point) && coverage[point] === 0);
+  return goals.length > 0 ? [`assertions that no test reached: ${goals.join('; ')}`] : [];
+}
+
 /** One sentence for each remedy. */
 export function untestedTexts(
   result: HuntSummary,
@@ -56,9 +66,11 @@ export function untestedTexts(
       .map(gapOf),
   ];
   return order.flatMap((rank) => {
+    if (rank === 'assertion') return goalTexts(result);
     if (rank === 'unchecked invariant') return invariantTexts(result);
     if (rank === 'dimension')
       return dimensionsOf(result)
+        .map(({ title, untested }) => ({ title, untested: untested.filter((one) => !isGoal(one)) }))
         .filter(({ title, untested }) => title !== situationsTitle && untested.length > 0)
         .map(({ title, untested }) => `${title} that need more tests: ${list(untested)}`);
     const own = gaps.filter((one) => one.rank === rank);

@@ -3,6 +3,7 @@
  * is an ordinary process, and virtual time stands still while that handles the inputs of a step.
  */
 
+import type { AssertionLog } from '#checkers/assertions';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import type { SimCounters } from '../sim/counters.ts';
 import type { NodeEnd } from '../sim/process.ts';
@@ -36,11 +37,14 @@ export interface LoopContext extends Named {
   readonly timeline: SimTimeline;
   /** Gets the effects of the nodes. */
   readonly hash: TraceHash;
+  /** Gets their assertions. */
+  readonly assertions: AssertionLog;
   /** The program runs in this runtime, whose time follows that of the loop. */
   readonly simulation: Simulation | undefined;
   /** Whether the program's process may be that of an earlier test. */
   readonly reusesProcess: boolean;
   /** See `ProgramJob`. */
+  readonly hasSearched?: boolean | undefined;
   readonly shortStepsFromNs?: number | undefined;
   /** Undefined unless people will read the run. */
   readonly record: RecordEvent | undefined;

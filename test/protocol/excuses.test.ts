@@ -10,6 +10,7 @@ import { logPattern } from '#checkers/log-pattern';
 import { sumOfClaims, withSeed } from '#packages/core/claim';
 import { enterCommandScope } from '#packages/core/command-scope';
 import { excuse, excused, excusesOf, excuseTable } from '#packages/core/excuse';
+import { cleanupMarks } from '#packages/core/log-marks';
 import { excusedLines } from '#reports/hunt/coverage-lines';
 import { coverageFields } from '#src/batch/formats/hunt-coverage';
 import { runInLoop } from '#src/batch/hunt/loop-modes';
@@ -326,6 +327,17 @@ const rows: Record<
       return outcomeOf({ ...Object(result), observations: { 'log-pattern': result.observation } });
     },
     'log-pattern: disconnected-task (n1)',
+    'log-pattern',
+  ],
+  'crash-cleanup': [
+    async (isBug) => {
+      const { begin, end } = cleanupMarks;
+      const lines = isBug ? [begin, end, 'FATAL: dropped'] : [begin, 'FATAL: dropped', end];
+      const logs = new Map([['n1', (visit) => lines.every((line, i) => visit(line, i + 1))]]);
+      const result = await logPattern().check(Object({ history: [], logs, timeLimitMs: Infinity }));
+      return outcomeOf({ ...Object(result), observations: { 'log-pattern': result.observation } });
+    },
+    'log-pattern: crash-cleanup (n1)',
     'log-pattern',
   ],
   'disk-fault': [

@@ -48,6 +48,7 @@ describe("a stepped program's stderr", () => {
           child.listen({
             print: (text) => (printed += text),
             read: () => resolve(printed.length),
+            assert: reject,
             ended: reject,
             timedOut: reject,
           });

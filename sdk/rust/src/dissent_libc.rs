@@ -261,7 +261,10 @@ mod symbols {
     #[no_mangle]
     unsafe extern "C" fn open64(path: *const c_char, flags: c_int, mode: c_uint) -> c_int {
         if flags & libc::O_ACCMODE != libc::O_RDONLY {
-            refuse("file", &std::ffi::CStr::from_ptr(path).to_string_lossy());
+            let name = std::ffi::CStr::from_ptr(path).to_string_lossy();
+            if !std::env::var("ANTITHESIS_SDK_LOCAL_OUTPUT").is_ok_and(|allowed| allowed == name) {
+                refuse("file", &name);
+            }
         }
         original!(open64(path, flags, mode))
     }

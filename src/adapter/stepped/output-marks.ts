@@ -10,6 +10,10 @@ export const outputMark = (node: string): string => `dissent: output of ${node}\
 /** Removes the lines of `outputMark` from a program's output. */
 export const withoutMarks = (text: string): string => text.replace(marks, '');
 
+/** Whether the last mark of a program's output is that of a crashed node. */
+export const endsInCleanup = (output: string): boolean =>
+  [...output.matchAll(marks)].at(-1)?.[1] === crashedNode;
+
 /** A part of a program's output, and the node that printed it. */
 export interface Printed {
   /** Undefined if no mark names it. */

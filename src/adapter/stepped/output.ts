@@ -1,6 +1,11 @@
-/** What the processes of one simulated test have printed, and the logs to which it belongs. */
+/**
+ * What the processes of one simulated test have printed or asserted, and the logs to which it
+ * belongs.
+ */
 
+import { type Assertion, type AssertionLog, keepFirst } from '#checkers/assertions';
 import { SimLog } from '../../sim/runtime/node-log.ts';
+import { steppedMachine } from '../../system-kind/simulated-system.ts';
 import type { Printed } from './output-marks.ts';
 
 const keptCharacters = 1_000_000;
@@ -8,6 +13,7 @@ const keptCharacters = 1_000_000;
 export interface OutputParts {
   readonly logOf: (node: string) => SimLog;
   readonly nowNs: () => number;
+  readonly assertions: AssertionLog;
   /** Whether what a node prints as it starts may come from its crashed incarnation. */
   readonly hasUnmarkedCleanup?: boolean;
 }
@@ -32,6 +38,12 @@ export class ProgramOutput {
   append(text: string): void {
     this.text += text;
     if (this.text.length > 2 * keptCharacters) this.text = this.text.slice(-keptCharacters);
+  }
+
+  /** `node` is undefined if several may have evaluated it. */
+  assert(node: string | undefined, assertion: Assertion): void {
+    const { assertions, nowNs } = this.#parts;
+    keepFirst(assertions, { assertion, node: node ?? steppedMachine, atMs: nowNs() / 1e6 });
   }
 
   /** Printed lines give no events or triggers, so that printing does not change a run. */

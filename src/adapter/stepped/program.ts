@@ -1,14 +1,16 @@
 /** The harness's end of the pipes to a stepped program, whatever runs its process. */
 
+import type { Assertion } from '#checkers/assertions';
 import { codeOf, withCode } from '#packages/core/error-code';
 import { GlueFailure, Untestable } from '#packages/core/errors';
+import { cleanupMarks } from '#packages/core/log-marks';
 import { causeIn } from '../../sim/runtime/exit-reason.ts';
 import { crashIn } from '../../sim/runtime/go/traces.ts';
 import { type Effect, type Input, maxLineLength } from './contract.ts';
 import { ContractError } from './contract-error.ts';
 import { Exchange, type ExchangeParts } from './exchange.ts';
 import type { ProgramOutput } from './output.ts';
-import { splitAtMarks, withoutMarks } from './output-marks.ts';
+import { endsInCleanup, splitAtMarks, withoutMarks } from './output-marks.ts';
 import { UnsupportedUse } from './unsupported.ts';
 
 /** Go ends the process if a channel or timer of one async node is used outside that node. */
@@ -39,17 +41,22 @@ export class ProgramEnd {
   readonly exchange: Exchange;
   /** False if it may also get what the processes of other nodes print. */
   hasOwnOutput = true;
+  /** Whether the process may still hold the nodes of an earlier test. */
+  isReused = false;
   readonly #hooks: ProgramHooks;
+  readonly #started = new Set<string>();
   /** Since the last line of inputs. */
   #recentOutput = '';
   /** The output since the last response. If none follows, the crash quotes its end instead. */
   #unlogged = '';
+  /** Since the last response. */
+  readonly #assertions: Assertion[] = [];
 
   constructor(hooks: ProgramHooks, write: (line: string) => void) {
     this.#hooks = hooks;
     this.exchange = new Exchange({
       ...hooks,
-      onEffects: (effects, inputs) => this.#logOutput(effects, inputs),
+      onEffects: (effects, inputs) => this.#onEffects(effects, inputs),
       write: (line) => {
         this.#recentOutput = '';
         write(line);
@@ -77,26 +84,56 @@ export class ProgramEnd {
     if (this.#unlogged.length <= maxLineLength) this.#unlogged += text;
   }
 
-  #logOutput(effects: readonly Effect[], inputs: readonly Input[]): void {
+  /** `isInOrder`: `print` has got all that the program printed before it, and nothing else. */
+  assert(assertion: Assertion, isInOrder = false): void {
+    const mayBeCleanup = isInOrder && endsInCleanup(this.#unlogged);
+    this.#assertions.push(mayBeCleanup ? { ...assertion, mayBeCleanup } : assertion);
+  }
+
+  #onEffects(effects: readonly Effect[], inputs: readonly Input[]): void {
+    const mayBeCleanup = this.#hooks.output.hasUnmarkedCleanup && this.#replacesNode(inputs);
+    this.#logOutput(effects, inputs, mayBeCleanup);
+    this.#logAssertions(inputs, mayBeCleanup);
+  }
+
+  #replacesNode(inputs: readonly Input[]): boolean {
+    const starting = inputs.filter(({ type }) => type === 'start').map(({ node }) => node);
+    const replaces = starting.some((node) => this.isReused || this.#started.has(node));
+    for (const node of starting) this.#started.add(node);
+    return replaces;
+  }
+
+  #logAssertions(inputs: readonly Input[], mayBeCleanup: boolean): void {
+    if (this.#assertions.length === 0) return;
+    const active = new Set(inputs.map(({ node }) => node));
+    const [node] = this.hasOwnOutput && active.size === 1 ? active : [];
+    for (const one of this.#assertions.splice(0))
+      this.#hooks.output.assert(node, mayBeCleanup ? { ...one, mayBeCleanup } : one);
+  }
+
+  #logOutput(effects: readonly Effect[], inputs: readonly Input[], mayBeCleanup: boolean): void {
     const printed = this.#unlogged;
     if (printed === '') return;
     this.#unlogged = '';
     if (printed.length > maxLineLength)
       throw new ContractError(`printed more than ${maxLineLength / 2 ** 20} MiB in one step`);
-    // Also at a first start, since the process may still have the nodes of an earlier test.
-    if (this.#hooks.output.hasUnmarkedCleanup && inputs.some(({ type }) => type === 'start'))
-      return;
     // Rust also prints a panic, which its effect adds to the log of the right node.
     const panic = effects.find((one) => one.type === 'panic');
     const end = panic?.type === 'panic' ? `\n${printed}`.indexOf(`\n${panic.text}`) : -1;
     const active = [...new Set(inputs.map(({ node }) => node))];
     for (const { node, text } of splitAtMarks(end < 0 ? printed : printed.slice(0, end))) {
       const source = active.find((one) => one === node || active.length === 1);
-      this.#hooks.output.log({ node: this.hasOwnOutput ? source : undefined, text });
+      this.#hooks.output.log({
+        node: this.hasOwnOutput ? source : undefined,
+        text: mayBeCleanup
+          ? [cleanupMarks.begin, text.trimEnd(), cleanupMarks.end].join('\n')
+          : text,
+      });
     }
   }
 
   timedOut(limit: string): void {
+    this.#logAssertions([], false);
     const problem = `did not respond to its inputs within ${limit}`;
     if (this.#hooks.output.hasResponded) return this.exchange.crash(`the program ${problem}`);
     this.#hooks.onError(
@@ -110,6 +147,7 @@ export class ProgramEnd {
   /** `describe` gives the reason if the output shows no panic. */
   exited(describe: (output: string) => string): void {
     const [recent, { output, onError }] = [this.#recentOutput, this.#hooks];
+    this.#logAssertions([], false);
     const shared = sharedInGo.exec(output.text);
     if (shared) {
       const text = crashIn(shared.input.slice(shared.index)) ?? shared[0];

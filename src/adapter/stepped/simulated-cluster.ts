@@ -46,6 +46,7 @@ export class SteppedCluster {
     this.output = new ProgramOutput({
       logOf: (node) => this.observer.logOf(node),
       nowNs: () => simulation.timeline.nowNs(),
+      assertions: simulation.assertions,
       hasUnmarkedCleanup: stepped.hasUnmarkedCleanup,
     });
     this.#clocks = clockSetupOf(options);

@@ -4,7 +4,9 @@
  */
 
 import { existsSync } from 'node:fs';
+import { assertionIn } from '#checkers/assertions';
 import { SeedFailure } from '#packages/core/errors';
+import { assertionsPath } from '../../sim/runtime/assertions.ts';
 import { describeExit } from '../../sim/runtime/exit-reason.ts';
 import { failure, type VirtualProcess } from '../../sim/runtime/kernel/process.ts';
 import { outside } from '../../sim/runtime/kernel/running.ts';
@@ -15,6 +17,7 @@ import { resolveModule } from '../../sim/runtime/loader/resolve.ts';
 import { nativeProblem } from '../../sim/runtime/native/launcher.ts';
 import { Deadline } from '../../sim/timeline.ts';
 import { steppedMachine } from '../../system-kind/simulated-system.ts';
+import { assertionVariables } from './assertion-file.ts';
 import { ContractError } from './contract-error.ts';
 import type { Exchange } from './exchange.ts';
 import { lineHandlerOf } from './module.ts';
@@ -65,6 +68,10 @@ export class SimulatedProgram implements RunningProgram {
       process.enter(() => write(line));
     });
     this.exchange = this.#end.exchange;
+    process.onAssertionLine = (line) => {
+      const assertion = assertionIn(line);
+      if (assertion) this.#end.assert(assertion, true);
+    };
     // Isolated modules handle a step in one event, whose promises all run as its last process.
     this.#end.hasOwnOutput = name === steppedMachine || !('module' in program);
     const write =
@@ -83,12 +90,16 @@ export class SimulatedProgram implements RunningProgram {
     return responseTimeouts[this.exchange.responses === 0 ? 'first' : 'later'];
   }
 
+  get #env() {
+    return { ...this.#simulation.nodeEnv, ...assertionVariables(assertionsPath) };
+  }
+
   #importModule(file: string, cwd: string, seedsRandom: boolean): (line: string) => void {
     const process = this.#process;
     if (!outside(() => existsSync(file)))
       throw new SeedFailure(`${this.#file}: stepped.module: there is no file ${file}`);
     const id = outside(() => resolveModule(file, file, 'require'));
-    prepareProcess(process, cwd, { env: { ...this.#simulation.nodeEnv } });
+    prepareProcess(process, cwd, { env: this.#env });
     process.handles += 1;
     process.onOutput = (_, text) => this.#end.print(text);
     let handler: Promise<ReturnType<typeof lineHandlerOf>> | undefined;
@@ -110,7 +121,7 @@ export class SimulatedProgram implements RunningProgram {
 
   #launch(words: readonly string[], cwd: string): (line: string) => void {
     const process = this.#process;
-    const env = { ...this.#simulation.nodeEnv };
+    const env = this.#env;
     const preamble = new Preamble((text) => this.#end.print(text));
     process.onOutput = (stream, text) => {
       if (stream !== 'stdout') return this.#end.print(text);
@@ -126,6 +137,7 @@ export class SimulatedProgram implements RunningProgram {
     return (line) => {
       const { stdout, stderr, failure: reason } = outside(() => real.exchange(line));
       this.#end.print(stderr);
+      for (const assertion of outside(() => real.assertions.read())) this.#end.assert(assertion);
       if (reason === undefined) this.#read(stdout);
       else process.exit({ code: 1, error: failure(reason) });
     };

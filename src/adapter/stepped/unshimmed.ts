@@ -8,6 +8,7 @@ import fs, { closeSync, constants, openSync, readSync, writeSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
+import { AssertionFile } from './assertion-file.ts';
 import { maxLineLength } from './contract.ts';
 import { Preamble } from './preamble.ts';
 
@@ -40,6 +41,7 @@ function readInto(chunks: Buffer[], fd: number): number | undefined {
 }
 
 export class UnshimmedProcess {
+  readonly assertions = new AssertionFile();
   readonly #child: ChildProcess;
   readonly #fds: readonly [stdin: number, stdout: number, stderr: number];
   readonly #decoder = new StringDecoder();
@@ -63,7 +65,8 @@ export class UnshimmedProcess {
     const stdio = pipes.map(({ theirs }) => theirs);
     // The shell reports a missing program on stderr, whereas Node's error would come too late.
     const args = ['-c', 'exec "$@"', 'sh', ...words];
-    this.#child = spawn('/bin/sh', args, { cwd, stdio, env: { ...process.env, ...env } });
+    const all = { ...process.env, ...env, ...this.assertions.variables };
+    this.#child = spawn('/bin/sh', args, { cwd, stdio, env: all });
     for (const fd of stdio) closeSync(fd);
     this.#fds = pipes.map(({ ours }) => ours) as [number, number, number];
   }
@@ -102,5 +105,6 @@ export class UnshimmedProcess {
   close(): void {
     this.#child.kill('SIGKILL');
     for (const fd of this.#fds) closeSync(fd);
+    this.assertions.close();
   }
 }

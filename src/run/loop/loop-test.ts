@@ -1,5 +1,6 @@
 /** One test in the step loop: the usual interpreter, workload and schedule, on its timeline. */
 
+import { type AssertionLog, isBroken, judgeAssertions, linesSince } from '#checkers/assertions';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import type { World } from '#nemesis/world/world';
 import { BadInput, SeedFailure } from '#packages/core/errors';
@@ -56,6 +57,7 @@ export class LoopTest {
   readonly #timeline = new SimTimeline(nodeTurns);
   readonly #control: RunControl;
   readonly #hash = new TraceHash();
+  readonly #assertions: AssertionLog = new Map();
   readonly #triggers = programEvents((run) =>
     this.#timeline.soon(() => {
       run();
@@ -93,8 +95,10 @@ export class LoopTest {
       spares: spareNames(spec),
       timeline,
       hash: this.#hash,
+      assertions: this.#assertions,
       simulation: host.simulation,
       reusesProcess: job.reusesProcess === true,
+      hasSearched: job.hasSearched,
       shortStepsFromNs: job.shortStepsFromNs,
       record: job.logsEvents ? eventLogger(timeline, this.#logged.add) : undefined,
       capture: this.#capture,
@@ -153,7 +157,8 @@ export class LoopTest {
 
   writeFiles(folder: string): void {
     const logs = this.#logsAs((log) => log.stamped(this.#originNs));
-    writeWorkerFiles(folder, { ...this.#lines, logs, assertions: [] });
+    const assertions = linesSince(this.#assertions, this.#originNs);
+    writeWorkerFiles(folder, { ...this.#lines, logs, assertions });
     this.#cluster.system.writeFiles(folder, this.#originNs);
   }
 
@@ -267,9 +272,14 @@ export class LoopTest {
 
   #summary(executed: Executed): ProgramRun {
     const [cluster, originNs, points] = [this.#cluster, this.#originNs, this.#points];
+    const asserted = linesSince(this.#assertions, originNs);
+    const broken = asserted.flatMap(({ assertion }) => (isBroken(assertion) ? assertion.id : []));
     this.#hash.number(executed.history.length);
+    // A hunt then notices an assertion that is false only because the nodes share a process.
+    for (const id of new Set(broken.sort())) this.#hash.json(id);
     return {
       ...executed,
+      ...(asserted.length > 0 && { assertions: judgeAssertions(asserted, executed.history) }),
       ...eventSummary(cluster.system, executed.history, originNs),
       ...(this.#episode && {
         shortened: executed.spec,

@@ -50,7 +50,7 @@ export async function runStepped(
     episode?.search && !job.isTrial ? await searched(job.spec, episode) : {};
   const ran = await (job.debug
     ? run({ ...job, spec })
-    : runConfirmingStalls({ ...job, spec }, run));
+    : runConfirmingStalls({ ...job, spec, hasSearched: explored !== undefined }, run));
   if (explored === undefined) return ran;
   const { episodes = 0, inputs = 0 } = ran.explored ?? {};
   return {

@@ -41,6 +41,8 @@ export interface ProgramJob {
   readonly usesCheckpoints?: boolean | undefined;
   /** In the step loop: the program's process may be that of an earlier test. */
   readonly reusesProcess?: boolean | undefined;
+  /** Step loop: whether a search has preceded it, whose assertions it then reports too. */
+  readonly hasSearched?: boolean | undefined;
   /** Stepped nodes: the time since the cluster's start from which steps are short. */
   readonly shortStepsFromNs?: number | undefined;
   /** No later job repeats any of this one's workload. */

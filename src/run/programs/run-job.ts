@@ -3,7 +3,7 @@
  * schedule, in virtual time.
  */
 
-import { judgeAssertions } from '#checkers/assertions';
+import { judgeAssertions, linesSince } from '#checkers/assertions';
 import { perCommand } from '#packages/core/command-scope';
 import { BadInput, SeedFailure } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
@@ -114,10 +114,7 @@ function summary(
     ends: test.ends,
     ...eventSummary(system, history, test.originNs),
     removed: test.removed,
-    assertions: [...simulation.assertions.values()].map((one) => ({
-      ...one,
-      atMs: Math.max(0, (one.atMs ?? 0) - test.originNs / 1e6),
-    })),
+    assertions: linesSince(simulation.assertions, test.originNs),
     down: system.nodes
       .filter(({ isDown, machine }) => isDown && machine.starts > 0)
       .map(({ id }) => id),

@@ -3,7 +3,7 @@
  * and no native addon.
  */
 
-import { assertionIn, type PassedAssertion, reachedAssertionIn } from '#checkers/assertions';
+import { assertionIn, keepFirst, reachedAssertionIn } from '#checkers/assertions';
 import { splitLines } from '#packages/core/lines';
 import { perProcess } from './kernel/running.ts';
 import type { Simulation } from './kernel/simulation.ts';
@@ -14,25 +14,17 @@ export const assertionsFolder = '/dissent-sim';
 /** The value of ANTITHESIS_SDK_LOCAL_OUTPUT, under the name that programs without an SDK use. */
 export const assertionsPath = `${assertionsFolder}/sdk.jsonl`;
 
-/**
- * The first line about each outcome of each assertion on each node. `atMs` is on the simulation's
- * timeline.
- */
-export type AssertionLog = Map<string, PassedAssertion>;
-
 function collect(simulation: Simulation, node: string, line: string): void {
   const assertion = assertionIn(line);
   if (assertion === undefined) return;
-  const key = JSON.stringify([node, assertion.id, assertion.hit, assertion.condition]);
-  const atMs = simulation.timeline.nowNs() / 1e6;
-  if (!simulation.assertions.has(key)) simulation.assertions.set(key, { assertion, node, atMs });
+  keepFirst(simulation.assertions, { assertion, node, atMs: simulation.timeline.nowNs() / 1e6 });
   const text = reachedAssertionIn(line);
   if (text !== undefined) simulation.onNodeEvent?.({ node, source: 'assertion', text });
 }
 
 /** Takes what a process writes to `assertionsPath`. */
-export const assertionOutputOf = perProcess(({ simulation, machine }) =>
-  splitLines((line) => collect(simulation, machine.name, line)),
+export const assertionOutputOf = perProcess(({ simulation, machine, onAssertionLine }) =>
+  splitLines(onAssertionLine ?? ((line) => collect(simulation, machine.name, line))),
 );
 
 /**

@@ -80,9 +80,22 @@ describe('released glue', () => {
 
   it('of 0.9.0 is not blamed in the other simulator, but is for a task that ends', async () => {
     const { dissent, edit } = projectOf('0.9.0', 'python-async');
-    await dissent(test);
+    assert.match(await dissent(test), /crash-cleanup/);
     edit('dissent-node/node.py', '1e6', '0.1');
     assert.match(await dissent(inLoop, 1), /the task has ended/);
+  });
+
+  it('of 0.9.0 is blamed for a fatal line in a recovery once the nodes are isolated', async () => {
+    const { dissent, edit } = projectOf('0.9.0', 'python');
+    edit('dissent-node/node.py', /.*__del__.*/, '');
+    edit(
+      'dissent-node/node.py',
+      /for \w+ in start\["records"\]:\n( +)/,
+      '$&print("FATAL: bad record")\n$1',
+    );
+    assert.match(await dissent(inLoop), /crash-cleanup/);
+    const isolated = `${test} --sim-options {"stepLoop":{"isolated":true}}`;
+    assert.match(await dissent(isolated, 1), /bad record/);
   });
 
   it('of 0.10.0 is blamed for a fatal line in a recovery', async () => {

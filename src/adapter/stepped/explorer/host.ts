@@ -7,7 +7,7 @@ import { ContractError } from '../contract-error.ts';
 import type { Program, SteppedSystem } from '../system.ts';
 import type { Batch } from './in-module.ts';
 import { lineOf, runInLanes } from './lanes.ts';
-import { fatalLine, type Result, type Shared, type Task } from './quick-episode.ts';
+import { falseAssertion, fatalLine, type Result, type Shared, type Task } from './quick-episode.ts';
 import { ProcessLost, Session } from './session.ts';
 import type { Setup } from './setup.ts';
 import { workloadIn } from './workloads.ts';
@@ -34,6 +34,10 @@ const programs = perCommand(() => new Map<Program, Known>());
 
 const outlineOf = (result: Result | undefined): string =>
   `${result?.inputs} ${result?.suspect?.name}`;
+
+/** Whether any lane may have caused the suspicion. */
+const isAmbiguous = ({ suspect: { name } = { name: '' } }: { suspect?: { name: string } }) =>
+  name === 'crash' || name === fatalLine || name.startsWith(falseAssertion);
 
 export class Host implements Disposable {
   readonly #stepped: SteppedSystem;
@@ -101,6 +105,7 @@ export class Host implements Disposable {
       continuesPast: rules.continuesPast,
       tasks,
     };
+    this.#session.renew();
     try {
       const lines = await this.#session.exchange([JSON.stringify(batch)], tasks.length);
       // Any other line reports a mistake in the module, or the module has written it.
@@ -119,9 +124,7 @@ export class Host implements Disposable {
    */
   async #runWide(tasks: readonly Task[]): Promise<Result[] | undefined> {
     const results = await runInLanes(this.#session, this.#shared, tasks, widthMax);
-    // Any lane may have caused these.
-    if (results.some((one) => ['crash', fatalLine].includes(one.suspect?.name ?? '')))
-      return undefined;
+    if (results.some(isAmbiguous)) return undefined;
     const suspect = results.findIndex((one) => one.suspect !== undefined);
     if (suspect < 0 && this.#known.keepsClustersApart) return results;
     const at = Math.max(0, suspect);

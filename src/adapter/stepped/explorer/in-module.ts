@@ -3,6 +3,7 @@
  * harness sends a `Batch` as one line, and gets a line for each result.
  */
 
+import { AssertionReader } from '../assertion-file.ts';
 import type { Effect, Input } from '../contract.ts';
 import type { Step } from '../module.ts';
 import type { Payload } from '../payload.ts';
@@ -98,10 +99,15 @@ async function runEpisode(
     }
     episode.take(effects);
   }
+  for (const assertion of assertions?.read() ?? []) episode.asserted(assertion);
   return episode.result();
 }
 
 let sources: { readonly text: string; readonly value: Shared['rules']['sources'] } | undefined;
+
+const assertionsPath = process.env['ANTITHESIS_SDK_LOCAL_OUTPUT'];
+/** The harness reads that file too, but cannot tell to which episode a line belongs. */
+const assertions = assertionsPath ? new AssertionReader(assertionsPath) : undefined;
 
 /** Undefined between searches. */
 let running: QuickEpisode | undefined;

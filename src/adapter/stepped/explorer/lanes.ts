@@ -21,7 +21,7 @@ interface Lane {
 /**
  * Runs `width` episodes at a time. If the program crashes or breaks the contract, the results end
  * with those that were running, all of which are then suspects. So are all that were running when
- * it printed a fatal line.
+ * it printed a fatal line or reported a false assertion.
  */
 export async function runInLanes(
   session: Session,
@@ -51,6 +51,10 @@ export async function runInLanes(
   session.onPrint = (text) => {
     for (const { episode } of lanes) episode.printed(text);
   };
+  session.onAssertion = (assertion) => {
+    for (const { episode } of lanes) episode.asserted(assertion);
+  };
+  session.renew();
   for (;;) {
     const lines = lanes.map(nextLine);
     lanes = lanes.filter((_, i) => lines[i] !== undefined);

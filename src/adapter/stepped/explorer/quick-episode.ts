@@ -1,5 +1,6 @@
 /** One episode of a search, with quick checks and without a record. */
 
+import { type Assertion, isBroken } from '#checkers/assertions';
 import type { Workload } from '#workloads/workload';
 import { mix } from '../../../sim/mix.ts';
 import type { Action } from '../../../system-kind/episode.ts';
@@ -22,6 +23,9 @@ export const stall = 'stall';
 
 /** The suspicion of an episode in which a node has printed or logged a fatal line. */
 export const fatalLine = 'fatal line';
+
+/** Begins the suspicion of an episode with a false assertion. Its ID follows. */
+export const falseAssertion = 'assertion ';
 
 /** What to run: these actions, or else the adversary's. */
 export interface Task {
@@ -119,6 +123,10 @@ export class QuickEpisode {
   /** A test may excuse a fatal line, so the episode goes on. */
   printed(text: string): void {
     this.#hasFatalLine ||= this.#isFatal(text);
+  }
+
+  asserted(assertion: Assertion): void {
+    if (isBroken(assertion)) this.#checks.suspect(falseAssertion + assertion.id);
   }
 
   /** The program has crashed or broken the contract. The episode's test will tell which. */

@@ -2,6 +2,7 @@
  * A search's use of the program's process: it sends several lines, and waits for their responses.
  */
 
+import type { Assertion } from '#checkers/assertions';
 import { maxLineLength } from '../contract.ts';
 import { type Borrowed, borrowProcess } from '../loop/programs.ts';
 import type { Program } from '../system.ts';
@@ -12,6 +13,7 @@ export class ProcessLost extends Error {}
 export class Session implements Disposable {
   /** Gets what the program prints. */
   onPrint: (text: string) => void = () => undefined;
+  onAssertion: (assertion: Assertion) => void = () => undefined;
   readonly #program: Program;
   readonly #env: object | undefined;
   #borrowed: Borrowed | undefined;
@@ -32,6 +34,11 @@ export class Session implements Disposable {
     return this.#wait.promise;
   }
 
+  /** Call it between episodes. Ends a process that may no longer report a false assertion. */
+  renew(): void {
+    if (this.#borrowed?.process.isUsable === false) this.discard();
+  }
+
   /** Ends the process, whose state can no longer be trusted. */
   discard(): void {
     this.#borrowed?.release(false);
@@ -46,9 +53,10 @@ export class Session implements Disposable {
     const borrowed = borrowProcess(this.#program, this.#env, true);
     const lose = (): void => this.#lose();
     const print = (text: string): void => void (text && this.onPrint(text));
-    borrowed.process.listen({
+    borrowed.listen({
       read: (text) => this.#read(text),
       print,
+      assert: (assertion) => this.onAssertion(assertion),
       ended: lose,
       timedOut: lose,
     });

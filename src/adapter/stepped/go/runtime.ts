@@ -65,7 +65,7 @@ export const runtimeEdits: Edits = {
     importRuntime,
     atStartOf(
       'OpenFile',
-      'if flag&(O_WRONLY|O_RDWR) != 0 && name[:min(5, len(name))] != "/dev/" { stepped.StepFail("file", name) }',
+      'if flag&(O_WRONLY|O_RDWR) != 0 && name[:min(5, len(name))] != "/dev/" && name != Getenv("ANTITHESIS_SDK_LOCAL_OUTPUT") { stepped.StepFail("file", name) }',
     ),
     atStartOf('(f *File) Read', 'if f == Stdin { stepped.StepFail("call", "os.Stdin.Read") }'),
   ],

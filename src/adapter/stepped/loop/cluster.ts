@@ -133,6 +133,7 @@ export class StepLoopCluster implements LoopCluster {
     const output = new ProgramOutput({
       logOf: (node) => this.#observer.logOf(node),
       nowNs,
+      assertions: context.assertions,
       hasUnmarkedCleanup: stepped.hasUnmarkedCleanup,
     });
     const roundTrips = new RoundTrips(stepped, context, output);

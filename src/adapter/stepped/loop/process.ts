@@ -4,9 +4,11 @@ import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type Assertion, isBroken } from '#checkers/assertions';
 import { type Guardian, startGuardian } from '../../../cluster/guardian.ts';
 import { unreaped } from '../../../cluster/unreaped.ts';
 import { readBusySeconds } from '../../../sim/runtime/kernel/turns.ts';
+import { AssertionFile } from '../assertion-file.ts';
 import { wordsOf } from '../module-command.ts';
 import { Preamble } from '../preamble.ts';
 import type { Program } from '../system.ts';
@@ -19,6 +21,7 @@ type Child = ChildProcessByStdio<Socket, Socket, null>;
 export interface Listener {
   read(stdout: string): void;
   print(stderr: string): void;
+  assert(assertion: Assertion): void;
   /** It has exited, or could not be started. */
   ended(exit: { readonly code: number; readonly reason?: string }): void;
   timedOut(seconds: number): void;
@@ -41,6 +44,9 @@ const pollMs = 250;
 /** In seconds. The first response includes the start of a runtime. */
 const limits = { first: 60, unguarded: 1 };
 
+/** Code without an SDK may write a line at every evaluation. */
+const assertionBytesMax = 2 ** 24;
+
 const running = new Set<OrdinaryProcess>();
 
 function closeAll(): void {
@@ -53,6 +59,9 @@ export class OrdinaryProcess {
   #listener: Listener | undefined;
   readonly #child: Child;
   readonly #stderr = new StderrFile();
+  readonly #assertions = new AssertionFile();
+  /** The SDKs report an assertion as false only once per process, so later tests would pass. */
+  #hasFalseAssertion = false;
   readonly #timer = setInterval(() => this.#poll(), pollMs).unref();
   /** Undefined unless a response is due. */
   #polls: number | undefined;
@@ -63,9 +72,9 @@ export class OrdinaryProcess {
   constructor(program: Program, env: object | undefined) {
     const [file = '', ...args] = tracedWords(env) ?? wordsOf(program);
     // In its own process group, so that Ctrl-C does not look like a crash.
-    const options = { cwd: program.cwd, env: { ...environment, ...process.env, ...env } };
     const child = spawn(file, args, {
-      ...options,
+      cwd: program.cwd,
+      env: { ...environment, ...process.env, ...env, ...this.#assertions.variables },
       detached: true,
       stdio: ['pipe', 'pipe', this.#stderr.fd],
     }) as Child;
@@ -86,7 +95,8 @@ export class OrdinaryProcess {
 
   /** Whether it can serve another test. */
   get isUsable(): boolean {
-    return running.has(this) && this.#polls === undefined;
+    const isSpent = this.#hasFalseAssertion || this.#assertions.bytes > assertionBytesMax;
+    return running.has(this) && this.#polls === undefined && !isSpent;
   }
 
   /** Without a listener, it does not keep the harness alive. */
@@ -111,6 +121,7 @@ export class OrdinaryProcess {
     const { stdin, stdout } = this.#child;
     for (const pipe of [stdin, stdout]) pipe.destroy();
     this.#stderr.close();
+    this.#assertions.close();
     void this.#guardian?.then((guardian) => guardian?.[Symbol.asyncDispose]());
   }
 
@@ -129,12 +140,22 @@ export class OrdinaryProcess {
     for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1))
       [this.#polls, this.#hasResponded] = [--this.#owed > 0 ? 0 : undefined, true];
     this.#listener.print(this.#stderr.read(this.#polls === undefined));
+    this.#readAssertions();
     this.#listener.read(text);
+  }
+
+  #readAssertions(): void {
+    if (this.#listener === undefined) return;
+    for (const assertion of this.#assertions.read()) {
+      this.#hasFalseAssertion ||= isBroken(assertion);
+      this.#listener.assert(assertion);
+    }
   }
 
   #ended(exit: Parameters<Listener['ended']>[0]): void {
     const listener = this.#listener;
     listener?.print(this.#stderr.read(true));
+    this.#readAssertions();
     unreaped.delete(this.#child);
     this.close();
     listener?.ended(exit);
@@ -147,6 +168,7 @@ export class OrdinaryProcess {
     listener?.print(this.#stderr.read(false));
     if (seconds >= limits.unguarded) this.#guardian ??= this.#guard();
     if (seconds < Math.max(readBusySeconds(), this.#hasResponded ? 0 : limits.first)) return;
+    this.#readAssertions();
     this.close();
     listener?.timedOut(seconds);
   }

@@ -1,12 +1,14 @@
 /** Starts the processes of one test of the step loop. */
 
+import { type Assertion, isBroken, outcomeKey } from '#checkers/assertions';
 import { afterCommand, perCommand } from '#packages/core/command-scope';
+import { getOrCreate } from '#packages/core/maps';
 import { describeExit } from '../../../sim/runtime/exit-reason.ts';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
 import { ProgramEnd, type ProgramHooks, type RunningProgram } from '../program.ts';
 import { SimulatedProgram } from '../simulated-program.ts';
 import type { Program, SteppedSystem } from '../system.ts';
-import { OrdinaryProcess } from './process.ts';
+import { type Listener, OrdinaryProcess } from './process.ts';
 
 /** A new process now and then bounds what a program leaks from test to test. */
 const testsPerProcess = 2000;
@@ -48,8 +50,19 @@ function keep(program: Program, { process, env, tests }: Spare): void {
   spares().set(program, { process, env, tests, timer });
 }
 
+/**
+ * What the shared processes of each program have asserted in this thread, except violations. The
+ * SDKs report each outcome once per process, perhaps in a search or in a run that is discarded.
+ */
+const outcomes = perCommand(() => new Map<Program, Map<string, Assertion>>());
+
+const outcomesOf = (program: Program) => getOrCreate(outcomes(), program, () => new Map());
+
 export interface Borrowed {
   readonly process: OrdinaryProcess;
+  /** Whether it has served an earlier test or search. */
+  readonly isReused: boolean;
+  readonly listen: (listener: Listener) => void;
   /** `isSound`: the program has not failed, so the process may serve again. */
   readonly release: (isSound: boolean) => void;
 }
@@ -69,20 +82,33 @@ export function borrowProcess(
     isShared && isSound
       ? keep(program, { process, env: variables, tests: tests + 1 })
       : process.close();
-  return { process, release };
+  const listen = (listener: Listener): void =>
+    process.listen({
+      ...listener,
+      assert(assertion) {
+        if (isShared && !isBroken(assertion))
+          outcomesOf(program).set(outcomeKey(assertion), assertion);
+        listener.assert(assertion);
+      },
+    });
+  return { process, isReused: tests > 0, listen, release };
 }
 
 function ordinaryProgram(
   { program }: SteppedSystem,
-  { spec: { env } }: LoopContext,
+  { spec: { env }, hasSearched }: LoopContext,
   hooks: ProgramHooks,
   isShared: boolean,
 ): RunningProgram {
-  const { process, release } = borrowProcess(program, env, isShared);
+  const { process, isReused, listen, release } = borrowProcess(program, env, isShared);
   const end = new ProgramEnd(hooks, (line) => process.write(line));
-  process.listen({
+  end.isReused = isReused;
+  if (isShared || hasSearched)
+    for (const earlier of outcomesOf(program).values()) hooks.output.assert(undefined, earlier);
+  listen({
     read: (text) => end.read(text),
     print: (text) => end.print(text),
+    assert: (assertion) => end.assert(assertion),
     ended: ({ code, reason }) =>
       end.exited((output) => reason ?? describeExit({ code, error: undefined }, output)),
     timedOut: (seconds) => end.timedOut(`${seconds} s`),

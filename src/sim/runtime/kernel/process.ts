@@ -82,6 +82,8 @@ export class VirtualProcess {
   /** Called when the process exits, not when it is killed. */
   onExit: (exit: Exit) => void = () => undefined;
   onOutput: (stream: 'stdout' | 'stderr', text: string) => void;
+  /** For a process of several nodes. Otherwise its assertions are those of its machine. */
+  onAssertionLine: ((line: string) => void) | undefined;
   readonly #startNs: number;
   readonly #backlog = new Backlog();
   readonly #effects: ProvisionalEffects;

@@ -1,13 +1,13 @@
 /** The state of one simulated run: timeline, machines, network, trace hash and event log. */
 
 import { crc32 } from 'node:zlib';
+import type { AssertionLog } from '#checkers/assertions';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { mixName } from '../../mix.ts';
 import type { Environment } from '../../options.ts';
 import { SimTimeline } from '../../timeline.ts';
 import { TraceHash } from '../../trace-hash.ts';
-import type { AssertionLog } from '../assertions.ts';
 import { TcpNetwork } from '../net/network.ts';
 import type { SimLog } from '../node-log.ts';
 import { cannotSimulate } from './escapes.ts';

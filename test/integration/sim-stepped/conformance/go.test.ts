@@ -63,6 +63,11 @@ function schedulingTests(probe: () => Probe): void {
     assert.equal(await texts(0, { type: 'synced' }), 'durable,write');
   });
 
+  it('lets a node open the file of its assertions', async () => {
+    const { texts, act } = probe();
+    assert.match(await texts(0, act('assertions')), /^[^,]*sdk\.jsonl$/);
+  });
+
   it('takes the order of goroutines, select, maps and math/rand from the seed', async () => {
     const { start, texts, act } = probe();
     const draw = async (seed: number) =>

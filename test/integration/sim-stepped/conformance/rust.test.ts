@@ -80,6 +80,12 @@ describe('the SDK for Rust', () => {
       },
     },
     (probe) => {
+      it('lets a node open the file of its assertions', async () => {
+        const { start, texts, act } = probe();
+        await start();
+        assert.match(await texts(0, act('assertions')), /^[^,]*sdk\.jsonl$/);
+      });
+
       it('gives nodes different nanoseconds, which programs use as a seed', async () => {
         const { start, texts, act } = probe();
         for (const seed of [1, 2]) await start(0, { node: `n${seed}`, seed, timers: true });

@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { assertionVariables } from '#src/adapter/stepped/assertion-file';
 import { Preamble } from '#src/adapter/stepped/preamble';
 import type { Built, Fields, Session } from './variant.ts';
 
@@ -16,7 +17,7 @@ export function openPipes({ command: [file, ...args], cwd, env }: Built) {
   const stderr = openSync(log, 'w');
   const child = spawn(file, args, {
     cwd,
-    env: { ...process.env, ...env },
+    env: { ...process.env, ...env, ...assertionVariables(join(cwd, 'sdk.jsonl')) },
     stdio: ['pipe', 'pipe', stderr],
   });
   closeSync(stderr);

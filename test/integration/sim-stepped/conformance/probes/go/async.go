@@ -78,6 +78,8 @@ func actInRuntime(action string) string {
 		Must(net.Listen("tcp", "127.0.0.1:0"))
 	case "file":
 		Must(os.Create("state"))
+	case "assertions":
+		return Must(os.Create(os.Getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"))).Name()
 	case "process":
 		Must(os.StartProcess("/usr/bin/true", nil, &os.ProcAttr{}))
 	case "stdin":

@@ -131,6 +131,10 @@ async fn act(action: String) {
         }
         "nested" => return io(|_| send("n2", 1)),
         "file" => format!("{:?}", std::fs::File::create("wal")),
+        "assertions" => {
+            let path = std::env::var("ANTITHESIS_SDK_LOCAL_OUTPUT").unwrap();
+            std::fs::File::create(&path).map(|_| path).unwrap()
+        }
         "thread" => tokio::task::spawn_blocking(String::new).await.unwrap(),
         _ => return probe::boom(),
     };
