@@ -80,12 +80,12 @@ const fallbackTexts = {
 
 const fallbackLines = ({ fallbacks = {} }: HuntSummary): string[] =>
   (['isolated', 'shim'] as const).flatMap((mode) => {
-    const { tests = 0, ms = 0, plainMs = 0 } = fallbacks[mode] ?? {};
+    const { tests = 0, ms = 0, plainMs = 0, error } = fallbacks[mode] ?? {};
     const { how, why, remedy } = fallbackTexts[mode];
     const head = `${plural(tests, 'test')} ran ${how}`;
     if (tests === 0) return [];
     if (plainMs === 0)
-      return `${head}, which is several times slower, because the program does not start as an ordinary process`;
+      return `${head}, which is several times slower, because the program does not start as an ordinary process${error ? `: ${error}` : ''}`;
     return `${head}, which took ${(ms / plainMs).toFixed(1)} times as long, because ${why}; ${remedy}`;
   });
 

@@ -88,6 +88,7 @@ export interface HuntSummary {
             'isolated' | 'shim' | 'unrepeatable' | 'outsideLoop' | 'lengthened',
             Readonly<Record<'tests' | 'ms' | 'plainMs', number>> & {
               readonly difference?: string | undefined;
+              readonly error?: string | undefined;
             }
           >
         >

@@ -115,6 +115,8 @@ const fallbackSchema = z.strictObject({
   plainMs: z.number(),
   /** The first effect in which two runs of a program that does not repeat differed. */
   difference: z.string().optional(),
+  /** Why the program did not start as an ordinary process. */
+  error: z.string().optional(),
 });
 export type Fallback = z.infer<typeof fallbackSchema>;
 

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { enterCommandScope } from '#packages/core/command-scope';
 import { withCode } from '#packages/core/error-code';
 import { SeedFailure } from '#packages/core/errors';
+import { excuse, excused } from '#packages/core/excuse';
 import { huntNotes } from '#reports/hunt/console';
 import { sumOfCoverage } from '#src/batch/formats/hunt-coverage';
 import { loopTestCost, runCost } from '#src/batch/hunt/generate/cost';
-import { runInLoop } from '#src/batch/hunt/loop-modes';
+import { attemptInLoop } from '#src/batch/hunt/loop-attempt';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { addStepped } from '#src/systems/index';
 
@@ -185,7 +186,7 @@ describe('the mode of the step loop', () => {
         return { ...usual, ...program(stepLoop, seed) };
       };
       results.push(
-        await runInLoop(
+        await attemptInLoop(
           { system: 'x', seed, sim: { stepLoop: {} } },
           run,
           () => hasShim,
@@ -279,9 +280,15 @@ describe('the mode of the step loop', () => {
 
   it('is the simulated runtime for a module that only it can load', async () => {
     const { modes, notes } = await hunt(({ shim }) => {
-      if (!shim) throw withCode('exited-at-start', new SeedFailure('enum'));
+      if (!shim) throw withCode('exited-at-start', new SeedFailure('enum\n  at node.ts'));
     }, 2);
     assert.ok(modes.every(({ shim }) => shim));
-    assert.match(notes, /does not start as an ordinary process/);
+    assert.match(notes, /does not start as an ordinary process: enum$/);
+  });
+
+  it('is a process for each start in a test that has excused the cleanup of a node', async () => {
+    const claims = [{ observation: excused([excuse('crash-cleanup', 'n1')]) }];
+    const { modes } = await hunt(({ isolated }, seed) => seed === 1 && !isolated && { claims }, 3);
+    assert.deepEqual(modes, [{}, { isolated: true }, {}]);
   });
 });
