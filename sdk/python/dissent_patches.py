@@ -265,7 +265,8 @@ def _audit(event: str, args: tuple[Any, ...]) -> None:
     if event in _AUDITED:
         loop.refuse(_AUDITED[event], event.replace("__new__", "socket"))
     if event in _CHANGES_FILE and _CHANGES_FILE[event](*args):
-        loop.refuse("file", f"{event}({args[0]!r})")
+        name = os.fsdecode(args[0]) if isinstance(args[0], bytes) else args[0]
+        loop.refuse("file", f"{event}({name!r})")
 
 
 def install_guards() -> None:
