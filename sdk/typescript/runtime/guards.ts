@@ -81,7 +81,9 @@ function guard(owner: object, virtuals: Virtuals): void {
     else
       Object.defineProperty(owner, name, {
         get: () => Object.defineProperty(owner, name, found) && patched(),
-        set: (value) => define(owner, { [name]: value }),
+        set(value) {
+          define(owner, { [name]: value });
+        },
       });
   }
 }

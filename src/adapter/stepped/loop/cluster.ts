@@ -103,9 +103,7 @@ export class StepLoopCluster implements LoopCluster {
     const options = spec.sim ?? defaultSimOptions;
     const all = [...nodes, ...spares];
     const nowNs = (): number => timeline.nowNs();
-    this.#stepped = stepped;
-    this.#context = context;
-    this.#options = options;
+    [this.#stepped, this.#context, this.#options] = [stepped, context, options];
     this.#members = new MembersInForce(nodes);
     this.#electionTimeoutMs = program.timing.electionTimeoutMs;
     this.#events = new EventList({
