@@ -42,6 +42,18 @@ function sitesIn(source: string): Site[] {
   return sites.filter((site) => functionOf(site) !== undefined);
 }
 
+/** By line number: the innermost function with a name that covers the line. */
+export function functionsByLine(source: string): ReadonlyMap<number, string> {
+  const names = new Map<number, string>();
+  // Inner nodes come first.
+  for (const site of sitesIn(source).filter(({ node }) => /^(Arrow)?Function/.test(node.type))) {
+    const { start, end } = site.node;
+    for (let { line } = getLineInfo(source, start); line <= getLineInfo(source, end).line; line++)
+      if (!names.has(line)) names.set(line, functionOf(site) as string);
+  }
+  return names;
+}
+
 function located(source: string, { site, operator, start, end, text }: Change): Mutation {
   return {
     operator,
