@@ -5,7 +5,6 @@
 package main
 
 import (
-	"os"
 	"reflect"
 	"runtime"
 	"strconv"
@@ -32,19 +31,15 @@ type dissentSent struct {
 }
 
 var (
-	dissentTracesAll = os.Getenv("DISSENT_TRACE") == "all"
-	dissentTraces    = map[string]*dissentTrace{} // By cluster and name.
-	dissentPlaces    = map[int]string{}           // By block.
-	dissentFiles     = map[string]bool{}          // Those in which a block has run.
+	dissentTraces = map[string]*dissentTrace{} // By cluster and name.
+	dissentPlaces = map[int]string{}           // By block.
+	dissentFiles  = map[string]bool{}          // Those in which a block has run.
 	// dissentCurrent is nil between steps and during a probe. Without the runtime overlay,
 	// a goroutine that preempts a probe therefore skips its own.
 	dissentCurrent atomic.Pointer[dissentTrace]
 )
 
-func dissentProbe(isWanted bool, probe func(*dissentTrace)) {
-	if !isWanted {
-		return
-	}
+func dissentProbe(probe func(*dissentTrace)) {
 	if t := dissentCurrent.Swap(nil); t != nil {
 		probe(t)
 		dissentCurrent.CompareAndSwap(nil, t)
@@ -92,7 +87,10 @@ func (t *dissentTrace) flush() {
 
 // dissentEffect adds the stack to the fields of an effect.
 func dissentEffect(kind string, fields []any) []any {
-	dissentProbe(dissentTracesAll && kind != "log" && kind != "timer", func(t *dissentTrace) {
+	if kind == "log" || kind == "timer" {
+		return fields
+	}
+	dissentProbe(func(t *dissentTrace) {
 		t.flush()
 		stack := dissentStack(0)
 		if stack == "" {
@@ -105,7 +103,7 @@ func dissentEffect(kind string, fields []any) []any {
 
 //go:linkname dissentBlock
 func dissentBlock(id int) {
-	dissentProbe(true, func(t *dissentTrace) {
+	dissentProbe(func(t *dissentTrace) {
 		if t.hasRun[id] {
 			return
 		}
@@ -123,7 +121,7 @@ func dissentBlock(id int) {
 //
 //go:linkname dissentChange
 func dissentChange(line int) {
-	dissentProbe(dissentTracesAll, func(t *dissentTrace) {
+	dissentProbe(func(t *dissentTrace) {
 		if changes := t.state.update(t.io.node); changes != "" {
 			stack := ""
 			if line > 0 {
@@ -138,21 +136,24 @@ func dissentChange(line int) {
 //
 //go:linkname dissentReturn
 func dissentReturn() {
-	dissentProbe(dissentTracesAll, func(t *dissentTrace) { t.causes[dissentGoroutine()] = dissentStack(0) })
+	dissentProbe(func(t *dissentTrace) { t.causes[dissentGoroutine()] = dissentStack(0) })
 }
 
 // dissentSend precedes a send on a channel.
 //
 //go:linkname dissentSend
 func dissentSend(line int, channel, known any) {
-	dissentProbe(dissentTracesAll && reflect.TypeOf(channel).Elem().Name() == "ApplyMsg", func(t *dissentTrace) {
+	if reflect.TypeOf(channel).Elem().Name() != "ApplyMsg" {
+		return
+	}
+	dissentProbe(func(t *dissentTrace) {
 		t.sends = append(t.sends, dissentSent{reflect.ValueOf(known), dissentStack(line)})
 	})
 }
 
 // dissentReceive finds the sender of an ApplyMsg by its contents, because senders overtake each other.
 func dissentReceive(message reflect.Value) {
-	dissentProbe(dissentTracesAll, func(t *dissentTrace) {
+	dissentProbe(func(t *dissentTrace) {
 		stack := ""
 		for i := len(t.sends) - 1; i >= 0 && stack == ""; i-- {
 			if t.sends[i].matches(message) {

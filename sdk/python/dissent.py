@@ -256,7 +256,7 @@ def _step(
         io._emit("panic", text=traceback.format_exc())
 
 
-def _traced(running: dict[_Key, tuple[IO, Node]], level: str) -> Callable[..., None]:
+def _traced(running: dict[_Key, tuple[IO, Node]]) -> Callable[..., None]:
     """Returns _step with a trace, and adds stacks to the effects."""
     from dissent_trace import Tracer
 
@@ -264,7 +264,7 @@ def _traced(running: dict[_Key, tuple[IO, Node]], level: str) -> Callable[..., N
         node: Any = running[key][1] if key in running else None
         return node._node if type(node).__module__ == "dissent_async" else node
 
-    tracer = Tracer(level, lambda effect: _effects.append(_encode(effect)), node_of)
+    tracer = Tracer(lambda effect: _effects.append(_encode(effect)), node_of)
     IO._emit = tracer.located(IO._emit)  # type: ignore[method-assign]
     return tracer.traced(_step)
 
@@ -284,8 +284,7 @@ def serve(start: Callable[[IO, Start], Node]) -> None:
     """Runs all nodes. It calls start(io, input) for each of them, and again after every crash."""
     output = os.fdopen(_output, "w")
     running: dict[_Key, tuple[IO, Node]] = {}
-    level = os.environ.get("DISSENT_TRACE")
-    step = _traced(running, level) if level else _step
+    step = _traced(running) if os.environ.get("DISSENT_TRACE") else _step
 
     def respond(line: str) -> str:
         batches: dict[_Key, list[dict[str, Any]]] = {}

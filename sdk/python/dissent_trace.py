@@ -65,10 +65,8 @@ def _described(places: list[Place]) -> list[object]:
 class Tracer:
     """Reports effects through `emit`. `node_of` returns the running node of a key, or None."""
 
-    def __init__(
-        self, level: str, emit: Callable[[object], None], node_of: Callable[[Key], object]
-    ) -> None:
-        self._reads_state, self._emit, self._node_of = level == "all", emit, node_of
+    def __init__(self, emit: Callable[[object], None], node_of: Callable[[Key], object]) -> None:
+        self._emit, self._node_of = emit, node_of
         self._key: Key = (0, "")
         self._states: dict[Key, State] = {}
         self._blocks: dict[Place, None] = {}
@@ -86,7 +84,7 @@ class Tracer:
                 step(*args)
             finally:
                 sys.settrace(None)
-            if self._reads_state and kind in ("start", "flush"):
+            if kind in ("start", "flush"):
                 self._report_changes([])
             if kind == "flush":
                 blocks, self._blocks = _described(list(self._blocks)), {}
@@ -104,7 +102,7 @@ class Tracer:
                 stack = self._returns[:_FRAMES]
             emit(io, kind, **fields, stack=_described(stack))
 
-        return located_emit if self._reads_state else emit
+        return located_emit
 
     def _on_call(self, frame: FrameType, _event: str, _value: object) -> Any:
         code, line = frame.f_code, frame.f_lineno
@@ -132,7 +130,7 @@ class Tracer:
         return on_event
 
     def _has_changed(self) -> bool:
-        return self._reads_state and self._states[self._key].is_stale()
+        return self._states[self._key].is_stale()
 
     def _report_changes(self, stack: list[Place]) -> None:
         node = self._node_of(self._key)
