@@ -52,8 +52,9 @@ type Request struct {
 type IO struct {
 	Name    string
 	Now     int64      // In milliseconds.
-	Rand    *rand.Rand // Follows the seed, as crypto/rand does here. The functions of math/rand do not.
+	Rand    *rand.Rand // Follows the seed, as crypto/rand does here.
 	source  *rand.ChaCha8
+	mapSeed uint64 // Each input has the next one.
 	cluster int64
 	node    Node
 	role    string
@@ -308,8 +309,11 @@ func newIO(node steppedKey, seed int64) *IO {
 	var key [32]byte
 	binary.LittleEndian.PutUint64(key[:], uint64(seed))
 	source := rand.NewChaCha8(key)
-	return &IO{Name: node.name, cluster: node.cluster, Rand: rand.New(source), source: source, pending: map[uint64]bool{}}
+	return &IO{Name: node.name, cluster: node.cluster, Rand: rand.New(source), source: source, mapSeed: uint64(seed) << 32, pending: map[uint64]bool{}}
 }
+
+// steppedOverlay is nil unless the program was built with Dissent's overlay of the runtime.
+var steppedOverlay, _ = any(&runtime.Frames{}).(interface{ DissentSeed(seed uint64) })
 
 func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool) {
 	defer func() {
@@ -322,6 +326,9 @@ func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool)
 		}
 	}()
 	io.Now, cryptorand.Reader = input.Now, io.source
+	if io.mapSeed++; steppedOverlay != nil {
+		steppedOverlay.DissentSeed(io.mapSeed)
+	}
 	switch {
 	case input.Type == "start" && input.Version != 1:
 		panic("this glue is for version 1 of the contract")

@@ -1,9 +1,9 @@
-/** Makes the `go` commands in the `build` of an async node apply its overlay. */
+/** Makes the `go` commands in the `build` of a stepped or async node apply its overlay. */
 
 // A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
 import fs, { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
-import { BadInput, Undecided } from '#packages/core/errors';
+import { BadInput, Interrupted, Undecided } from '#packages/core/errors';
 import { type Edit, editedFiles } from '../../../sim/runtime/go/overlay/edits.ts';
 import { goReleases } from '../../../sim/runtime/go/overlay/standard-library.ts';
 import { overlayFlag } from '../../go/overlay.ts';
@@ -15,6 +15,8 @@ type File = readonly [path: string, text: string];
 
 /** The first with `testing/synctest`, which the glue uses without the overlay. */
 const oldestMinor = 25;
+
+const minorOf = (version: string): number => Number(/go1\.(\d+)/.exec(version)?.[1]);
 
 const labNetwork: Edit[] = [
   [/^type ClientEnd struct \{/m, '$& Dissent func(string, interface{}, interface{}) bool;'],
@@ -52,7 +54,7 @@ function labFiles(root: string): File[] {
  * do not fit. Throws BadInput for an old one.
  */
 export function runtimeFiles(version: string, root: string, warn: (text: string) => void): File[] {
-  const minor = Number(/go1\.(\d+)/.exec(version)?.[1]);
+  const minor = minorOf(version);
   const next = `next: install Go ${goReleases.join(' or ')}, or set GOTOOLCHAIN=go${goReleases[0]}.0`;
   if (minor < oldestMinor) throw new BadInput(`${version} is too old for an async node.\n${next}`);
   const pathOf = (path: string): string => join(root, 'src', path);
@@ -75,6 +77,21 @@ export function runtimeFiles(version: string, root: string, warn: (text: string)
   }
 }
 
+/**
+ * Glue of an earlier release does not seed the runtime, and its repros depend on the hash seeds
+ * that the overlay would replace.
+ */
+function seedsRuntime(folder: string): boolean {
+  const glue = join(folder, 'dissent.go');
+  return existsSync(glue) && readFileSync(glue, 'utf8').includes('DissentSeed');
+}
+
+/** A stepped node also runs without the overlay, and a hunt says so if that costs time. */
+const steppedFiles = (folder: string, version: string, root: string): File[] =>
+  seedsRuntime(folder) && minorOf(version) >= oldestMinor
+    ? runtimeFiles(version, root, () => undefined)
+    : [];
+
 /** The overlay that the glue in `folder` needs, and the variables that select its toolchain. */
 export function nodeOverlay(
   folder: string,
@@ -84,30 +101,40 @@ export function nodeOverlay(
   const has = (name: string): boolean => existsSync(join(folder, name));
   const GOROOT = overlayableRoot(environment);
   const files = [
-    ...(has('dissent_async.go') ? runtimeFiles(environment.GOVERSION, GOROOT, warn) : []),
+    ...(has('dissent_async.go')
+      ? runtimeFiles(environment.GOVERSION, GOROOT, warn)
+      : steppedFiles(folder, environment.GOVERSION, GOROOT)),
     ...(has('dissent_lab.go') ? labFiles(dirname(folder)) : []),
   ];
   const PATH = [join(GOROOT, 'bin'), process.env['PATH']].join(delimiter);
   return { files, variables: { GOROOT, GOTOOLCHAIN: 'local', PATH } };
 }
 
-/**
- * Returns the variables with which `go build` uses the overlay of an async node. Empty unless its
- * glue is in `folder`, or up to three levels below.
- */
-export async function asyncGoVariables(
+/** The folder of the first such file in `folder`, or up to three levels below. */
+function folderOf(name: string, folder: string): string | undefined {
+  const [path] = fs.globSync(`{.,*,*/*,*/*/*}/${name}`, {
+    cwd: folder,
+    exclude: (one) => basename(one) === 'node_modules',
+  });
+  return path && join(folder, dirname(path));
+}
+
+/** Returns the variables with which `go build` uses the overlay. Empty if no glue needs one. */
+export async function goBuildVariables(
   folder: string,
   warn: (text: string) => void,
 ): Promise<Record<string, string>> {
-  const [glue] = fs.globSync('{.,*,*/*,*/*/*}/dissent_async.go', {
-    cwd: folder,
-    exclude: (path) => basename(path) === 'node_modules',
-  });
-  if (glue === undefined) return {};
   // Go compares the paths of an overlay as text.
   const PWD = realpathSync(folder);
-  const cwd = join(PWD, dirname(glue));
-  const environment = await goEnvironment({ cwd });
+  const async = folderOf('dissent_async.go', PWD);
+  const cwd = async ?? folderOf('dissent.go', PWD);
+  if (cwd === undefined || !(async || seedsRuntime(cwd))) return {};
+  const environment = await goEnvironment({ cwd }).catch((error: unknown) => {
+    // The build of a stepped node may bring its own toolchain.
+    if (async || error instanceof Interrupted) throw error;
+  });
+  if (environment === undefined) return {};
   const { files, variables } = nodeOverlay(cwd, environment, warn);
+  if (files.length === 0 && !async) return {};
   return { PWD, ...variables, GOFLAGS: `${environment.GOFLAGS} "${overlayFlag(new Map(files))}"` };
 }

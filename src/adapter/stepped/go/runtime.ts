@@ -1,20 +1,27 @@
 /**
- * The changes to Go's standard library for async nodes. Each incarnation of a node is a `synctest`
- * bubble with its own run queue. Other programs that the same build produces behave as usual,
- * except that their runtime's random numbers have a fixed seed.
+ * The changes to Go's standard library for nodes. Each incarnation of an async node is a `synctest`
+ * bubble with its own run queue. A stepped node gets only seeded maps and random numbers. Other
+ * programs that the same build produces behave as usual, except that their runtime's random numbers
+ * have a fixed seed.
  */
 
 import { atStartOf, type Edit, type Edits } from '../../../sim/runtime/go/overlay/edits.ts';
 import { importRuntime, lockEdits } from './preemption.ts';
 
-const ownRandom: Edit[] = [importRuntime, [/(?<!func )runtime_rand\(\)/g, 'stepped.StepRandom()']];
+const randomFrom = (name: string): Edit[] => [
+  importRuntime,
+  [/(?<!func )runtime_rand\(\)/g, `stepped.${name}()`],
+];
 
-/** By file of Go's source: the edits that make the execution of an async node deterministic. */
+/** By file of Go's source: the edits that make the execution of a node deterministic. */
 export const runtimeEdits: Edits = {
   'runtime/rand.go': [
     // It determines the hash functions of maps.
     [/globalRand\.state\.Init\(\*seed\)/, 'globalRand.state.Init([32]byte{1})'],
-    atStartOf('rand', 'if n := stepNodeOf(getg()); n != nil { return n.maps }'),
+    atStartOf(
+      'rand',
+      'if n := stepNodeOf(getg()); n != nil { return n.maps }; if getg() == stepSeeded.g { return stepSeeded.maps }',
+    ),
   ],
   'runtime/select.go': [
     [/cheaprandn\(uint32\(norder \+ 1\)\)/, 'stepChoice() % uint32(norder+1)'],
@@ -56,8 +63,8 @@ export const runtimeEdits: Edits = {
     [/^\tpreprintpanics\(&p\)/m, 'stepPanic(e); $&'],
     [/^func (?:internal_)?sync_fatal\(s string\) \{/gm, '$& StepFail("fatal", s);'],
   ],
-  'math/rand/rand.go': ownRandom,
-  'math/rand/v2/rand.go': ownRandom,
+  'math/rand/rand.go': randomFrom('StepRandom'),
+  'math/rand/v2/rand.go': randomFrom('StepRandom'),
   'sync/mutex.go': lockEdits('m', 'Mutex'),
   'sync/rwmutex.go': lockEdits('rw', 'RWMutex', 'R'),
   'net/sock_posix.go': [importRuntime, atStartOf('socket', 'stepped.StepFail("socket", net)')],
@@ -69,6 +76,7 @@ export const runtimeEdits: Edits = {
     ),
     atStartOf('(f *File) Read', 'if f == Stdin { stepped.StepFail("call", "os.Stdin.Read") }'),
   ],
+  'os/tempfile.go': randomFrom('StepFileName'),
   'os/exec.go': [
     importRuntime,
     atStartOf('StartProcess', 'stepped.StepFail("call", "os.StartProcess of " + name)'),
@@ -104,6 +112,17 @@ var (
 	stepCurrent *stepNode
 	stepOnGosched func(caller uintptr) bool // Indirect, because some callers forbid write barriers.
 )
+
+// stepSeeded is the goroutine that runs stepped nodes, with the random numbers of its current input.
+var stepSeeded struct {
+	g *g
+	maps, random uint64
+}
+
+// DissentSeed seeds the maps and the functions of math/rand for the calling goroutine.
+func (*Frames) DissentSeed(seed uint64) {
+	stepSeeded.g, stepSeeded.maps, stepSeeded.random = getg(), stepNext(&seed), stepNext(&seed)
+}
 
 // DissentNode is a method so that the glue can test for it, and also compiles without it.
 func (*Frames) DissentNode(seed uint64, fail func(string, any)) any {
@@ -150,6 +169,17 @@ func stepChoice() uint32 {
 func StepRandom() uint64 {
 	if n := stepNodeOf(getg()); n != nil {
 		return stepNext(&n.random)
+	}
+	if getg() == stepSeeded.g {
+		return stepNext(&stepSeeded.random)
+	}
+	return rand()
+}
+
+// StepFileName is not seeded for stepped nodes, whose temporary files would otherwise collide.
+func StepFileName() uint64 {
+	if getg() == stepSeeded.g {
+		return uint64(nanotime()) ^ uint64(cheaprand())
 	}
 	return rand()
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { asyncGoVariables } from '#src/adapter/stepped/go/build';
+import { goBuildVariables } from '#src/adapter/stepped/go/build';
 import { summaryOf } from '#src/adapter/stepped/panic';
 import { needGo } from '../../sim-go/support.ts';
 import { useProjects } from '../support.ts';
@@ -153,7 +153,7 @@ describe('the SDK for Go', () => {
     cpSync(join(import.meta.dirname, 'probes/go'), folder, { recursive: true });
     const copy = (name: string) => cpSync(`sdk/go/${name}.go`, join(folder, `${name}.go`));
     for (const name of ['dissent', 'dissent_async']) copy(name);
-    const overlay = await asyncGoVariables(folder, assert.fail);
+    const overlay = await goBuildVariables(folder, assert.fail);
     // The lab's glue comes last, because the probe has no files of the course to overlay.
     copy('dissent_lab');
     for (const [name, env] of Object.entries({ overlay, plain: {} }))
@@ -167,12 +167,33 @@ describe('the SDK for Go', () => {
       idioms: [join(folder, 'plain'), 'idioms'],
     });
 
-  conforms({
-    ...common,
-    name: 'go-sync',
-    kind: 'sync',
-    build: build('plain', 'sync'),
-    limits: jsonLimits,
+  conforms(
+    {
+      ...common,
+      name: 'go-sync',
+      kind: 'sync',
+      build: build('overlay', 'sync'),
+      limits: jsonLimits,
+    },
+    (probe) => {
+      it('takes the order of maps and math/rand from the seed, but no temporary names', async () => {
+        const { start, texts, act } = probe();
+        const draw = async (seed: number) =>
+          ((await start(0, { seed })) + (await texts(0, act('choices')))).split(' ');
+        const [first, other, again] = [await draw(5), await draw(6), await draw(5)];
+        const equalIn = (draws: string[]) => first.map((one, i) => one === draws[i]);
+        assert.deepEqual(equalIn(again), [true, true, false]);
+        assert.deepEqual(equalIn(other), [false, false, false]);
+      });
+    },
+  );
+
+  it("builds a stepped node with the overlay, unless its glue is an earlier release's", async () => {
+    const { cwd, edit } = create();
+    cpSync('sdk/go/dissent.go', join(cwd, 'dissent.go'));
+    assert.match((await goBuildVariables(cwd, assert.fail)).GOFLAGS, /-overlay=/);
+    edit('dissent.go', /DissentSeed/g, '');
+    assert.deepEqual(await goBuildVariables(cwd, assert.fail), {});
   });
 
   conforms(

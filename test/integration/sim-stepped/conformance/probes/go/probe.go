@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log"
 	"math"
+	"math/rand"
 	"os"
 	"os/signal"
 	"strings"
@@ -55,6 +56,17 @@ func actAnywhere(action string) string {
 		return "installed"
 	}
 	return ""
+}
+
+func mapOrder() (order string) {
+	keys := map[string]bool{}
+	for i := range 20 {
+		keys[fmt.Sprint(i)] = true
+	}
+	for key := range keys {
+		order += key
+	}
+	return order
 }
 
 type probe struct {
@@ -146,6 +158,10 @@ func (p *syncProbe) Receive(_ string, body json.RawMessage) {
 	switch action := Decode[string](body); action {
 	case "write":
 		p.WriteAsync(1)
+	case "choices":
+		folder := Must(os.MkdirTemp(".", ""))
+		defer os.Remove(folder)
+		p.Logf("%s %d %s", mapOrder(), rand.Int(), folder)
 	case "ticks":
 		p.Logf("%d %d %d", p.ticks, p.flushes, p.Now)
 	default:
