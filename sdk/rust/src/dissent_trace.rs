@@ -1,9 +1,13 @@
 //! The places and the state of a traced node: see docs/source-lines.md. It needs no edits.
 
 use serde_json::{json, Value};
+use std::backtrace::Backtrace;
 use std::collections::{BTreeMap, VecDeque};
+use std::ffi::c_void;
 use std::fmt::{self, Debug, Write};
-use std::{panic::Location, path::Path};
+use std::panic::Location;
+use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 
 // As docs/source-lines.md states them.
 const FIELDS: usize = 400;
@@ -12,18 +16,96 @@ const ITEMS: usize = 8;
 const CHARACTERS: usize = 40;
 const TEXT_BYTES: usize = 1 << 20;
 const TEXT_NESTING: usize = 100;
+const FRAMES: usize = 6;
 
 /// Values as text, by the path of their field.
 pub type Fields = BTreeMap<String, String>;
 
-pub fn stack_of(place: &Location) -> Value {
+/// A file and a line.
+type Place = (PathBuf, u32);
+
+/// Begins at the innermost frame of the library. If there is none, it begins at `caller`.
+pub fn stack_of(caller: &Location) -> Value {
+    // Resolving a backtrace takes far longer than unwinding.
+    static KNOWN: Mutex<BTreeMap<(Vec<usize>, u32), Value>> = Mutex::new(BTreeMap::new());
+    let mut known = KNOWN.lock().unwrap();
+    let stack = known.entry((return_addresses(), caller.line()));
+    stack.or_insert_with(|| resolved_stack(caller)).clone()
+}
+
+fn return_addresses() -> Vec<usize> {
+    type Visit = extern "C" fn(*mut c_void, &mut Vec<usize>) -> i32;
+    unsafe extern "C" {
+        fn _Unwind_Backtrace(visit: Visit, addresses: *mut c_void) -> i32;
+        fn _Unwind_GetIP(frame: *mut c_void) -> usize;
+    }
+    extern "C" fn visit(frame: *mut c_void, addresses: &mut Vec<usize>) -> i32 {
+        // SAFETY: the unwinder has passed this frame.
+        addresses.push(unsafe { _Unwind_GetIP(frame) });
+        0
+    }
+    let mut addresses = Vec::new();
+    // SAFETY: only `visit` uses the pointer, during this call.
+    unsafe { _Unwind_Backtrace(visit, (&raw mut addresses).cast()) };
+    addresses
+}
+
+fn resolved_stack(caller: &Location) -> Value {
+    let folder = Path::new(option_env!("CARGO_MANIFEST_DIR").unwrap_or_default());
+    let folder = folder.canonicalize().unwrap_or_default();
     // The compiler's paths are relative to the workspace, which is the crate or a folder above it.
-    let file = Path::new(option_env!("CARGO_MANIFEST_DIR").unwrap_or_default())
+    let file = folder
         .ancestors()
-        .map(|folder| folder.join(place.file()))
-        .find(|file| file.exists())
-        .unwrap_or_else(|| place.file().into());
-    json!([{"file": file.to_string_lossy(), "line": place.line()}])
+        .find_map(|folder| folder.join(caller.file()).canonicalize().ok())
+        .unwrap_or_else(|| caller.file().into());
+    let mut places = tested_frames();
+    let library = places
+        .iter()
+        .position(|(file, _)| !file.starts_with(&folder));
+    if let Some(first) = library {
+        places.drain(..first);
+    } else {
+        places.splice(..places.len().min(1), [(file, caller.line())]);
+    }
+    let places = places.iter().take(FRAMES);
+    Value::from_iter(
+        places.map(|(file, line)| json!({"file": file.to_string_lossy(), "line": line})),
+    )
+}
+
+/// Innermost first. Only code with debug information has files and lines.
+fn tested_frames() -> Vec<Place> {
+    let trace = Backtrace::force_capture().to_string();
+    let lines: Vec<_> = trace.lines().map(str::trim).collect();
+    // The function `main` is in every stack.
+    let frames = lines.windows(2).filter(|two| !two[0].ends_with("::main"));
+    let places = frames.filter_map(|two| {
+        let (place, _column) = two[1].strip_prefix("at ")?.rsplit_once(':')?;
+        let (file, line) = place.rsplit_once(':')?;
+        Some((Path::new(file).canonicalize().ok()?, line.parse().ok()?))
+    });
+    places.filter(|(file, _)| is_tested(file)).collect()
+}
+
+/// Whether a file belongs to the project or to a consensus library, and not to the glue or a runtime.
+fn is_tested(file: &Path) -> bool {
+    let name = file.file_name().unwrap_or_default().to_string_lossy();
+    let path = file.to_string_lossy().to_lowercase();
+    let dependency = ["/registry/src/", "/git/checkouts/", "/vendor/"]
+        .iter()
+        .find_map(|folder| path.rsplit_once(folder));
+    let is_consensus = |rest: &str| {
+        ["raft", "paxos", "consensus"]
+            .iter()
+            .any(|word| rest.contains(word))
+    };
+    name.ends_with(".rs")
+        && name != "dissent.rs"
+        && !name.starts_with("dissent_")
+        && !["/library/core/", "/library/std/", "/library/alloc/"]
+            .iter()
+            .any(|folder| path.contains(folder))
+        && dependency.is_none_or(|(_, rest)| is_consensus(rest))
 }
 
 /// Replaces `fields` by those of `state`, and returns the differences.

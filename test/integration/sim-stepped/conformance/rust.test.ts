@@ -22,6 +22,10 @@ const asyncLimits: Variant['limits'] = {
 };
 
 const trace: Variant['trace'] = {
+  library: [
+    ['send(to);', 'request_vote("n2", send);'],
+    ['send(to);', 'request_vote("n3", send);'],
+  ],
   changes: [
     [{ 'state.peers[n2]': '"a\\", }: é"', 'state.vote': 'Some(2)' }],
     [{ 'state.log.len': '99', 'state.log[95]': '95', 'state.log[99]': null, 'state.vote': 'None' }],
@@ -37,6 +41,7 @@ describe('the SDK for Rust', () => {
     const project = create();
     const cwd = join(project.cwd, 'dissent-node');
     cpSync(join(import.meta.dirname, 'probes/rust'), cwd, { recursive: true });
+    cpSync(join(import.meta.dirname, 'probes/library.rs'), join(project.cwd, 'library.rs'));
     const filter = (path: string) => !path.endsWith('lib.rs');
     cpSync('sdk/rust/src', join(cwd, 'src'), { recursive: true, filter });
     shareCrates(this, project);

@@ -41,6 +41,14 @@ export const traceCases: readonly {
         );
         if (code) assert.match(codeAt(effects[0].stack[0]), code);
       }
+      if (variant.trace.library === undefined) return;
+      await traced.start();
+      assert.deepEqual(
+        ordinary(await traced.step(0, act('library'))).map(({ stack }) =>
+          stack.slice(0, 2).map(codeAt),
+        ),
+        variant.trace.library,
+      );
     },
   },
   {

@@ -3,6 +3,9 @@
 use crate::dissent::{decode, encode, parse, Io, Request, Start, Store, Value};
 use std::collections::BTreeMap;
 
+#[path = "../../library.rs"]
+mod library;
+
 #[derive(serde::Serialize, serde::Deserialize)]
 struct Blob {
     data: Vec<u8>,
@@ -99,6 +102,7 @@ impl Probe {
                 ));
             }
             "send" => io.send("n2", "hello"),
+            "library" => library::campaign(&mut |to| io.send(to, "vote")),
             "change" => change(io),
             "events" => {
                 io.role("leader", 2);
