@@ -13,6 +13,12 @@ export interface FieldChange {
   readonly recovery?: readonly Place[] | undefined;
 }
 
+const isEmpty = (value: string): boolean => /^(""|''|null|nil|None|undefined)$/.test(value);
+
+/** Terms, indices and logs normally only grow. */
+export const isRegression = ({ from, to }: FieldChange): boolean =>
+  Number(to) < Number(from) || isEmpty(to);
+
 type State = Map<string, { readonly value: string; readonly stack: readonly Place[] }>;
 
 /** Updates `state`. A field that appears or vanishes is no change: the length of its parent is. */

@@ -2,7 +2,9 @@
 
 import { shorten } from '../kit/text.ts';
 import { type CitedStep, citedStep, type Moment, proximityTo } from './blame.ts';
-import { type FieldChange, fieldChanges } from './changes.ts';
+import { type FieldChange, fieldChanges, isRegression } from './changes.ts';
+import { exchangeOf, type QuotedMessage } from './exchange.ts';
+import { withoutHarmless } from './harmless.ts';
 import { type FileNames, fileNames, stackText } from './places.ts';
 import type { Place, SourceLine, SourceStep } from './types.ts';
 
@@ -23,12 +25,6 @@ const topics: readonly (readonly [failure: RegExp, field: RegExp])[] = [
   [/term/, /term$/i],
   [/./, /log|entries|commit|appl|snapshot/i],
 ];
-
-const isEmpty = (value: string): boolean => /^(""|''|null|nil|None|undefined)$/.test(value);
-
-/** Terms, indices and logs normally only grow. */
-const isRegression = ({ from, to }: FieldChange): boolean =>
-  Number(to) < Number(from) || isEmpty(to);
 
 const kindOf = (change: FieldChange, names: FileNames): string =>
   [
@@ -62,7 +58,9 @@ function changeLines(
   names: FileNames,
 ): SourceLine[] {
   const [, topic] = topics.find(([failures]) => failures.test(failure)) ?? [];
-  const scored = [...Map.groupBy(fieldChanges(steps), (one) => kindOf(one, names)).values()]
+  const scored = [
+    ...Map.groupBy(withoutHarmless(fieldChanges(steps)), (one) => kindOf(one, names)).values(),
+  ]
     .map((alike) => {
       const change = alike.reduce((a, b) => (proximity(b.step) >= proximity(a.step) ? b : a));
       const weight = (topic?.test(change.field) ? 6 : 1) * (isRegression(change) ? 3 : 1);
@@ -114,11 +112,13 @@ export interface TracedFailure {
   /** The name of the violated rule or invariant. */
   readonly name: string;
   readonly moments: readonly Moment[];
+  /** Only for a stall. */
+  readonly quoted?: readonly QuotedMessage[];
   readonly steps: readonly SourceStep[];
 }
 
-/** In the order of time. */
-export function sourceLines({ name, moments, steps }: TracedFailure): SourceLine[] {
+/** The changes and effects that lead to the last of the moments. */
+function factLines({ name, moments, steps }: TracedFailure, names: FileNames): SourceLine[] {
   const cited = moments.flatMap((moment) => citedStep(steps, moment) ?? []);
   const last = cited.at(-1);
   if (last === undefined) return [];
@@ -128,14 +128,33 @@ export function sourceLines({ name, moments, steps }: TracedFailure): SourceLine
   );
   const proximity: Proximity = (step) =>
     moments.at(-1)?.isLocal && step.node !== last.step.node ? 0 : nearness(step);
-  const places = steps.flatMap(({ records, blocks }) => [
-    ...records.flatMap(({ stack }) => stack),
-    ...blocks,
-  ]);
-  const names = fileNames(places.map(({ file }) => file));
   const effects = [...precedingSnapshot(steps, last, cited.at(-2)), last].flatMap((one) =>
     effectLines(one, names),
   );
   const changes = changeLines(steps, name, proximity, names).slice(0, factsShown - effects.length);
-  return [...changes, ...effects].sort((a, b) => a.timeMs - b.timeMs);
+  return [...changes, ...effects];
+}
+
+/** A held lock explains a stall better than the messages that it leaves without a response. */
+function exchangeLines(
+  { moments, quoted = [], steps }: TracedFailure,
+  names: FileNames,
+): SourceLine[] | undefined {
+  if (moments.at(-1)?.isLocal) return undefined;
+  for (const message of quoted) {
+    const { sent, handlers = [] } = exchangeOf(steps, message, names) ?? {};
+    if (sent && handlers.length > 0) return [...handlers, ...effectLines(sent, names)];
+  }
+  return undefined;
+}
+
+/** In the order of time. */
+export function sourceLines(failure: TracedFailure): SourceLine[] {
+  const places = failure.steps.flatMap(({ records, blocks }) => [
+    ...records.flatMap(({ stack }) => stack),
+    ...blocks,
+  ]);
+  const names = fileNames(places.map(({ file }) => file));
+  const lines = exchangeLines(failure, names) ?? factLines(failure, names);
+  return lines.sort((a, b) => a.timeMs - b.timeMs);
 }

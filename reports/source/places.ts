@@ -29,8 +29,9 @@ export function fileNames(paths: readonly string[]): FileNames {
   return new Map(files.map((file) => [file, nameAmong(files, file)]));
 }
 
+export const placeText = ({ file, line }: Place, names: FileNames): string =>
+  `${names.get(file)}:${line}`;
+
 /** Formats a stack as "raft.go:41 ← raft.go:97". A helper's callers show why it ran. */
 export const stackText = (stack: readonly Place[], names: FileNames): string =>
-  [...new Set(stack.map(({ file, line }) => `${names.get(file)}:${line}`))]
-    .slice(0, framesShown)
-    .join(' ← ');
+  [...new Set(stack.map((place) => placeText(place, names)))].slice(0, framesShown).join(' ← ');

@@ -18,6 +18,8 @@ export interface SourceRecord {
     readonly type: string;
     /** The recipient of a message. */
     readonly to?: string;
+    /** The type of a message. */
+    readonly label?: string;
     /** The index of an applied entry. */
     readonly index?: number;
     /** Follows the node's name, such as "sent Vote to n2". */
@@ -34,6 +36,8 @@ export interface SourceStep {
   readonly isStart: boolean;
   /** If a start also handled messages or requests: how many of its records precede them. */
   readonly startRecords?: number;
+  /** The messages among its inputs. */
+  readonly received: readonly { readonly from: string; readonly label: string }[];
   readonly records: readonly SourceRecord[];
   /** The first line of each block that ran. */
   readonly blocks: readonly Place[];
@@ -41,7 +45,7 @@ export interface SourceStep {
 
 /** A place that may explain a failure. */
 export interface SourceLine {
-  readonly kind: 'change' | 'effect';
+  readonly kind: 'change' | 'effect' | 'handler';
   readonly node: string;
   readonly timeMs: number;
   /** A sentence that names the place. */
@@ -49,7 +53,7 @@ export interface SourceLine {
   readonly stack: readonly Place[];
 }
 
-export type RecordedStep = Omit<SourceStep, 'blocks' | 'startRecords'>;
+export type RecordedStep = Omit<SourceStep, 'blocks' | 'received' | 'startRecords'>;
 
 /** What a report embeds. Its places have the `name` of one of its files, and no absolute path. */
 export interface SourceRecording {

@@ -25,12 +25,13 @@ const sendersOf = (messages: readonly RunEvent[]): string =>
   listed([...new Set(messages.map(({ node }) => node))].sort());
 
 const stepAt = (
-  { timeMs, node }: Pick<RunEvent, 'timeMs' | 'node'>,
+  { timeMs, node, to }: Pick<RunEvent, 'timeMs' | 'node' | 'to'>,
   text: string,
 ): EvidenceStep => ({
   kind: 'liveness',
   timeMs,
   node,
+  ...(to !== undefined && { to }),
   text,
 });
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { quotedMessages } from '#reports/source/exchange';
 import { Heartbeats } from '#reports/trace/heartbeats';
 import { stallMessageSteps } from '#reports/verdict/stall-messages';
 
@@ -58,6 +59,15 @@ describe('the messages of a stall', () => {
         told(sends('a', 'b', text)),
         `a repeated a request to b 10 times, last as “${text}”`,
       );
+  });
+
+  it('say whom the quoted message was for, so that its handler can be named', () => {
+    const list = sends('a', 'b', 'Prepare n=3').concat(sends('b', 'a', 'Gossip'));
+    const liveness = { fromMs: 1000, toMs: 2000, nodes: [] };
+    const steps = stallMessageSteps(liveness, { list });
+    assert.partialDeepStrictEqual(quotedMessages({ results: { evidence: { steps, liveness } } }), [
+      { node: 'a', to: 'b' },
+    ]);
   });
 
   it('name both sides of a deadlock, and then no node that is down', () => {

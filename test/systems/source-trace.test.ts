@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { createContext, runInContext } from 'node:vm';
 import { momentsOf } from '#reports/source/blame';
 import { fieldChanges } from '#reports/source/changes';
+import { quotedMessages } from '#reports/source/exchange';
 import { sourceLines } from '#reports/source/lines';
+import { Payload } from '#src/adapter/stepped/payload';
 import { ModuleTracer } from '#src/adapter/stepped/trace/module/tracer';
 import { traceRecorder } from '#src/adapter/stepped/trace/recorder';
 
@@ -250,4 +252,101 @@ describe('the source lines of a failure', () => {
     const [first] = linesWith(step(2, [set(1, { votedFor: '-1', timer: '9' })], [], true));
     assert.equal(first, 'n1: votedFor 2 → -1 in a restart; it was set at raft.go:19');
   });
+
+  /** The fields that are named after `fields` have gone from 2 to 0. */
+  function namedResets(fields: string[], isRestart: boolean): string[] {
+    const all = (value: string) => Object.fromEntries(fields.map((field) => [field, value]));
+    const steps = [
+      step(
+        0,
+        fields.map((field, i) => set(i, { [field]: '2' })),
+      ),
+      step(1, [set(9, all('0'))], [], isRestart),
+    ];
+    const moments = [{ node: 'n1', timeMs: 1, effects: [] }];
+    return sourceLines({ name: '', moments, steps }).map(({ text }) => text.split(' ')[1]);
+  }
+
+  it('omit the volatile state that a restart resets', () => {
+    for (const field of ['Raft.commit', 'rf.lastApplied', 'raft.log.committed', 'Raft.cursor'])
+      assert.deepEqual(namedResets([field, 'Raft.log.length'], true), ['Raft.log.length']);
+  });
+
+  it('keep a reset while the node runs, and one of state that may be durable', () => {
+    assert.deepEqual(namedResets(['Raft.commit'], false), ['Raft.commit']);
+    assert.deepEqual(namedResets(['Acceptor.np'], true), ['Acceptor.np']);
+  });
+
+  it('omit a restart as a follower, but not one as a leader', () => {
+    const textsOf = (role: string) => {
+      const steps = [
+        step(0, [set(1, { role: 'follower' })]),
+        step(1, [set(2, { role: 'candidate' })]),
+        step(2, [set(3, { role })], [], true),
+      ];
+      const moments = [{ node: 'n1', timeMs: 2, effects: [] }];
+      return sourceLines({ name: '', moments, steps }).map(({ text }) => text);
+    };
+    assert.doesNotMatch(textsOf('follower').join(), /restart/);
+    assert.match(textsOf('leader').join(), /candidate → leader in a restart/);
+  });
+
+  it('omit timers', () => {
+    assert.deepEqual(namedResets(['Raft.electionElapsed'], false), []);
+    assert.deepEqual(namedResets(['Ticker.term'], false), ['Ticker.term']);
+  });
+});
+
+describe('the source lines of a repeated exchange', () => {
+  const at = (line: number) => ({ file: '/app/raft.go', line });
+
+  /** Every step runs line 1, and every message line 2. */
+  function linesOf(sender: string, quote: string, replyBlocks = [30, 33], isLocal = false) {
+    let timeMs = 0;
+    const { steps, record } = traceRecorder({ DISSENT_TRACE: 'all' }, () => ++timeMs * 1e6);
+    function run(node: string, received: string, blocks: number[], sent?: string) {
+      const peer = node === 'n1' ? 'n2' : 'n1';
+      const bodyOf = (type: string) => new Payload(JSON.stringify({ type }), { type });
+      const send = sent && { type: 'send', to: peer, body: bodyOf(sent), stack: [at(blocks[0])] };
+      const ran = { type: 'blocks', blocks: [1, ...(received ? [2] : []), ...blocks].map(at) };
+      const input = received ? { type: 'message', from: peer, body: bodyOf(received) } : {};
+      record(
+        [send || [], ran].flat().map((effect) => ({ node, ...effect })),
+        [{ node, type: 'tick', ...input }],
+      );
+    }
+    run('n2', 'Vote', [40]);
+    for (let round = 0; round < 3; round += 1) {
+      run('n1', '', [10], 'Append');
+      run('n2', 'Append', [20, 22], 'Reply');
+      run('n1', 'Reply', replyBlocks);
+    }
+    const to = sender === 'n1' ? 'n2' : 'n1';
+    const cited = { kind: 'liveness', node: sender, to, timeMs, text: `“${quote} term=1”` };
+    const evidence = { steps: [cited], liveness: { fromMs: 0, toMs: timeMs } };
+    const quoted = quotedMessages({ results: { evidence } });
+    const moments = [{ node: sender, timeMs: Infinity, effects: [], isLocal }];
+    return sourceLines({ name: '', moments, quoted, steps }).map(({ text }) => text);
+  }
+  const request = 'n2 handled Append from n1 at raft.go:20, raft.go:22';
+  const reply = 'n1 handled Reply from n2 at raft.go:30, raft.go:33';
+
+  it('name the handlers of a rejection and of its request', () =>
+    assert.deepEqual(linesOf('n2', 'Reply'), [
+      request,
+      'n2 sent Reply to n1 at raft.go:20',
+      reply,
+    ]));
+
+  it('name the handlers of a retried request and of its reply', () =>
+    assert.deepEqual(linesOf('n1', 'Append'), [
+      'n1 sent Append to n2 at raft.go:10',
+      request,
+      reply,
+    ]));
+
+  it('name where a reply ends that has no handler', () =>
+    assert.equal(linesOf('n2', 'Reply', []).at(-1), 'n1 handled Reply from n2 at raft.go:2'));
+
+  it('yield to a held lock', () => assert.deepEqual(linesOf('n2', 'Reply', [30], true), []));
 });

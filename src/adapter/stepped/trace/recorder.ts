@@ -2,17 +2,20 @@
 
 import { shorten } from '#reports/kit/text';
 import type { SourceRecord, SourceStep } from '#reports/source/types';
-import { namedMessage } from '#reports/trace/message-text';
+import { namedMessage, parseJson } from '#reports/trace/message-text';
 import { opened } from '../../../system-kind/messages/values.ts';
 import { traceVariable } from '../../../system-kind/source-trace.ts';
 import type { Input, Effect as OrdinaryEffect } from '../contract.ts';
+import { textOf } from '../payload.ts';
 import { arePlaces, type TraceEffect } from './effects.ts';
 
 type Effect = OrdinaryEffect | TraceEffect;
 
+const labelOf = (body: unknown): string =>
+  shorten(namedMessage(opened(body))?.label ?? 'a message', 40);
+
 function effectText(effect: Effect): string | undefined {
-  if (effect.type === 'send')
-    return `sent ${shorten(namedMessage(opened(effect.body.value))?.label ?? 'a message', 40)} to ${effect.to}`;
+  if (effect.type === 'send') return `sent ${labelOf(effect.body.value)} to ${effect.to}`;
   if (effect.type === 'write') return 'wrote a record';
   if (effect.type === 'apply') return `applied index ${effect.index}`;
   if (effect.type === 'snapshot') return `installed a snapshot at index ${effect.index}`;
@@ -34,7 +37,7 @@ function recordsOf(effect: Effect): SourceRecord[] {
           effect: {
             type,
             text,
-            ...(effect.type === 'send' && { to: effect.to }),
+            ...(effect.type === 'send' && { to: effect.to, label: labelOf(effect.body.value) }),
             ...(effect.type === 'apply' && { index: effect.index }),
           },
         },
@@ -69,6 +72,11 @@ function stepsOf(
       timeMs,
       isStart,
       ...(isStart && isServing && { startRecords: startRecordsIn(own) }),
+      received: batch.flatMap((input) =>
+        input.type === 'message'
+          ? { from: input.from, label: labelOf(parseJson(textOf(input.body))) }
+          : [],
+      ),
       records: own.flatMap(recordsOf),
       blocks,
     };

@@ -8,6 +8,7 @@ import { readHistory } from '#packages/core/history/index';
 import type { History } from '#packages/core/history/operation';
 import type { ReportData } from '#reports/run/types';
 import { momentsOf } from '#reports/source/blame';
+import { quotedMessages } from '#reports/source/exchange';
 import { sourceLines } from '#reports/source/lines';
 import { recordingOf } from '#reports/source/recording';
 import type { SourceEvidence } from '#reports/source/types';
@@ -54,7 +55,12 @@ async function trace(
       );
   if (!isSame) return unavailable('the traced program took a different execution');
   const name = data.results.failure?.name ?? '';
-  const lines = sourceLines({ name, moments: momentsOf(data), steps });
+  const lines = sourceLines({
+    name,
+    moments: momentsOf(data),
+    quoted: quotedMessages(data),
+    steps,
+  });
   const project = dirname(repro.spec.systemFile ?? '.');
   return {
     kind: 'traced',
