@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { Operations } from '#src/adapter/stepped/episode/operations';
-import { scripted } from './set-up.ts';
+import { scripted, send } from './set-up.ts';
 
 /** n1 leads. The operations get the calls that a recording makes. */
 function operating() {
@@ -10,15 +10,25 @@ function operating() {
   witnesses.push({
     requested: (action) => operations.requested(action, 'n1'),
     refused: (action) => operations.refused(action),
-    effect(node, { type }) {
-      if (type === 'role') operations.elected(node);
+    delivered: (message) => operations.delivered(message),
+    effect(node, { type, role }) {
+      if (role === 'leader') operations.elected(node);
+      if (role === 'candidate') operations.campaigned(node);
       if (type === 'members') operations.reported(node);
     },
   });
-  script.emit(leads('n1', 1));
+  script.emit(leads('n1', 1), { type: 'role', node: 'n2', role: 'follower', term: 1 });
+  /** n1 sends n2 a message. The result delivers it, and n2 responds with the effects. */
+  function beat() {
+    script.emit(send('n1', 'n2', {}));
+    const { by, nth, shape } = script.world.outbox.at(-1);
+    return (...effects) =>
+      script.act({ do: 'deliver', from: 'n1', node: 'n2', by, nth, shape }, ...effects);
+  }
   return {
     ...script,
     operations,
+    beat,
     request: (f, subject) => script.act({ do: 'operate', node: 'n1', f, subject }),
     report: (members, ...nodes) =>
       script.emit(...nodes.map((node) => ({ type: 'members', node, members }))),
@@ -31,17 +41,40 @@ const leads = (node, term = 2) => ({ type: 'role', node, role: 'leader', term })
 describe('a transfer in an episode', () => {
   function outcomeAfter(events) {
     const script = operating();
+    script.beat()();
+    const deliverEarlier = script.beat();
     script.request('transfer', 'n2');
-    events(script);
+    events({ ...script, deliverEarlier });
     return script.outcomes().join();
   }
 
-  it('counts when its target is elected', () => {
-    assert.equal(
-      outcomeAfter(({ emit }) => emit(leads('n2'))),
-      'installed',
-    );
+  const campaigns = { type: 'role', node: 'n2', role: 'candidate', term: 2 };
+
+  it('counts when its target is elected after a message of the leader', () => {
+    for (const effects of [[leads('n2')], [campaigns, leads('n2')]]) {
+      assert.equal(
+        outcomeAfter(({ beat }) => beat()(...effects)),
+        'installed',
+      );
+    }
   });
+
+  for (const [cause, events] of Object.entries({
+    'has not heard from the leader since': ({ emit }) => emit(leads('n2')),
+    'got only a message from before the request': ({ deliverEarlier }) =>
+      deliverEarlier(leads('n2')),
+    'was a candidate already': ({ emit, beat }) => {
+      emit(campaigns);
+      beat()(leads('n2'));
+    },
+    'had its clock set ahead': ({ inject, beat }) => {
+      inject({ kind: 'clock', offsetMs: 3000 }, 'n2');
+      beat()(campaigns, leads('n2'));
+    },
+  })) {
+    it(`does not count if its target is elected at once, but ${cause}`, () =>
+      assert.equal(outcomeAfter(events), 'aborted'));
+  }
 
   it('does not count without an election', () => {
     assert.equal(
@@ -52,11 +85,14 @@ describe('a transfer in an episode', () => {
 
   it('does not count if its target is elected much later, or after another node', () => {
     assert.equal(
-      outcomeAfter(({ act }) => act({ do: 'time', ms: 5000 }, leads('n2'))),
+      outcomeAfter(({ act, beat }) => {
+        beat()(campaigns);
+        act({ do: 'time', ms: 5000 }, leads('n2'));
+      }),
       'aborted',
     );
     assert.equal(
-      outcomeAfter(({ emit }) => emit(leads('n3'), leads('n2', 3))),
+      outcomeAfter(({ beat }) => beat()(leads('n3'), leads('n2', 3))),
       'aborted',
     );
   });

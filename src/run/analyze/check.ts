@@ -7,11 +7,13 @@ import { hasReplicaEvidence, replicas } from '#checkers/replicas';
 import { asOptional, type Claim, sumOfClaims } from '#packages/core/claim';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
+import type { FaultWindow } from '#packages/core/metrics/faults';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import { systems } from '../../systems/index.ts';
 import type { Circumstances } from '../folder/folder.ts';
 import { workloadOf } from '../folder/recorded.ts';
 import { finalClaims } from '../rules/claims.ts';
+import { withoutCoincidences } from '../rules/coincidences.ts';
 import { minSuccesses } from '../rules/min-successes.ts';
 import type { ProbeRecord } from '../rules/probes.ts';
 import type { TestSpec } from '../spec/spec.ts';
@@ -110,7 +112,7 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
     claims.push(...checkerClaims(readBack, result, history));
   }
   claims.push(...finalClaims(run), ...valueClaims(run));
-  claims.push(...faultClaims(run.spec, faultWindowsOf(history)));
+  claims.push(...faultClaims(run.spec, faultsIn(run)));
   const found = findings(run, options).filter((finding) => isSelected(finding, by));
   const kept = await unlessUnsupported(run, checkers, found);
   const first = verdictOf(kept.checkers, kept.findings);
@@ -122,6 +124,11 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
     ...kept,
     claims: sumOfClaims(claimsOfSystem(claims, run.spec, checkers['invariants'])),
   };
+}
+
+function faultsIn({ spec, history }: FinishedRun): readonly FaultWindow[] {
+  const timeoutMs = systems.get(spec.system)?.electionTimeoutMs(spec.systemOptions) ?? 0;
+  return withoutCoincidences(faultWindowsOf(history), timeoutMs);
 }
 
 function checkersFor(run: FinishedRun, isBrief: boolean): readonly Checker[] {

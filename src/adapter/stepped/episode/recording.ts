@@ -73,6 +73,8 @@ export class Recording implements Witness {
       this.#hash.number(crc32(textOf(effect.record)));
       this.#observer.witness({ kind: 'write', ...this.#stamp(node), batch, records: 1 });
     } else if (effect.type === 'role' && effect.role === 'leader') this.operations.elected(node);
+    else if (effect.type === 'role' && effect.role === 'candidate')
+      this.operations.campaigned(node);
     else if (effect.type === 'members' && this.operations.reported(node))
       this.#remark('members', this.operations.members);
     else if (effect.type === 'panic') {
@@ -87,7 +89,9 @@ export class Recording implements Witness {
     this.#hash.number(crc32(textOf(body), mixName(0, to.name)));
   }
 
-  delivered({ from, to, body, deliveries }: Message): void {
+  delivered(message: Message): void {
+    const { from, to, body, deliveries } = message;
+    this.operations.delivered(message);
     if (deliveries > 1) this.#observer.redelivered(from.name, to.name, textOf(body));
   }
 
