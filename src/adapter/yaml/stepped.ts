@@ -27,6 +27,7 @@ export interface Stepped {
   readonly tickMs?: number;
   readonly fifo?: boolean;
   readonly source?: boolean;
+  readonly fixedLearners?: number;
   readonly operations?: readonly (typeof operations)[number][];
 }
 
@@ -73,6 +74,7 @@ export const steppedSchema = fieldsOf(
       tickMs: allowed(z.number().min(10).max(60_000), 'a number from 10 to 60000'),
       fifo: allowed(z.boolean(), 'true or false'),
       source: allowed(z.boolean(), 'true or false'),
+      fixedLearners: allowed(z.int().min(0).max(10), 'an integer from 0 to 10'),
       operations: allowed(z.array(z.enum(operations)), `a list out of ${operations.join(', ')}`),
     })
       .refine(
@@ -85,6 +87,11 @@ export const steppedSchema = fieldsOf(
           given.includes('membership') ||
           !given.some((one) => ['learners', 'rejoin', 'single-voter'].includes(one)),
         '`membership` beside `learners`, `rejoin` or `single-voter`',
+      )
+      .refine(
+        ({ operations: given, fixedLearners }) =>
+          !fixedLearners || !Array.isArray(given) || !given.includes('membership'),
+        'either `fixedLearners` or the operation `membership`',
       ),
   },
   ['name', 'stepped'],

@@ -25,6 +25,7 @@ export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Na
     rate,
     episode,
     nodes,
+    fixedLearners: stepped.declared.fixedLearners,
     spares: spares.slice(0, episode.spares),
     options: options as object,
     electionTimeoutMs: timing.electionTimeoutMs,

@@ -10,6 +10,8 @@ export interface Setup extends Pick<TestSpec, WorkloadFields> {
   readonly episode: Episode;
   /** The initial members. */
   readonly nodes: readonly string[];
+  /** How many of them, the last, never vote. */
+  readonly fixedLearners?: number | undefined;
   /** The nodes that may join. */
   readonly spares: readonly string[];
   readonly options: object;
