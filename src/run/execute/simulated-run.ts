@@ -71,6 +71,8 @@ export interface ProgramFields extends DebugResults {
   readonly lineDelays: number;
   /** When nodes became leaders, on the clock of the history. */
   readonly electedNs: readonly number[];
+  /** Where and when elections began, on the same clock. */
+  readonly candidacies: readonly { readonly node: string; readonly timeNs: number }[];
   /** Where and when snapshots were installed, on the same clock. */
   readonly snapshots: readonly { readonly node: string; readonly timeNs: number }[];
   /** The result of checking the protocol events, with their `eventCounts`. */

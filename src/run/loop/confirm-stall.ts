@@ -19,6 +19,7 @@ import { runFiles } from '../folder/run-files.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { finishedRun } from '../run-in-memory.ts';
 import { electsUnprompted, lacksLeader } from './missing-leader.ts';
+import { splitsVotes } from './split-votes.ts';
 
 type RunJob = (job: ProgramJob) => Promise<ProgramRun>;
 
@@ -39,9 +40,9 @@ const isStorm = ({ rule }: Finding): boolean => rule === 'traffic-is-bounded';
 
 /** On the clock of the history. */
 function switchNsOf({ rule, duringNs: [fromNs, untilNs] = [0, 0] }: Finding, waitMs: number) {
-  const ns = Math.min((untilNs - fromNs) / 2, waitMs * 1e6);
-  // This rule's interval is the second of two, and a single change of the leader in it fails.
-  return Math.ceil(rule === 'calm-leader-stays' ? fromNs - ns : fromNs + ns);
+  // The elections before the switch would count against that rule.
+  if (rule === 'calm-leader-stays') return fromNs;
+  return Math.ceil(fromNs + Math.min((untilNs - fromNs) / 2, waitMs * 1e6));
 }
 
 async function isUnsafe({ spec }: ProgramJob, run: ProgramRun): Promise<boolean> {
@@ -68,8 +69,12 @@ const persisted = perCommand(() => ({ execution: '' }));
  * The same for every mode of the loop, and for the environment of a traced replay, as long as they
  * do not change the run.
  */
-const executionOf = ({ spec }: ProgramJob, { traceHash }: ProgramRun): string =>
-  JSON.stringify({ ...spec, env: undefined, sim: { ...spec.sim, stepLoop: undefined }, traceHash });
+function executionOf(job: ProgramJob, { shortened, traceHash }: ProgramRun): string {
+  // The repeats of an episode get the test as it ran.
+  const spec = shortened ?? job.spec;
+  const sim = { ...spec.sim, stepLoop: undefined };
+  return JSON.stringify({ ...spec, env: undefined, sim, traceHash });
+}
 
 async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promise<ProgramRun> {
   const { spec, files } = job;
@@ -81,6 +86,7 @@ async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promi
   const stalls = stallsIn(job, first);
   const [stall] = stalls;
   if (stall === undefined || stalls.some(isStorm) || (await isUnsafe(job, first))) return first;
+  if (stall.duringNs && splitsVotes(first.candidacies, stall.duringNs, timeoutMs)) return first;
   const fromNs = switchNsOf(stall, waitMs);
   const short = { ...job, shortStepsFromNs: first.originNs + fromNs };
   const second = await run({ ...short, files: undefined }).catch((error: unknown) => {

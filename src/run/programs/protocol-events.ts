@@ -46,7 +46,10 @@ export function eventSummary(
   system: Pick<SimulatedSystem, 'protocolEvents' | 'patternMatches' | 'sourceSteps'>,
   history: History,
   originNs: number,
-): Pick<ProgramRun, 'electedNs' | 'snapshots' | 'invariants' | 'matches' | 'sourceSteps'> {
+): Pick<
+  ProgramRun,
+  'electedNs' | 'candidacies' | 'snapshots' | 'invariants' | 'matches' | 'sourceSteps'
+> {
   const sourceSteps = system.sourceSteps?.map((step) => ({
     ...step,
     timeMs: step.timeMs - originNs / 1e6,
@@ -55,6 +58,9 @@ export function eventSummary(
   return {
     electedNs: events.flatMap(({ ev, timeNs, isSecondary }) =>
       ev === 'becomeLeader' && !isSecondary ? timeNs - originNs : [],
+    ),
+    candidacies: events.flatMap(({ ev, node, timeNs, isSecondary }) =>
+      ev === 'becomeCandidate' && !isSecondary ? { node, timeNs: timeNs - originNs } : [],
     ),
     snapshots: events.flatMap(({ ev, node, timeNs }) =>
       ev === 'snapshotInstalled' ? { node, timeNs: timeNs - originNs } : [],

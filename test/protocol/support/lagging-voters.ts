@@ -41,5 +41,5 @@ export async function probedVoters(
     own: { lastAcknowledged: () => undefined },
     record: (one) => probes.push(one),
   });
-  return { spec, history: [], probes };
+  return { spec, history: [], probes, candidacies: [] };
 }
