@@ -102,6 +102,10 @@ export const excuseTable = {
     remedy:
       'lengthen their shortest timeout or lease, or lower `electionTimeoutMs` to five times that',
   },
+  'rotating-leader': {
+    cause: 'a calm cluster kept changing its leader, but so slowly that this may be its design',
+    remedy: 'declare `stableLeader: true` or `false` in the adapter',
+  },
   'real-clock': {
     cause: "the nodes stalled unless the system's clock followed virtual time",
     remedy: 'take the time from `now`',

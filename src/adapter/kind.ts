@@ -122,6 +122,7 @@ function startedKind(declared: System, file?: string): SystemKind<Options> {
     flags: [...flags, ...(hasVersions(system) ? [versionFlag] : [])].map(flagOf),
     leaderless: isLeaderless(system),
     leaderOnly: system.leaderOnly,
+    stableLeader: system.stableLeader,
     tolerates: () => system.tolerates,
     controls: (options) => ({
       ...Object.fromEntries(

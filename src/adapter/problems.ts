@@ -164,6 +164,7 @@ export const systemData = {
   excludeFaults: faultKinds,
   tolerates: allowed(toleranceSchema, 'minority, backups, none, or a number of nodes'),
   leaderless: allowed(z.boolean(), 'true, false'),
+  stableLeader: allowed(z.boolean(), 'true, false'),
   // The smoke test of an adapter writes values of this size.
   maxValueSize: integer(24, 2 ** 32),
   values: allowed(z.enum(['integers', 'strings']), 'integers, strings'),

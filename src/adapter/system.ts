@@ -526,6 +526,11 @@ export interface System extends NodeSetup, ClientSide {
   readonly tolerates?: Tolerance;
   /** Declares that no node leads, so that a comparison may let any node stand in for the leader. */
   readonly leaderless?: boolean;
+  /**
+   * Whether a cluster without faults keeps its leader: `false` if leadership rotates by design. By
+   * default, only frequent elections fail a test.
+   */
+  readonly stableLeader?: boolean;
   /** The largest value that the system stores, in bytes of JSON. No test sends a larger one. */
   readonly maxValueSize?: number;
   /**

@@ -24,7 +24,8 @@ export const shortStepMs = 1;
 
 /** Whether a test of the step loop checks only eventual progress after its faults. */
 export const hasMinimalFinalPhase = ({ sim, finalChecks = [] }: TestSpec): boolean =>
-  sim?.shortFinalPhase === true && finalChecks.every((check) => check === 'survivors');
+  sim?.shortFinalPhase === true &&
+  finalChecks.every((check) => check === 'survivors' || check === 'idle');
 
 /** A test with the names of its nodes. */
 export interface Named {

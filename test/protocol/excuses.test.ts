@@ -23,6 +23,7 @@ import { followersApply, nodesEndAlike } from '#src/run/rules/replication';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { EffectPattern } from '#src/system-kind/events/patterns';
 import { addStepped } from '#src/systems/index';
+import { afterCalm, rotating } from './support/calm-cluster.ts';
 import { probedVoters } from './support/lagging-voters.ts';
 import { scriptedCluster } from './support/scripted-cluster.ts';
 import { commitOldEntry, paired, raft } from './support/scripted-raft.ts';
@@ -430,6 +431,17 @@ const rows: Record<
     'nodes-end-alike',
   ],
   'long-steps': [afterShortSteps, 'progress: long-steps ()', 'nodes-end-alike'],
+  'rotating-leader': [
+    async (isBug) => {
+      const { violations, observation } = await afterCalm(rotating(isBug ? 2 : 8));
+      return outcomeOf({
+        anomalies: violations.map(() => ({ name: 'calm-leader-stays' })),
+        observations: { idle: observation },
+      });
+    },
+    'idle: rotating-leader ()',
+    'calm-leader-stays',
+  ],
   'real-clock': [
     (isBug) => inLoopModes(({ shim, frozenClock }) => !shim || (frozenClock && !isBug), true),
     'progress: real-clock (stall)',
@@ -725,5 +737,15 @@ describe('a confirmed stall', () => {
       [await runsOf({}, 'a'), await runsOf(traced, 'a'), await runsOf(traced, 'b')],
       [2, 1, 2],
     );
+  });
+
+  it('is not confirmed again by the repeat of an episode, whose test has changed', async () => {
+    const spec = Object({ ...buildSpec({ system: 'raft' }, 3), sim: { stepLoop: {} } });
+    const shortened = { ...spec, time: 1 };
+    const stalled = { ...(await probedVoters({ n1: 5, n2: 5, n3: 4 }, {})), originNs: 0 };
+    const run = mock.fn(async () => Object({ ...stalled, endNs: 1e12, shortened }));
+    for (const one of [spec, { ...shortened, sim: { stepLoop: { isolated: true } } }])
+      await runConfirmingStalls({ spec: one, stopsAtCrash: true }, run);
+    assert.equal(run.mock.callCount(), 3);
   });
 });

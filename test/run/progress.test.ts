@@ -6,7 +6,7 @@ import type { NodeStatus } from '#src/builtin/node/protocol';
 import type { SimCluster } from '#src/builtin/sim/index';
 import { stalls } from '#src/run/analyze/rule-findings';
 import { simulate } from '#src/run/execute/simulate';
-import { probeConvergence, probeIdleLeader, probeService } from '#src/run/recovery/progress';
+import { probeConvergence, probeService } from '#src/run/recovery/progress';
 import { evidenceIn, rules } from '#src/run/rules/all';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { nodeTurns } from '#src/sim/node-turns';
@@ -31,7 +31,6 @@ interface Behaviour {
   /** Whether the node reports its status. */
   readonly reportsStatus?: (node: string, ms: number) => boolean;
   readonly owing?: readonly string[];
-  readonly leader?: (ms: number) => string;
   /** A node that turns out to have left the configuration. */
   readonly left?: string;
 }
@@ -43,7 +42,6 @@ async function checkLiveness(
     commitIndex = () => 7,
     reportsStatus = () => true,
     owing = [],
-    leader = () => 'n1',
     left,
   }: Behaviour,
   wakesOnResponse = false,
@@ -56,8 +54,8 @@ async function checkLiveness(
   const statusOf = (node: string): NodeStatus => ({
     node,
     pid: 1,
-    role: leader(nowMs()) === node ? 'leader' : 'follower',
-    term: leader(nowMs()) === 'n1' ? 1 : 2,
+    role: node === 'n1' ? 'leader' : 'follower',
+    term: 1,
     leader: undefined,
     commitIndex: commitIndex(node, nowMs()),
     lastIndex: 7,
@@ -88,10 +86,7 @@ async function checkLiveness(
   const plan = { requests: request.requests, wakesOnResponse, limits };
   const prober = { ...request, core, plan, record: (one) => probes.push(one) };
   const probe = async () =>
-    (await probeService(prober)) &&
-    (await probeService(prober, true)) &&
-    (await probeConvergence(prober)) &&
-    (!isStrict || probeIdleLeader(prober));
+    (await probeService(prober)) && (await probeService(prober, true)) && probeConvergence(prober);
   const isServed = await timeline.until(probe(), 1e12);
   const evidence = evidenceIn({ spec: buildSpec({ system: 'raft' }, 1), history: [], probes });
   const [stall] = rules
@@ -102,10 +97,10 @@ async function checkLiveness(
 }
 
 describe('the liveness check', () => {
-  it('passes if all nodes respond, converge and keep their leader', async () => {
+  it('passes if all nodes respond and converge', async () => {
     const { stall, endMs } = await checkLiveness({});
     assert.equal(stall, undefined);
-    assert.ok(endMs < 25 * electionTimeoutMs);
+    assert.ok(endMs < 5 * electionTimeoutMs);
   });
 
   it('wakes only at the last response to its probes', async () => {
@@ -211,22 +206,6 @@ describe('the liveness check', () => {
     });
     assert.equal(stall?.rule, 'healed-cluster-serves');
     assert.ok(endMs >= 3000 && endMs < 3100, String(endMs));
-  });
-
-  it('detects repeated leader changes without faults', async () => {
-    const leader = (ms: number): string => (ms < 1500 ? 'n1' : ms < 3000 ? 'n2' : 'n1');
-    const { stall } = await checkLiveness({ leader });
-    assert.equal(stall?.rule, 'calm-leader-stays');
-    assert.match(stall.explanation, /from n2 in term 2 to n1 in term 1$/);
-  });
-
-  it('tolerates one change away from a departing leader', async () => {
-    const leaves = await checkLiveness({ leader: (ms) => (ms < 500 ? 'n9' : 'n2') });
-    assert.equal(leaves.stall, undefined);
-    const changes = await checkLiveness({
-      leader: (ms) => (ms < 500 ? 'n9' : ms < 3000 ? 'n2' : 'n3'),
-    });
-    assert.equal(changes.stall?.rule, 'calm-leader-stays');
   });
 });
 

@@ -288,9 +288,11 @@ const table = [
   ],
   [
     'calm-leader-stays',
-    'by a second change',
-    probed(idle('n1', 'n2'), idle('n2', 'n2')),
-    probed(idle('n1', 'n2'), idle('n2', 'n3')),
+    'by a second change, in the records of an earlier release',
+    ...['n2', 'n3'].map((last) => ({
+      spec: { world: 'sim' },
+      ...probed(idle('n1', 'n2'), idle('n2', last)),
+    })),
   ],
   [
     'new-nodes-join',

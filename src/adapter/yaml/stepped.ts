@@ -45,6 +45,7 @@ const sharedFields = [
   'excludeFaults',
   'tolerates',
   'leaderless',
+  'stableLeader',
   'maxValueSize',
   'workloads',
   'defaults',

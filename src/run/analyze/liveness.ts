@@ -122,7 +122,8 @@ export function livenessEvidence(
   },
 ): LivenessEvidence | undefined {
   if (duringNs === undefined) return undefined;
-  if (rules.some(({ name, finalChecks }) => name === rule && finalChecks !== undefined)) {
+  const isOfCheck = rules.some(({ name, finalChecks }) => name === rule && finalChecks);
+  if (isOfCheck && !explainedRules.includes(rule)) {
     // The history has no request of a final check.
     const interval = { fromMs: duringNs[0] / 1e6, toMs: duringNs[1] / 1e6 };
     return { ...interval, isHealed: false, nodes: [], repeated: repeatedIn(events, interval) };

@@ -3,35 +3,17 @@
 import { BadInput, HarnessFailure, messageOf } from '#packages/core/errors';
 import type { Miss } from '#packages/core/observation';
 import { type FinalCheck, finalChecksOf } from '../../system-kind/tolerance.ts';
-import { appliesTo } from '../rules/all.ts';
-import { calmLeaderStays } from '../rules/replication.ts';
+import { probeCalmLeader } from './calm.ts';
 import { withRecoveryLimit } from './limit.ts';
 import { serviceRequests } from './node-probes.ts';
 import { probeReconfiguration, probeTransfers } from './operations.ts';
 import { type OutageCheck, probeOutages } from './outages.ts';
-import { probeIdleLeader } from './progress.ts';
 import type { Recovery } from './recovery.ts';
 import { probeReplication } from './replication.ts';
 import { recordSurvival } from './survivors.ts';
 
 /** Resolves with whether to go on, or with why it had nothing to check. */
 type Check = (recovery: Recovery) => Promise<boolean | Miss>;
-
-const idle: Check = async (recovery) => {
-  const { spec, stage } = recovery.run;
-  // An earlier step has already checked it.
-  if (recovery.plan.steps.includes('idle-leader')) return true;
-  if (!appliesTo(calmLeaderStays, spec)) {
-    return { cause: 'a busy host can cause elections', remedy: 'add --world sim' };
-  }
-  const leader = async (): Promise<string> =>
-    (await stage.system.world.leaders()).toSorted().join(' and ') || 'none';
-  if ((await leader()) !== 'none') return probeIdleLeader(recovery, leader);
-  return {
-    cause: 'the leader was unknown',
-    remedy: 'add `leads` or `events.leader` to the adapter',
-  };
-};
 
 const withRequests =
   (check: Check): Check =>
@@ -45,7 +27,7 @@ const outages = (name: OutageCheck): Check =>
 
 const checks: Readonly<Record<FinalCheck, Check>> = {
   survivors: recordSurvival,
-  idle,
+  idle: probeCalmLeader,
   replication: withRequests(probeReplication),
   pauses: outages('pauses'),
   isolation: outages('isolation'),

@@ -1,6 +1,6 @@
 /**
- * Probes whether the running and connected nodes (the core) serve every kind of request, converge,
- * and then stay quiet. Each function records what it saw, and resolves with whether to go on.
+ * Probes whether the running and connected nodes (the core) serve every kind of request, and
+ * converge. Each function records what it saw, and resolves with whether to go on.
  *
  * A limit counts from the core's last progress, a commit or a completed probe: catching up may take
  * long, but a stall may not.
@@ -12,16 +12,13 @@ import { isReadOnly } from '#packages/core/metrics/read-only';
 import type { NodeStatus } from '#packages/core/node-status';
 import type { Stage } from '../../system-kind/stage.ts';
 import { type Core, stallMsOf, stallTimeouts, stallTimer } from '../../system-kind/stall.ts';
-import { laggingNodes, leaderChangesMax } from '../rules/replication.ts';
+import { laggingNodes } from '../rules/replication.ts';
 import type { OnStatuses } from './new-leader.ts';
 import type { FinalPlan } from './plan.ts';
 import { type Probe, type Prober, plainProbe, type Result, retryEach, send } from './retry.ts';
 
-/**
- * In election timeouts: without progress, for the second round of probes, in total, and of an idle
- * period.
- */
-const progressLimits = { stall: stallTimeouts, again: 10, total: 600, rest: 20 } as const;
+/** In election timeouts: without progress, for the second round of probes, and in total. */
+const progressLimits = { stall: stallTimeouts, again: 10, total: 600 } as const;
 
 /**
  * Returns the probes' view of the nodes that must make progress: those of `nodes` that are still
@@ -204,30 +201,6 @@ export async function probeConvergence(
   const owing = found.owing.filter((node) => core.nodes.includes(node));
   prober.record({ kind: 'commits', indices: Object.fromEntries(indices), owing, ...time });
   return laggingNodes(indices).length + owing.length === 0;
-}
-
-/** Leaves the cluster idle until a whole period passes without a leader change. */
-export async function probeIdleLeader(
-  prober: ProgressProber,
-  leader = async (): Promise<string> => newestLeader(await prober.core.statuses()),
-): Promise<boolean> {
-  const { core, electionTimeoutMs } = prober;
-  for (let changes = 0; changes <= leaderChangesMax; changes += 1) {
-    const fromNs = core.clock.nowNs();
-    const before = await leader();
-    const untilNs = fromNs + progressLimits.rest * electionTimeoutMs * 1e6;
-    await core.clock.sleepUntil(untilNs, core.signal);
-    const after = await leader();
-    prober.record({ kind: 'idle', before, after, fromNs, untilNs });
-    if (before === after) return true;
-  }
-  return false;
-}
-
-function newestLeader(statuses: readonly NodeStatus[]): string {
-  const leaders = statuses.filter(({ role }) => role === 'leader');
-  const [newest] = leaders.toSorted((a, b) => b.term - a.term);
-  return newest === undefined ? 'none' : `${newest.node} in term ${newest.term}`;
 }
 
 const usualPollMs = 20;

@@ -1,6 +1,7 @@
 /** The functions behind the steps of a final plan. */
 
 import type { UnreadKeys } from '../interpreter/sweep-keys.ts';
+import { probeIdleLeader } from './calm.ts';
 import { runFinalChecks } from './final-checks.ts';
 import { longestOutageMs, withRecoveryLimit } from './limit.ts';
 import { probeMembers } from './members.ts';
@@ -8,7 +9,7 @@ import { promptNewLeader } from './new-leader.ts';
 import { probeWrite } from './node-probes.ts';
 import { probeOldDataAfterHeal } from './old-data.ts';
 import type { StepName } from './plan.ts';
-import { probeConvergence, probeIdleLeader, probeService } from './progress.ts';
+import { probeConvergence, probeService } from './progress.ts';
 import { probeReadBack } from './read-back.ts';
 import type { Recovery } from './recovery.ts';
 import { probeVoters } from './voters.ts';

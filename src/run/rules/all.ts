@@ -3,6 +3,7 @@
 import { algorithmOf } from '../../systems/index.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { quorumRemains, someWriteSucceeds } from './activity.ts';
+import { calmLeaderStays } from './calm-leader.ts';
 import { calmMajorityServes } from './calm-majority.ts';
 import {
   finalChecksFinish,
@@ -16,13 +17,7 @@ import { dataIsReadable, finalReadsInTime, replicasServeReads } from './final-re
 import { leasesExpire } from './leases.ts';
 import { inspectedRules, trafficIsBounded } from './monitored.ts';
 import { oldDataIsRead, oldDataSurvives } from './old-data.ts';
-import {
-  calmLeaderStays,
-  followersApply,
-  newNodesJoin,
-  nodesEndAlike,
-  requestsAreAnswered,
-} from './replication.ts';
+import { followersApply, newNodesJoin, nodesEndAlike, requestsAreAnswered } from './replication.ts';
 import type { Evidence, Rule } from './rule.ts';
 import {
   failedOperationsRecover,

@@ -1,11 +1,13 @@
 /** The claims of a run's final checks, each with its evidence. */
 
 import { type Claim, isMissed } from '#packages/core/claim';
-import { excuse, excused } from '#packages/core/excuse';
+import { type ExcuseName, excuse, excused } from '#packages/core/excuse';
 import { type Counts, type Miss, observed } from '#packages/core/observation';
 import type { FinalCheck } from '../../system-kind/tolerance.ts';
 import { systems } from '../../systems/index.ts';
+import type { TestSpec } from '../spec/spec.ts';
 import { evidenceIn, type RecordedRun } from './all.ts';
+import { mayRotate } from './calm-leader.ts';
 import { outageChecks } from './fault-tolerance.ts';
 import { expiriesIn, leaseMsOf, overdueLeases } from './leases.ts';
 import { type ProbeRecord, recordsOf, requestsOf } from './probes.ts';
@@ -34,6 +36,11 @@ const notReached: Miss = {
   isOptional: true,
 };
 
+const excusedClaim = (name: string, by: ExcuseName): Claim => ({
+  ...claimOf(name, {}, notReached),
+  observation: excused([excuse(by)]),
+});
+
 function checkClaim(probes: readonly ProbeRecord[], name: FinalCheck): Claim {
   const own = recordsOfCheck(probes, name);
   const [skipped] = recordsOf(own, 'check-skipped');
@@ -41,31 +48,43 @@ function checkClaim(probes: readonly ProbeRecord[], name: FinalCheck): Claim {
     const { cause, remedy, isOptional } = skipped;
     return claimOf(name, {}, { cause, remedy, ...(isOptional && { isOptional }) });
   }
+  const calm = name === 'idle' ? recordsOf(probes, 'idle') : [];
   const counts = {
     outages: recordsOf(own, 'outage').length,
     'requests during them': requestsOf(own, 'outage').length,
     'writes watched': name === 'replication' ? requestsOf(own, 'healed').length : 0,
     operations: recordsOf(own, 'operation').length,
-    'idle periods': name === 'idle' ? recordsOf(probes, 'idle').length : 0,
+    'idle periods': calm.filter((one) => !one.isUnderLoad).length,
+    'periods with requests': calm.filter((one) => one.isUnderLoad).length,
   };
   return claimOf(name, counts, notReached);
 }
 
+/** The miss of a system whose fault tolerance is neither declared nor inferred. */
+export function unknownTolerance({ system }: TestSpec): Miss {
+  const line =
+    system === 'maelstrom'
+      ? `--system-options '{"tolerates":"minority"}'`
+      : '`tolerates: minority` to the adapter';
+  return {
+    cause: 'failover was not required, because the fault tolerance of the system is unknown',
+    remedy: `add ${line}`,
+  };
+}
+
 /** Tells the author of a replicated program that a pass says nothing about failover. */
-function untestedFailover({ spec, traits }: Evidence): Claim[] {
+function untestedFailover({ spec, probes, traits }: Evidence): Claim[] {
   const isMaelstrom = spec.system === 'maelstrom';
   const isUsers = spec.systemFile !== undefined || (isMaelstrom && spec.schedule.length > 0);
   const { value } = traits.tolerance ?? {};
   if (!isUsers || spec.nodes < 3 || value === 'none' || value === 0) return [];
-  const line = isMaelstrom
-    ? `--system-options '{"tolerates":"minority"}'`
-    : '`tolerates: minority` to the adapter';
+  const hasOutage =
+    outageChecks.some((name) => spec.finalChecks?.includes(name)) ||
+    recordsOf(probes, 'outage').length > 0;
+  if (hasOutage) return [];
   const miss =
     value === undefined
-      ? {
-          cause: 'failover was not required, because the fault tolerance of the system is unknown',
-          remedy: `add ${line}`,
-        }
+      ? unknownTolerance(spec)
       : {
           cause: 'no node was kept down until the others served',
           remedy: 'hunt with the default faults, or test with --final-checks failover',
@@ -120,10 +139,7 @@ function leaseClaims({ spec, history }: Evidence): Claim[] {
 }
 
 const latencyClaims = (probes: readonly ProbeRecord[]): Claim[] =>
-  recordsOf(probes, 'short-steps').map(() => ({
-    ...claimOf('progress', {}, notReached),
-    observation: excused([excuse('long-steps')]),
-  }));
+  recordsOf(probes, 'short-steps').map(() => excusedClaim('progress', 'long-steps'));
 
 /**
  * Returns the claims that say what the final checks and the other probes have tested. Empty without
@@ -135,10 +151,12 @@ export function finalClaims(run: RecordedRun): Claim[] {
   if (probes.length === 0) return [];
   const { finalChecks = [] } = spec;
   return [
-    ...finalChecks.map((name) => checkClaim(probes, name)),
-    ...(finalChecks.some((name) => outageChecks.some((one) => one === name))
-      ? []
-      : untestedFailover(evidence)),
+    ...finalChecks.map((name) =>
+      name === 'idle' && mayRotate(evidence)
+        ? excusedClaim(name, 'rotating-leader')
+        : checkClaim(probes, name),
+    ),
+    ...untestedFailover(evidence),
     ...catchUpClaims(evidence),
     ...memberClaims(probes),
     ...leaseClaims(evidence),

@@ -127,8 +127,15 @@ export const probeSchema = z.discriminatedUnion('kind', [
   }),
   /** The voters as each member reported them, when they agreed or the time was up. */
   z.object({ kind: z.literal('members'), views: z.record(z.string(), nodes), ...interval }),
-  /** The leader before and after a period without requests. */
-  z.object({ kind: z.literal('idle'), before: z.string(), after: z.string(), ...interval }),
+  /** A calm period, with its first and its last leader. Earlier releases counted no elections. */
+  z.object({
+    kind: z.literal('idle'),
+    before: z.string(),
+    after: z.string(),
+    elections: z.number().optional(),
+    isUnderLoad: z.boolean().optional(),
+    ...interval,
+  }),
   /** A new node that exited, with its last log line. */
   z.object({ kind: z.literal('failed-join'), node: z.string(), line: z.string() }),
   /** A final check begins. The records until the next one are its own. */

@@ -88,30 +88,6 @@ export const requestsAreAnswered: Rule = {
     }),
 };
 
-/**
- * The leader changes that an idle cluster may have. One change may have an earlier cause, such as a
- * delayed message or a removed member that transfers leadership.
- */
-export const leaderChangesMax = 1;
-
-export const calmLeaderStays: Rule = {
-  name: 'calm-leader-stays',
-  requires:
-    'An idle cluster does not change its leader in two consecutive periods of 20 election timeouts. Programs need the final check `idle`.',
-  assumes: 'Leadership does not rotate by design.',
-  otherwise: 'liveness failure',
-  limit: { to: 'simulation', reason: 'A busy host can cause elections.' },
-  check: ({ probes }) =>
-    recordsOf(probes, 'idle')
-      .filter(({ before, after }) => before !== after)
-      .slice(leaderChangesMax)
-      .map(({ before, after, fromNs, untilNs }) => ({
-        explanation: `without any request the leader changed from ${before} to ${after}`,
-        fromNs,
-        untilNs,
-      })),
-};
-
 export const newNodesJoin: Rule = {
   name: 'new-nodes-join',
   requires: 'A new node that could not join during the faults can start after them.',

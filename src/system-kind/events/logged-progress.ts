@@ -14,6 +14,8 @@ export interface NodeProgress {
   readonly commits: number;
   /** The last ballot that it has promised. */
   readonly promised?: string | undefined;
+  /** The ballot of its last leadership. */
+  readonly led?: string | undefined;
 }
 
 /** By node. */
@@ -22,7 +24,8 @@ export type LoggedProgress = ReadonlyMap<string, NodeProgress>;
 export function noteProgress(all: Map<string, NodeProgress>, node: string, event: Matched): void {
   // A node need not belong to the group that gets a write.
   if (event.group !== undefined) return;
-  const { commits = 0, promised } = all.get(node) ?? {};
-  if (commitEvents.has(event.ev)) all.set(node, { commits: commits + 1, promised });
-  else if (event.ev === 'promised') all.set(node, { commits, promised: event.ballot });
+  const known = all.get(node) ?? { commits: 0 };
+  if (commitEvents.has(event.ev)) all.set(node, { ...known, commits: known.commits + 1 });
+  else if (event.ev === 'promised') all.set(node, { ...known, promised: event.ballot });
+  else if (event.ev === 'becomeLeader') all.set(node, { ...known, led: event.ballot });
 }

@@ -65,7 +65,7 @@ describe('fault tolerance', () => {
     assert.equal(countsOf('failover').outages, 3);
     assert.deepEqual(['transfers', 'idle', 'catch-up'].map(countsOf), [
       { operations: 3 },
-      { 'idle periods': 1 },
+      { 'idle periods': 1, 'periods with requests': 1 },
       { 'returning nodes watched': 9 },
     ]);
     assert.deepEqual(results.traits[0], { name: 'tolerates', value: 'minority', isDeclared: true });

@@ -11,7 +11,7 @@ const limits = { electionTimeouts: 8, shareOfRecovery: 1 / 6 };
  * final phase checks more than eventual progress, because a stall may cause an election.
  */
 export function stallsAfterFaultsMs(spec: TestSpec, electionTimeoutMs: number): number {
-  if (!hasMinimalFinalPhase(spec)) return 0;
+  if (!hasMinimalFinalPhase(spec) || spec.finalChecks?.includes('idle')) return 0;
   return Math.min(
     limits.electionTimeouts * electionTimeoutMs,
     limits.shareOfRecovery * spec.recoveryTimeoutMs,

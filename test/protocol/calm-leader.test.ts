@@ -1,0 +1,63 @@
+/** The final check `idle`, on scripted leaders. */
+
+import assert from 'node:assert/strict';
+import { excusesOf } from '#packages/core/excuse';
+import { afterCalm, rotating } from './support/calm-cluster.ts';
+
+async function outcomeOf(...given: Parameters<typeof afterCalm>): Promise<string> {
+  const { goesOn, violations, observation } = await afterCalm(...given);
+  assert.equal(goesOn, violations.length === 0);
+  if (observation.kind === 'missed') return excusesOf(observation)[0]?.name ?? observation.cause;
+  return violations[0]?.explanation ?? 'passed';
+}
+
+const sameNode = (timeouts): [string, number] => ['n1', 1 + Math.floor(timeouts / 2)];
+
+describe('a calm cluster', () => {
+  it('is watched without requests and with them', async () => {
+    const { observation } = await afterCalm(() => ['n2', 4]);
+    assert.deepEqual(Object(observation).counts, { 'idle periods': 1, 'periods with requests': 1 });
+  });
+
+  it('fails if it keeps electing, even the same node, and even if only its logs show that', async () => {
+    for (const logsOnly of [false, true]) {
+      assert.match(
+        await outcomeOf(sameNode, { logsOnly }),
+        /without requests, there were at least 20 elections in 40 .*first leader: n1 in term 1; last: n1 in term 21/,
+      );
+    }
+  });
+
+  it('fails if it elects only under load', async () => {
+    const underLoad = (timeouts, writesAt) => rotating(1.5)(writesAt.length && timeouts, writesAt);
+    assert.match(await outcomeOf(underLoad), /with one write at a time, there were at least 1\d /);
+  });
+
+  for (const [design, leaderAt] of Object.entries({
+    'replaces a departing leader once': (timeouts) => (timeouts < 5 ? ['n3', 1] : ['n2', 2]),
+    'elects for every request': (_, writesAt) => [writesAt.at(-1) ?? 'n2', 1 + writesAt.length],
+    'has no leader until a request': (_, writesAt) => writesAt[0] && [writesAt.at(-1), 1],
+  })) {
+    it(`passes if it ${design}`, async () => assert.equal(await outcomeOf(leaderAt), 'passed'));
+  }
+
+  it('is untested without a known leader', async () =>
+    assert.equal(await outcomeOf(() => undefined), 'the leader was unknown'));
+
+  it('may rotate slowly, unless its adapter decides', async () => {
+    const declaring = (stableLeader) => ({ adapter: { stableLeader } });
+    assert.equal(await outcomeOf(rotating(5)), 'rotating-leader');
+    assert.match(await outcomeOf(rotating(15), declaring(true)), /at least 2 elections/);
+    assert.match(
+      await outcomeOf(rotating(1), declaring(false)),
+      /declares that leadership rotates/,
+    );
+  });
+
+  it('needs more periods with elections on a real host, which may be busy', async () => {
+    const real = { world: 'real', adapter: { stableLeader: true } };
+    const burst = (timeouts, writesAt) => rotating(1)(Math.min(timeouts, 14), writesAt);
+    assert.equal(await outcomeOf(burst, real), 'passed');
+    assert.match(await outcomeOf(rotating(2), real), /at least 10 elections in 20 /);
+  });
+});
