@@ -101,10 +101,13 @@ describe('election tests', () => {
     const all = electionTests({ system: 'elect', electionTimeoutMs: 500 });
     const tests = all.filter(({ schedule }) => schedule.some(isRandom));
     assert.ok(tests.length > all.length / 5 && tests.length < all.length / 2);
-    for (const { schedule, time, finalChecks } of tests) {
+    for (const { schedule, time } of tests)
       assert.ok(time <= 8 && schedule.slice(1).every(isRandom));
-      assert.match(finalChecks.join(), /^(survivors,)?replication(,failover)?$/);
-    }
+    // The others have the turn of a longer check.
+    const brief = tests.filter(({ finalChecks }) =>
+      /^(survivors,)?replication(,failover)?$/.test(finalChecks.join()),
+    );
+    assert.ok(brief.length > 0.7 * tests.length, `${brief.length} of ${tests.length}`);
     const restarts = tests.map(
       ({ schedule }) => schedule.filter(({ fault }) => fault.kind === 'kill').length,
     );

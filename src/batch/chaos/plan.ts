@@ -81,6 +81,8 @@ export interface RealCell {
   readonly seed: number;
   /** In order of running; reversed in every second round, so that no system is always the first. */
   readonly systems: readonly string[];
+  /** Whether its runs end with calm periods, in which the cluster must keep its leader. */
+  readonly endsCalm?: true;
 }
 
 /** How long a cell takes, s. */
@@ -106,6 +108,7 @@ export function realCell(
     group,
     seed: seed + shard.index - 1 + round * shard.of,
     systems: round % 2 === 0 ? systems : systems.toReversed(),
+    ...(at === 0 && { endsCalm: true }),
   };
 }
 

@@ -24,7 +24,9 @@ import type { CampaignFault, CampaignRun } from '../formats/campaign.ts';
 import { downtimeByThreshold, phasesIn } from '../formats/campaign-threshold.ts';
 import { signaturesOf } from '../formats/hunt-coverage.ts';
 import { fittingNodes } from '../hunt/generate/build.ts';
+import { obstacleTo } from '../hunt/generate/check-obstacles.ts';
 import { isSingleNode } from '../hunt/generate/declared.ts';
+import { withFinalCheck } from '../hunt/generate/final-checks.ts';
 import { realStrategy } from '../hunt/generate/real.ts';
 import { type KnownFailure, newSymptoms } from '../hunt/known/match.ts';
 import { serializeRepro } from '../hunt/repro/repro.ts';
@@ -57,9 +59,18 @@ const preferredNodes = 5;
 
 /** The test of one system in a cell. Throws BadInput if it is invalid. */
 export function specOf(
-  { group, seed }: Pick<RealCell, 'group' | 'seed'>,
+  cell: Pick<RealCell, 'group' | 'seed' | 'endsCalm'>,
   system: string,
   asked: CampaignTest = {},
+): TestSpec {
+  const spec = testOfGroup(cell, system, asked);
+  return cell.endsCalm && !obstacleTo('idle', spec, []) ? withFinalCheck(spec, 'idle') : spec;
+}
+
+function testOfGroup(
+  { group, seed }: Pick<RealCell, 'group' | 'seed'>,
+  system: string,
+  asked: CampaignTest,
 ): TestSpec {
   const name = `${group.name}-seed-${seed}-${system}`;
   const subject = { system, systemOptions: asked.systemOptions };

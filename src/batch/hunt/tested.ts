@@ -25,6 +25,7 @@ import { operationCounts } from './operation-counts.ts';
 import { showsElections } from './protocol-depth.ts';
 import type { Run } from './runner.ts';
 import { isSupersededBySign, shownClaims } from './situations/claims.ts';
+import { impossibleChecks, isLeftToOthers } from './situations/final-checks.ts';
 import { knownVariations, variationsIn } from './situations/option-values.ts';
 import type { HuntSubject } from './subject.ts';
 import { claimsOfTest, type TestClaims } from './test-claims.ts';
@@ -84,12 +85,13 @@ export function searchSpace(subject: HuntSubject, strategy: Strategy): SearchSpa
   const chosen = tests.map((spec) => optionsIn(spec, subject));
   const varied = distinct(chosen.flat()).filter((one) => chosen.some((all) => !all.includes(one)));
   const faults = subject.nemesis ?? strategy.defaultKinds(subject);
+  const impossible = impossibleChecks(subject, strategy);
   return {
     faults,
     sequences: possibleSequences(subject, strategy, tests, faults),
     workloads: subject.workload === undefined ? workloadChoices(subject) : [subject.workload],
     nodes: distinct(tests.map(({ nodes }) => String(nodes))),
-    checks: distinct(tests.flatMap((test) => test.finalChecks ?? [])),
+    checks: finalChecks.filter((name) => !impossible.has(name)),
     options: distinct([...knownVariations(subject), ...varied.sort()]),
   };
 }
@@ -125,6 +127,7 @@ export function factsOf({ spec, outcome }: Run, subject: HuntSubject): TestFacts
     claims: sumOfClaims([
       ...claims
         .filter((claim) => !(hasSituations && isSupersededBySign(claim, outcome)))
+        .filter((claim) => !isLeftToOthers(claim, spec))
         .map((claim) => (isUnrequested(claim, subject) ? asOptional(claim) : claim)),
       ...(isConclusive && hasSituations ? shownClaims({ spec, outcome }, subject, faults) : []),
     ]),

@@ -47,6 +47,22 @@ describe('campaign: groups of faults', () => {
   });
 });
 
+describe('campaign: the first real runs', () => {
+  it('end with calm periods, if the system has a leader', () => {
+    const checksAt = (at, system) => {
+      const cell = realCell(
+        [system],
+        groupsOf('real'),
+        { seed: 7, shard: { index: 1, of: 1 } },
+        at,
+      );
+      return specOf(cell, system).finalChecks;
+    };
+    assert.deepEqual(checksAt(0, 'raft'), ['idle']);
+    assert.deepEqual([checksAt(1, 'raft'), checksAt(0, 'caspaxos')], [undefined, undefined]);
+  });
+});
+
 describe('campaign: the plan', () => {
   const groups = groupsOf('real');
   const systems = ['raft', 'paxos'];

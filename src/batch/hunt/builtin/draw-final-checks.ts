@@ -8,6 +8,8 @@ import { isFast } from '../../../builtin/harness/final-checks.ts';
 import { streamIn, type TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import { algorithmOf } from '../../../systems/index.ts';
+import type { Turn } from '../generate/check-turns.ts';
+import { finalCheckTurns } from '../generate/final-checks.ts';
 
 /**
  * Caps the entries and sessions that simulated nodes retain. Only with small retention limits can a
@@ -35,9 +37,11 @@ type FinalCheck = NonNullable<SimOptions['finalChecks']>[number];
 const needsSmallRetention = (check: FinalCheck): boolean => check !== 'reconfiguration';
 
 /** A wide Multi-Paxos window makes every membership change slow. */
-const mayChange = ({ system, systemOptions }: TestSpec): boolean =>
-  algorithmOf(system)?.offers?.includes('membership') === true &&
-  Number(systemOptions['window'] ?? 0) <= 64;
+const hasWideWindow = ({ systemOptions }: TestSpec): boolean =>
+  Number(systemOptions['window'] ?? 0) > 64;
+
+const mayChange = (spec: TestSpec): boolean =>
+  algorithmOf(spec.system)?.offers?.includes('membership') === true && !hasWideWindow(spec);
 
 /**
  * Replaces the final checks and turns on the recovery audit. The run stays the same until its
@@ -79,4 +83,32 @@ export function withFinalChecks(spec: TestSpec): TestSpec {
   return test.sim?.finalChecks?.some(needsSmallRetention) === true
     ? withSmallRetention(test)
     : test;
+}
+
+const withCheck = (check: FinalCheck, spec: TestSpec): TestSpec =>
+  spec.sim === undefined || spec.sim.finalChecks?.includes(check)
+    ? spec
+    : withSmallRetention({
+        ...spec,
+        sim: { ...spec.sim, finalChecks: [...(spec.sim.finalChecks ?? []), check] },
+      });
+
+const inspections = ['canary', 'bounded-state', 'state-probe', 'catch-up', 'under-load'] as const;
+
+/**
+ * Returns the turns of the final checks of a built-in algorithm: those of every system, and the
+ * inspections, unless the user has fixed the retention limits.
+ */
+export function builtinTurns(kinds: readonly string[], setsRetention: boolean): Turn[] {
+  // A write on a slow disk may delay the leader's heartbeats.
+  const shared = finalCheckTurns(
+    kinds,
+    (check, spec) => isSmall(spec) && (check === 'idle' ? isFast(spec) : !hasWideWindow(spec)),
+  );
+  const own = inspections.map((check, i) => ({
+    at: 10 * i + 5,
+    fits: (spec: TestSpec) => isSmall(spec) && (check !== 'under-load' || isFast(spec)),
+    add: (spec: TestSpec) => withCheck(check, spec),
+  }));
+  return setsRetention ? [...shared, ...own] : shared;
 }

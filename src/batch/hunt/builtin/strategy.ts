@@ -2,10 +2,12 @@
 
 import { independentStream } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import { withTurns } from '../generate/check-turns.ts';
 import type { SimulatedStrategy } from '../generate/strategy.ts';
 import type { HuntSubject } from '../subject.ts';
 import { drawDenseTest } from './dense.ts';
 import { defaultKinds, drawBuiltinTest, faultSpace, hasRandomOptions } from './draw.ts';
+import { builtinTurns } from './draw-final-checks.ts';
 
 /**
  * One test in four is dense, as for other systems. Its small limits need options that the user has
@@ -21,7 +23,9 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
 export const builtinStrategy: SimulatedStrategy = {
   faultWorld: 'sim',
   defaultKinds,
-  generate,
+  generate: withTurns(generate, (subject) =>
+    builtinTurns(subject.nemesis ?? defaultKinds(subject), hasRandomOptions(subject)),
+  ),
   faultSpace,
   isCostly: false,
 };

@@ -13,14 +13,13 @@ import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type Episode, longestKeyLife } from '../../../system-kind/episode.ts';
 import type { StepLoop } from '../../../system-kind/step-loop.ts';
-import type { FinalCheck } from '../../../system-kind/tolerance.ts';
 import { systems } from '../../../systems/index.ts';
 import { defaultsOf, type HuntSubject, takesStrings } from '../subject.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
 import { deal, upTo } from './deal.ts';
 import { variedOptions } from './declared.ts';
 import { exploredWorkloads, isExploredKind } from './explored.ts';
-import { allowsSurvivors, applicableChecks } from './final-checks.ts';
+import { allowsSurvivors } from './final-checks.ts';
 import { drawStalls } from './goroutine-stalls.ts';
 import { agendaOf } from './plan.ts';
 import { electionTimeoutOf } from './space.ts';
@@ -48,9 +47,6 @@ const stepsPerTimeout = 25;
 
 /** With repetitions as weights. Reads of the others show a request that was applied twice. */
 const workloads = ['register', 'register', 'register', 'register', 'counter', 'set-full'];
-
-/** These have the whole final phase and one final check, which cost more than the search. */
-const finalCheckOneIn = 33;
 
 /** These have an episode of full length, because only a test shows which situations it reached. */
 const recordedOneIn = 7;
@@ -101,25 +97,15 @@ function linksOf(kinds: readonly string[], loop: StepLoop, seed: number): Episod
   return kinds.includes('partition') && !loop.needsFifo && seed % 7 !== 0 ? 'datagram' : 'fifo';
 }
 
-function finalChecksOf(
-  spec: TestSpec,
-  subject: HuntSubject,
-  kinds: readonly string[],
-  spares: number,
-): FinalCheck[] {
-  const { seed } = spec;
-  if (seed % finalCheckOneIn === finalCheckOneIn - 1) {
-    // A long outage would cost as much as ten tests.
-    const checks = applicableChecks(spec, kinds).filter((check) => check !== 'long-outage');
-    return checks.length > 0 ? [deal(checks, Math.floor(seed / finalCheckOneIn), 'check')] : [];
-  }
+/** The other final checks cost more than the search, so they get only their turns. */
+function hasSurvivors(spec: TestSpec, subject: HuntSubject, kinds: readonly string[]): boolean {
   // A drawn number of keys says nothing about the node.
   const workloadOptions = {
     ...defaultsOf(subject)?.workloadOptions?.[spec.workload],
     ...subject.workloadOptions,
   };
-  const isDue = spares === 0 && deal([true, false], seed, 'survivors');
-  return isDue && allowsSurvivors({ ...spec, workloadOptions }, kinds) ? ['survivors'] : [];
+  const isDue = deal([true, false], spec.seed, 'survivors');
+  return isDue && allowsSurvivors({ ...spec, workloadOptions }, kinds);
 }
 
 function outageOf(spec: TestSpec): Episode['outage'] {
@@ -177,8 +163,8 @@ export function episodeTest(
   const changes =
     kinds.includes('membership') && (kinds.length === 1 || deal([true, false], seed, 'membership'));
   const spares = changes ? 2 : 0;
-  const finalChecks = finalChecksOf(spec, subject, kinds, spares);
-  const outage = finalChecks.includes('survivors') ? outageOf(spec) : undefined;
+  const endsInOutage = !changes && hasSurvivors(spec, subject, kinds);
+  const outage = endsInOutage ? outageOf(spec) : undefined;
   // A larger cluster or a longer time must not multiply the cost.
   const episodes = Math.ceil(
     episodesPerSeed * Math.min(1, 3 / nodes) * Math.min(1, (timeouts.longest * t) / ms),
@@ -189,7 +175,7 @@ export function episodeTest(
     focus: changes ? 'operations' : 'elections',
     nemesis: [],
     ...(subject.opTimeoutMs === undefined && { longOpTimeoutMs: timeouts.patientRequest * t }),
-    ...(finalChecks.length > 0 && { finalChecks }),
+    ...(endsInOutage && { finalChecks: ['survivors'] }),
     episode: {
       seed,
       ms,

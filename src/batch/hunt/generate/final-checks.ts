@@ -1,23 +1,14 @@
 /** Chooses the final checks of a generated test (docs/liveness.md#fault-tolerance). */
 
-import { membership, transfer } from '#nemesis/index';
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream } from '#packages/core/random/random';
-import { expendable } from '#packages/core/roles';
-import { outageFaultOf } from '../../../run/recovery/outages.ts';
-import { usesOneKey } from '../../../run/recovery/sentinel.ts';
 import { mayLoseVoters } from '../../../run/recovery/survivors.ts';
-import { toleranceOf } from '../../../run/rules/traits.ts';
-import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
-import { isExcluded } from '../../../run/spec/possible-faults.ts';
-import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type FinalCheck, finalChecks } from '../../../system-kind/tolerance.ts';
+import { obstacleTo } from './check-obstacles.ts';
+import type { Turn } from './check-turns.ts';
 import { agendaOf, planOf } from './plan.ts';
 import type { Strategy } from './strategy.ts';
-
-/** Slower links may cause elections in a correct cluster. */
-const idleLatencyMsMax = 2;
 
 /** Otherwise the cluster has recovered by the end of the workload. */
 const endsInFaults = ({ schedule, time }: TestSpec): boolean =>
@@ -32,40 +23,14 @@ const untilHeal = ({ schedule, time, opTimeoutMs }: TestSpec): ScheduleEntry[] =
     reachesEnd(entry, time) ? { ...entry, for: entry.for + 3 * opTimeoutMs } : entry,
   );
 
-function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): boolean {
-  const roles = rolesOf(spec);
-  const has = (kind: string): boolean => kinds.includes(kind) && !isExcluded(kind, [spec.system]);
-  if (check === 'transfers')
-    return (
-      has(transfer.kind) && roles.voters.filter((node) => roles.servers.includes(node)).length > 1
-    );
-  if (check === 'reconfiguration') return has(membership.kind) && roles.voters.length > 2;
-  const { value = 'none' } = toleranceOf(spec) ?? {};
-  const spare =
-    typeof value === 'number'
-      ? Math.min(value, spec.nodes - 1)
-      : expendable(nodesOf(spec), roles).length;
-  if (value === 'none' || spare === 0) return false;
-  if (check === 'survivors')
-    return spec.sentinel === true && endsInFaults(spec) && allowsSurvivors(spec, kinds);
-  if (check === 'replication') return applies('pauses', spec, kinds);
-  if (check !== 'idle') return kinds.includes(outageFaultOf(spec, check) ?? '');
-  const isFast =
-    spec.regions === undefined &&
-    (spec.sim?.network.latencyMs.mean ?? Infinity) <= idleLatencyMsMax;
-  return spec.world === 'sim' && isFast && !isLeaderless(spec);
-}
+const applies = (check: FinalCheck, spec: TestSpec, kinds: readonly string[]): boolean =>
+  obstacleTo(check, spec, kinds) === undefined &&
+  (check !== 'survivors' ||
+    (spec.sentinel === true && endsInFaults(spec) && allowsSurvivors(spec, kinds)));
 
-/**
- * Whether a test can have the final check `survivors`. Its write needs a key of its own, which a
- * node with a single register lacks.
- */
+/** Whether a test can have the final check `survivors`. */
 export const allowsSurvivors = (spec: TestSpec, kinds: readonly string[]): boolean =>
-  !usesOneKey(spec) && !mayLoseVoters(spec) && applies('failover', spec, kinds);
-
-/** The final checks that a test can have with these fault kinds. */
-export const applicableChecks = (spec: TestSpec, kinds: readonly string[]): FinalCheck[] =>
-  finalChecks.filter((check) => applies(check, spec, kinds));
+  !mayLoseVoters(spec) && obstacleTo('survivors', spec, kinds) === undefined;
 
 /** Such a test is shorter than most checks. */
 const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
@@ -81,7 +46,8 @@ export const withFinalChecks =
     const isDue = (check: FinalCheck): boolean => {
       const oneIn = spec.focus === undefined ? undefined : plan.focus.finalChecks?.[check];
       if (oneIn !== undefined && random.below(oneIn) === 0) return true;
-      if (check === 'replication' || check === 'survivors' || !plan.has(check)) return false;
+      if (check === 'idle' || check === 'replication' || check === 'survivors') return false;
+      if (!plan.has(check)) return false;
       return check === 'failover' || !hasRandomFaults(spec);
     };
     const { kinds } = agendaOf(subject, spec.world);
@@ -89,3 +55,46 @@ export const withFinalChecks =
     const schedule = chosen.includes('survivors') ? untilHeal(spec) : spec.schedule;
     return chosen.length > 0 ? { ...spec, schedule, finalChecks: chosen } : spec;
   };
+
+/**
+ * Checks with the same turn share a test, and so its longer final phase. `idle` is cheap, and comes
+ * often enough for the short hunts of a campaign. `survivors` is part of a test's faults.
+ */
+const turns: Readonly<Record<Exclude<FinalCheck, 'survivors'>, Pick<Turn, 'at' | 'every'>>> = {
+  idle: { at: 7, every: 15 },
+  transfers: { at: 16 },
+  reconfiguration: { at: 16 },
+  replication: { at: 32 },
+  pauses: { at: 32 },
+  isolation: { at: 32 },
+  failover: { at: 44 },
+  'long-outage': { at: 44 },
+};
+
+/** A check may then be skipped, and a removed node may disrupt even a correct cluster. */
+const mayChangeVoters = ({ episode, schedule }: TestSpec): boolean =>
+  Boolean(episode?.spares) ||
+  schedule.some(({ fault }) => ['membership', 'damage'].includes(fault.kind));
+
+/** Returns the same test with this check too. */
+export const withFinalCheck = (spec: TestSpec, check: FinalCheck): TestSpec => ({
+  ...spec,
+  finalChecks: finalChecks.filter((one) => one === check || spec.finalChecks?.includes(one)),
+});
+
+/** Returns the turns of the final checks, for a hunt with these fault kinds. */
+export const finalCheckTurns = (
+  kinds: readonly string[],
+  allows: (check: FinalCheck, spec: TestSpec) => boolean = () => true,
+): Turn[] =>
+  finalChecks.flatMap((check) => {
+    if (check === 'survivors') return [];
+    // A hunt of membership changes alone has no test without them.
+    const isAlone = check === 'reconfiguration' && kinds.length === 1;
+    return {
+      ...turns[check],
+      fits: (spec) =>
+        (isAlone || !mayChangeVoters(spec)) && allows(check, spec) && applies(check, spec, kinds),
+      add: (spec) => withFinalCheck(spec, check),
+    };
+  });

@@ -12,12 +12,13 @@ import { lineClasses } from '../../../sim/options.ts';
 import { adapterOf, programSimulatorOf, systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes } from './build.ts';
+import { withTurns } from './check-turns.ts';
 import { withinCost } from './cost.ts';
 import { withAffordableClients } from './costly-clients.ts';
 import { declaredSpace, kindsOf, toleratedKinds } from './declared.ts';
 import { withElections } from './election-test.ts';
 import { episodeTest } from './episode-test.ts';
-import { withFinalChecks } from './final-checks.ts';
+import { finalCheckTurns, withFinalChecks } from './final-checks.ts';
 import { agendaOf, planOf } from './plan.ts';
 import { shuffledKinds, withScheduleStyle } from './schedule.ts';
 import { withShutdowns } from './shutdowns.ts';
@@ -191,7 +192,7 @@ function generateAny(subject: HuntSubject, seed: number): TestSpec {
 export const programStrategy: SimulatedStrategy = {
   faultWorld: 'real',
   defaultKinds,
-  generate: generateAny,
+  generate: withTurns(generateAny, (subject) => finalCheckTurns(agendaOf(subject, 'sim').kinds)),
   faultSpace,
   isCostly: true,
 };

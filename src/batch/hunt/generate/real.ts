@@ -12,9 +12,10 @@ import { systems } from '../../../systems/index.ts';
 import { compacts, drawLogBounds } from '../builtin/conditions.ts';
 import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
+import { withTurns } from './check-turns.ts';
 import { declaredSpace, kindsOf, toleratedKinds } from './declared.ts';
 import { withElections } from './election-test.ts';
-import { withFinalChecks } from './final-checks.ts';
+import { finalCheckTurns, withFinalChecks } from './final-checks.ts';
 import { shuffledKinds, usualKindsOf, withScheduleStyle } from './schedule.ts';
 import { withShutdowns } from './shutdowns.ts';
 import { electionTimeoutOf, type FaultSpace, faultSpaceOf } from './space.ts';
@@ -74,7 +75,9 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
 export const realStrategy: Strategy = {
   faultWorld: 'real',
   defaultKinds: toleratedKinds,
-  generate: withFinalChecks(withShutdowns(generate)),
+  generate: withTurns(withFinalChecks(withShutdowns(generate)), (subject) =>
+    finalCheckTurns(kindsOf(subject, 'real')),
+  ),
   faultSpace,
   workloads: ({ system }, trial) => servedBy(system, trial),
 };

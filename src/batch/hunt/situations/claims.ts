@@ -12,7 +12,9 @@ import { systems } from '../../../systems/index.ts';
 import { agendaOf } from '../generate/plan.ts';
 import { showsElections } from '../protocol-depth.ts';
 import type { Run } from '../runner.ts';
+import { strategyOf } from '../strategies.ts';
 import type { HuntSubject, ProbedSubject } from '../subject.ts';
+import { impossibleCheckClaims } from './final-checks.ts';
 import { requestsIn } from './requests.ts';
 import { situations } from './table.ts';
 
@@ -27,7 +29,7 @@ const withoutStrings: Claim = {
  * Returns a missed, optional claim for each situation that concerns the hunt, with a remedy. It
  * stands until a test reaches the situation.
  */
-export function owedClaims(subject: ProbedSubject, world: TestSpec['world']): Claim[] {
+function owedSituations(subject: ProbedSubject, world: TestSpec['world']): Claim[] {
   const { space, owed, outOfReach } = agendaOf(subject, world);
   if (space === undefined) return [];
   const claims = [...owed, ...outOfReach.keys()].flatMap((name): Claim[] => {
@@ -40,6 +42,12 @@ export function owedClaims(subject: ProbedSubject, world: TestSpec['world']): Cl
   });
   return subject.lostString ? [...claims, withoutStrings] : claims;
 }
+
+/** Returns the claims with which a hunt begins, all missed. */
+export const owedClaims = (subject: ProbedSubject, world: TestSpec['world']): Claim[] => [
+  ...owedSituations(subject, world),
+  ...impossibleCheckClaims(subject, strategyOf(subject.system, world)),
+];
 
 const once = { kind: 'observed', counts: { tests: 1 } } as const;
 

@@ -426,7 +426,6 @@ const table = {
   reconfiguration: { joins: [10, 'long'] },
   isolation: { joins: [20, 'long'] },
   'long-outage': { joins: [20, 'long'] },
-  idle: { joins: [20, 'long'] },
 
   // The tests above reach these, with the help of the adapter.
   'clock-ahead': {

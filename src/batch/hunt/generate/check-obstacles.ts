@@ -1,0 +1,76 @@
+/** Says why a generated test cannot have a final check. */
+
+import { membership, transfer } from '#nemesis/index';
+import type { Miss } from '#packages/core/observation';
+import { expendable } from '#packages/core/roles';
+import { outageFaultOf } from '../../../run/recovery/outages.ts';
+import { usesOneKey } from '../../../run/recovery/sentinel.ts';
+import { whyNoStableLeader } from '../../../run/rules/calm-leader.ts';
+import { unknownTolerance } from '../../../run/rules/claims.ts';
+import { toleranceOf } from '../../../run/rules/traits.ts';
+import { nodesOf } from '../../../run/spec/build-spec.ts';
+import { isExcluded } from '../../../run/spec/possible-faults.ts';
+import { rolesOf } from '../../../run/spec/roles.ts';
+import type { TestSpec } from '../../../run/spec/spec.ts';
+import type { FinalCheck } from '../../../system-kind/tolerance.ts';
+import { algorithmOf } from '../../../systems/index.ts';
+import { electionTimeoutOf } from './space.ts';
+
+const tooFewNodes: Miss = { cause: 'the cluster is too small', remedy: 'test more nodes' };
+
+const lacksFault: Miss = {
+  cause: 'the hunt does not have the fault of that check',
+  remedy: 'declare or select it, if the system supports it',
+};
+
+function calmObstacle(spec: TestSpec): Miss | undefined {
+  const latencyMs = spec.sim?.network.latencyMs.mean ?? 0;
+  const isSlow = latencyMs > Math.max(2, electionTimeoutOf(spec) / 60);
+  const slowLinks = {
+    cause: 'slow links may cause elections in a correct cluster',
+    remedy: 'also hunt without regions and simulator options',
+  };
+  if (spec.nodes === 1) return tooFewNodes;
+  return whyNoStableLeader(spec) ?? (spec.regions !== undefined || isSlow ? slowLinks : undefined);
+}
+
+function outageObstacle(spec: TestSpec): Miss | undefined {
+  const { value } = toleranceOf(spec) ?? {};
+  if (value === undefined) return spec.nodes === 1 ? tooFewNodes : unknownTolerance(spec);
+  if (value === 'none' || value === 0)
+    return { cause: 'the system tolerates no outage', remedy: 'change `tolerates` if it does' };
+  const spare =
+    typeof value === 'number' ? spec.nodes - 1 : expendable(nodesOf(spec), rolesOf(spec)).length;
+  return spare === 0 ? tooFewNodes : undefined;
+}
+
+/** Its write needs a key of its own. */
+function survivorsObstacle(spec: TestSpec): Miss | undefined {
+  const remedy = 'see the final check failover';
+  if (algorithmOf(spec.system)) return { cause: 'that check is for programs', remedy };
+  return usesOneKey(spec) ? { cause: 'the workload has a single key', remedy } : undefined;
+}
+
+/** Why this test cannot have the check in a hunt with these fault kinds; undefined if it can. */
+export function obstacleTo(
+  check: FinalCheck,
+  spec: TestSpec,
+  kinds: readonly string[],
+): Miss | undefined {
+  if (check === 'idle') return calmObstacle(spec);
+  if (check === 'transfers' || check === 'reconfiguration') {
+    const { kind } = check === 'transfers' ? transfer : membership;
+    if (!kinds.includes(kind) || isExcluded(kind, [spec.system])) return lacksFault;
+    const { voters, servers } = rolesOf(spec);
+    const leaders = voters.filter((node) => servers.includes(node));
+    return (check === 'transfers' ? leaders.length > 1 : voters.length > 2)
+      ? undefined
+      : tooFewNodes;
+  }
+  const outage = check === 'survivors' ? 'failover' : check === 'replication' ? 'pauses' : check;
+  return (
+    outageObstacle(spec) ??
+    (kinds.includes(outageFaultOf(spec, outage) ?? '') ? undefined : lacksFault) ??
+    (check === 'survivors' ? survivorsObstacle(spec) : undefined)
+  );
+}
