@@ -1,7 +1,7 @@
 /** Generates a schedule from a seed: assigns a fault and a target to each time slot. */
 
 import { BadInput } from '#packages/core/errors';
-import { type Random, shuffle, stream } from '#packages/core/random/random';
+import { independentStream, type Random, shuffle, stream } from '#packages/core/random/random';
 import { type Fault, type Faults, faultsOf, type Plan, faults as shipped } from '../index.ts';
 import type { Node } from '../world/world.ts';
 import { countedRoles, type Schedule, type Target } from './schedule.ts';
@@ -116,7 +116,7 @@ function assignPlans(
     if (fault === undefined) return [];
     // One stream per entry, so that a change in one fault's use of randomness does not affect the
     // others.
-    const random = stream(seed, `schedule/${index}`);
+    const random = independentStream(seed, `schedule/${index}`);
     const isFit = (plan: Plan) => slot.lane === 0 || !breaksQuorum(fault, plan, nodes);
     const isRequired = (plan: Plan) => isFit(plan) && open.has(cellOf(fault.kind, plan.target));
     const plan = sampler.pick(fault, random, isRequired, isFit);
@@ -212,7 +212,7 @@ export function generateSchedule(options: GenerateOptions): Schedule {
       for: one.slot.for,
       fault: one.plan.parameters,
       target,
-      ...withOrWithoutLeader(target, stream(seed, `schedule/${index}/leader`)),
+      ...withOrWithoutLeader(target, independentStream(seed, `schedule/${index}/leader`)),
     };
   });
   return entriesOf(validateSchedule(entries, { faults, nodes }, 'the generated schedule'));

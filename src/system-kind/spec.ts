@@ -146,6 +146,8 @@ export const specSchema = z.strictObject({
    * faults. Omitted in older tests, so that they replay.
    */
   independentDraws: z.boolean().optional(),
+  /** The same for the streams of the faults alone. A test of a hunt has `independentDraws`. */
+  independentFaults: z.boolean().optional(),
   /** 2 since release 0.5.0. It only tells whether a stored test must be migrated. */
   ioModel: z.literal([1, 2, 3, 4]).optional(),
   /** If false, a power loss closes the node's connections, as a kill does. */
@@ -196,3 +198,7 @@ export type TestSpec = z.infer<typeof specSchema>;
 /** The function that derives this test's named random streams. */
 export const streamIn = ({ independentDraws }: TestSpec): typeof stream =>
   independentDraws === true ? independentStream : stream;
+
+/** The same for the streams from which its faults draw their targets and details. */
+export const faultStreamIn = (spec: TestSpec): typeof stream =>
+  spec.independentFaults === true ? independentStream : streamIn(spec);

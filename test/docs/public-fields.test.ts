@@ -20,6 +20,7 @@ import { regenerated } from '../../tools/docs/pages.ts';
 const documented: Readonly<Record<string, string>> = {
   episode: 'formats.md',
   explored: 'stepped-nodes.md',
+  independentFaults: 'formats.md',
   replayed: 'nightly.md',
   stableLeader: 'liveness.md',
   values: 'adapter-reference.md',

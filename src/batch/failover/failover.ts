@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import type { Schedule } from '#nemesis/schedule/schedule';
 import { BadInput } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
-import { shuffle, stream } from '#packages/core/random/random';
+import { independentStream, shuffle } from '#packages/core/random/random';
 import type { Regions } from '#packages/core/regions';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { FailoverResult } from '#reports/failover/types';
@@ -237,7 +237,7 @@ class Subject implements MeasuredSystem {
     const mostRuns = 2 * Math.ceil(this.#request.times / timesPerRun) + 2;
     const isStuck = number > 2 && this.runs.slice(-2).every(({ lost }) => lost.length === 0);
     if (this.missing.size === 0 || number > mostRuns || isStuck) return undefined;
-    const random = stream(this.#request.seed, `failover/${number}`);
+    const random = independentStream(this.#request.seed, `failover/${number}`);
     const ways = shuffle(
       random,
       [...this.missing].flatMap(([way, count]) =>

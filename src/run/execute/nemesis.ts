@@ -19,7 +19,7 @@ import { systems } from '../../systems/index.ts';
 import { known } from '../spec/known.ts';
 import { nodesByRegion, nodesOfClients } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
-import { streamIn, type TestSpec } from '../spec/spec.ts';
+import { faultStreamIn, type TestSpec } from '../spec/spec.ts';
 import type { RunningTest } from './running-test.ts';
 import { watchService } from './service.ts';
 
@@ -136,7 +136,7 @@ function playSchedule(
     clock: stage.clock,
     watchEvents: stage.watchEvents,
     seed: spec.seed,
-    stream: streamIn(spec),
+    stream: faultStreamIn(spec),
     rolesOf(nodes) {
       const roles = rolesOf(spec, nodes);
       return spec.regions

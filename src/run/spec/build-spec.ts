@@ -275,6 +275,7 @@ export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
     ...ownFilesOf(request, system),
     ...extrasOf(request),
     ...sentinelOf(request, system, kinds),
+    ...((request.schedule ?? kinds).length > 0 && { independentFaults: true }),
     // A Maelstrom node gets no further operations from it, but retries at other nodes.
     ...((isAlone || system.ownWorkloads) &&
       system.algorithm === undefined && { workloadVersion: 2 }),

@@ -5,7 +5,7 @@ import { maskText } from '#packages/core/credentials';
 import { BadInput } from '#packages/core/errors';
 import { specSchema, type TestSpec } from '../../system-kind/spec.ts';
 
-export { specSchema, streamIn, type TestSpec } from '../../system-kind/spec.ts';
+export { faultStreamIn, specSchema, streamIn, type TestSpec } from '../../system-kind/spec.ts';
 
 /** Throws BadInput that names every field that is wrong, its value and what is allowed. */
 export function parseSpec(input: unknown, source: string): TestSpec {

@@ -43,7 +43,7 @@ export function buildTest(
     workloadOptions: { ...generated.workloadOptions, ...workloadOptions },
     ...(sim !== undefined && { sim: mergedSimOptions(generated.sim, sim) }),
   };
-  const spec = buildGeneratedSpec(withFittingKinds(request), seed);
+  const { independentFaults: _, ...spec } = buildGeneratedSpec(withFittingKinds(request), seed);
   warnOfIgnoredOptions(sim, spec);
   // The faults and final checks are added later.
   const isProgram = algorithmOf(system) === undefined;
