@@ -21,6 +21,10 @@ const shownMax = 10;
 export const stillFailing = ({ replayed = [] }: Replays): number =>
   replayed.filter(({ status }) => status === 'failed').length;
 
+/** Also those whose replay did not show that their bug is gone. */
+export const stillOpen = ({ replayed = [] }: Replays): number =>
+  replayed.filter(({ status }) => status !== 'passed' && status !== 'known').length;
+
 function sentenceOf({
   system,
   signature,

@@ -12,7 +12,7 @@ import {
   printableLines,
   shorten,
 } from '../kit/text.ts';
-import { replaySentences, stillFailing } from './replays.ts';
+import { replaySentences, stillFailing, stillOpen } from './replays.ts';
 import { trendSentences } from './trend.ts';
 import type { CampaignFailure, CampaignReportData, ContestRow, Outcome } from './types.ts';
 
@@ -60,7 +60,7 @@ export const isFailure = ({ outcome }: CampaignFailure): boolean =>
 export function campaignSentence(data: CampaignReportData): string {
   const count = data.failures.filter(isFailure).length;
   const open = stillFailing(data);
-  const none = data.signatures.length + open > 0 ? 'No new failure' : 'No failure';
+  const none = data.signatures.length + stillOpen(data) > 0 ? 'No new failure' : 'No failure';
   const all = data.failuresLeft > 0 ? ' or more' : '';
   if (count > 0) return `${plural(count, 'failure')}${all} in ${done(data)}.`;
   if (open > 0)

@@ -114,7 +114,7 @@ export interface TestedFigure extends Change {
 }
 
 /** The replay of an earlier campaign's repro. */
-export interface EarlierFailure extends Pick<ReplayedRepro, 'status' | 'detail'> {
+export interface EarlierFailure extends Pick<ReplayedRepro, 'status' | 'exitCode' | 'detail'> {
   readonly system: string;
   readonly world: 'sim' | 'real';
   readonly signature: string;

@@ -14,9 +14,9 @@ import { replaySuite } from '../replay/suite.ts';
 import type { CampaignOptions } from './options.ts';
 
 /** Its `repro` is an absolute path. */
-export type OpenRepro = Omit<CampaignReplay, 'status' | 'detail'>;
+export type OpenRepro = Omit<CampaignReplay, keyof Conclusion>;
 
-type Conclusion = Pick<ReplayedRepro, 'status' | 'detail'>;
+type Conclusion = Pick<ReplayedRepro, 'status' | 'exitCode' | 'detail'>;
 
 /** A tenth of the campaign's time. The minimum allows for the start of a real cluster. */
 export const replaySeconds = (minutes: number): number => Math.max(60, 6 * minutes);
@@ -47,8 +47,8 @@ export function openRepros(
   const seen = new Set<string>();
   const open = new Map<string, OpenRepro>();
   for (const { folder, campaign } of earlier) {
-    const found = foundIn(campaign).map((one) => ({ ...one, status: 'failed', detail: '' }));
-    for (const { status, detail: _, ...one } of [...found, ...(campaign.replayed ?? [])]) {
+    const found = foundIn(campaign).map((one) => ({ ...one, status: 'failed' }));
+    for (const { status, ...one } of [...found, ...(campaign.replayed ?? [])]) {
       const repro = resolve(folder, one.repro);
       const isClosed = seen.has(repro) || status === 'passed' || status === 'known';
       seen.add(repro);
@@ -92,7 +92,8 @@ export async function replayOpen(
   const files = open.map(({ repro }) => repro);
   const conclusions = await conclusionsOf(files, folder, options);
   return open.map((one, at) => {
-    const { status, detail } = conclusions[at] as Conclusion;
-    return { ...one, repro: relative(folder, one.repro).split(sep).join('/'), status, detail };
+    const { status, exitCode, detail } = conclusions[at] as Conclusion;
+    const repro = relative(folder, one.repro).split(sep).join('/');
+    return { ...one, repro, status, exitCode, detail };
   });
 }

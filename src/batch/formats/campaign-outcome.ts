@@ -58,12 +58,12 @@ export function madeUpFor({ runs }: Pick<Campaign, 'runs'>): readonly CampaignRu
 }
 
 /**
- * The most severe code of all runs and hunts. A campaign is inconclusive if nothing ran, a shard is
+ * The most severe code of all runs, hunts and earlier repros that still fail. A campaign is inconclusive if nothing ran, a shard is
  * missing or a cell got no time. Another shard may have run that cell, so for shards only the
  * merged campaign can tell.
  */
 export function exitCodeOf(campaign: Campaign): number {
-  const { runs, hunts, interrupted } = campaign;
+  const { runs, hunts, interrupted, replayed = [] } = campaign;
   const madeUp = new Set(madeUpFor(campaign));
   const counted = runs.filter((run) => !madeUp.has(run));
   const all = [
@@ -72,6 +72,7 @@ export function exitCodeOf(campaign: Campaign): number {
   ];
   return worstExitCode([
     ...all.map((outcome) => codes[outcome]),
+    ...replayed.flatMap(({ status, exitCode }) => (status === 'failed' ? exitCode : [])),
     ...(interrupted ? [exitCodes.interrupted] : []),
     ...(isWhole(campaign) ? [] : [exitCodes.unknown]),
   ]);

@@ -119,6 +119,8 @@ export const campaignReplaySchema = z.strictObject({
   /** When the campaign that found it started. */
   foundAt: z.string(),
   status: z.enum(['passed', 'known', 'failed', 'inconclusive', 'not-run', 'error']),
+  /** That of `dissent replay` for this repro. */
+  exitCode: z.int(),
   detail: z.string(),
 });
 export type CampaignReplay = z.infer<typeof campaignReplaySchema>;

@@ -51,6 +51,7 @@ async function readCampaign(reader: StoreReader, folder: string): Promise<EntryF
   }
   const seeds = hunts.reduce((sum, { result }) => sum + result.runs, 0);
   const failures = tested.flatMap((one) => one.failures);
+  const stillFailing = campaign.replayed?.find(({ status }) => status === 'failed');
   const report = reportOf(reader, folder);
   return {
     startedMs: startedOf(folder, campaign.startedAt),
@@ -59,7 +60,11 @@ async function readCampaign(reader: StoreReader, folder: string): Promise<EntryF
     // The report comes last.
     verdict: report.report === undefined ? 'unfinished' : verdictOfCode(exitCodeOf(campaign)),
     figures: `${plural(runs.length, 'run')}, ${plural(seeds, 'simulated test')}`,
-    reason: failures[0]?.explanation ?? runs.flatMap(({ reasons }) => reasons)[0] ?? '',
+    reason:
+      failures[0]?.explanation ??
+      runs.flatMap(({ reasons }) => reasons)[0] ??
+      stillFailing?.detail ??
+      '',
     ...report,
     tested,
   };

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { campaignSheet } from '#reports/campaign/sheet';
+import { campaignConsole } from '#reports/campaign/text';
 import { openRepros } from '#src/batch/chaos/open-repros';
 import { summaryOf } from '#src/batch/formats/campaign-summary';
 import { mergeCampaigns, rebased } from '#src/batch/formats/merge-campaigns';
@@ -12,7 +13,16 @@ const simulated = 'sim/everything/raft-4.repro.json';
 const signature = 'R1 one leader';
 const replayOf = (status: string, repro = `../1/${simulated}`) => ({
   replayed: [
-    { system: 'raft', world: 'sim', repro, signature, foundAt: '2026-01-01', status, detail: 'x' },
+    {
+      system: 'raft',
+      world: 'sim',
+      repro,
+      signature,
+      foundAt: '2026-01-01',
+      status,
+      exitCode: status === 'failed' ? 3 : 2,
+      detail: 'x',
+    },
   ],
 });
 const failing = {
@@ -64,6 +74,20 @@ describe('the repros of earlier campaigns', () => {
     });
     const { replayed } = replayOf('failed', `../store/1/${simulated}`);
     assert.deepEqual(mergeCampaigns(parts, '').replayed, replayed);
+  });
+
+  it('fail the campaign if they still fail, and are not called fixed without a pass', () => {
+    const outcomeAfter = (status: string): string => {
+      const data = summaryOf(campaign({ runs: [run({})], ...replayOf(status) }), '');
+      return `${data.exitCode} ${campaignConsole(data)[1]}`;
+    };
+    assert.match(
+      outcomeAfter('failed'),
+      /^3 Liveness failure: No new .* 1 earlier repro still fails/,
+    );
+    assert.match(outcomeAfter('not-run'), /^0 Valid: No new failure/);
+    for (const status of ['passed', 'known'])
+      assert.match(outcomeAfter(status), /^0 Valid: No failure/);
   });
 
   it('have not "returned" if they failed all along', () => {

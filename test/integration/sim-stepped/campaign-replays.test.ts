@@ -19,7 +19,7 @@ describe('a campaign after one that failed', () => {
     edit('raft.ts', 'this.load(record);', "{ throw Error('bug'); $& }");
     await night('processes', 1);
     assert.match(
-      await night('links', 0),
+      await night('links', 1),
       /1 earlier repro still fails.*still fails: the recorded/s,
     );
     edit('raft.ts', "throw Error('bug')", '');
