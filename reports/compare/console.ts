@@ -15,12 +15,15 @@ import {
   episodeRows,
   overall,
   rankingWarnings,
+  soFarText,
   unrankedNote,
 } from './text.ts';
 import type { Overview, TitledMetric } from './types.ts';
 
 export interface CompareSummary extends Overview {
   readonly rounds: number;
+  /** Set while further rounds are running. */
+  readonly plannedRounds?: number;
   /** Why runs are not valid. */
   readonly notValid?: readonly string[];
   /** Path of the report. */
@@ -74,6 +77,7 @@ function byImportance(table: readonly TitledMetric[]): TitledMetric[] {
 function verdictLines(comparison: CompareSummary): string[] {
   const { notValid = [], harnessFailure } = comparison;
   return [
+    ...(comparison.plannedRounds === undefined ? [] : paragraph(soFarText(comparison))),
     ...paragraph(consistencyInWords(comparison)),
     ...notValid.slice(0, notValidMax).flatMap(reasonLines),
     ...(notValid.length > notValidMax ? [`  · and ${notValid.length - notValidMax} more`] : []),

@@ -49,7 +49,10 @@ function causeOf(table: readonly TitledMetric[], row: Significant): string {
 
 function headlineSentence(table: readonly TitledMetric[], row: Significant): string {
   const { worse, better } = row.verdict;
-  const [own, other] = [worse, better].map((name) => inWords(row.metric, meanOf(row, name)));
+  const [own, other] = [worse, better].map((name) => {
+    const bound = row.values[name]?.isLowerBound ? 'at least ' : '';
+    return bound + inWords(row.metric, meanOf(row, name));
+  });
   const scope = row.fault === faultFree ? 'Without faults, ' : '';
   const name = metricName(row);
   const values =

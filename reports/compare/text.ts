@@ -21,7 +21,7 @@ import { listed, plural, significant } from '../kit/text.ts';
 import type { Results } from '../run/results.ts';
 import { largestPart } from './causes.ts';
 import { harnessSentences } from './harness-effects.ts';
-import type { Overview, TitledMetric } from './types.ts';
+import type { Overview, SaturatedRounds, TitledMetric } from './types.ts';
 
 /** With a capital at the start, for headings; `n1` stays as it is. */
 export const capital = (text: string): string =>
@@ -255,11 +255,13 @@ function bareMean({ metric, values }: ComparedMetric, system: string): string {
   return spread ? inWords(metric, spread.mean ?? spread.median) : '–';
 }
 
-/** The mean without its interval, marked if it is a lower bound. */
-export const meanInWords = (row: ComparedMetric | undefined, system: string): string =>
-  row === undefined
-    ? '–'
-    : `${row.values[system]?.isLowerBound ? 'at least ' : ''}${bareMean(row, system)}`;
+/** The mean without its interval, marked if it is a lower bound or only the timeout. */
+export function meanInWords(row: ComparedMetric | undefined, system: string): string {
+  if (row === undefined) return '–';
+  const { isTimeout, isLowerBound } = row.values[system] ?? {};
+  if (isTimeout) return `timeout (${bareMean(row, system)})`;
+  return `${isLowerBound ? 'at least ' : ''}${bareMean(row, system)}`;
+}
 
 /** Two digits: a few rounds support no more. */
 export const roughly = ({ metric }: ComparedMetric, value: number): string =>
@@ -282,7 +284,7 @@ export function estimateInWords(row: ComparedMetric | undefined, system: string)
   const written = bareMean(row, system);
   const { mean = 0, margin = 0, isLowerBound = false } = row.values[system] ?? {};
   // A downtime below a millisecond is only the edge of a neighbouring outage.
-  if (row.isMain && mean < 1) return meanInWords(row, system);
+  if ((row.isMain && mean < 1) || row.values[system]?.isTimeout) return meanInWords(row, system);
   const unit = /[^\d.]*$/.exec(written)?.[0] ?? '';
   const size = unitSizes[unit] ?? 1;
   const digits = Math.min(
@@ -412,7 +414,15 @@ function originSentence(table: readonly TitledMetric[]): string[] {
 export interface Compared
   extends Pick<Overview, 'systems' | 'time' | 'table' | 'invalid' | 'dependsOn'> {
   readonly rounds: number;
+  /** Set while further rounds are running. */
+  readonly plannedRounds?: number;
 }
+
+export const soFarText = ({
+  rounds,
+  plannedRounds,
+}: Pick<Compared, 'rounds' | 'plannedRounds'>): string =>
+  `Preliminary results, after round ${rounds} of ${plannedRounds}. No difference is tested before the last round, and any may be noise.`;
 
 /** The main result: the downtime of a whole run. */
 export function overall(compared: Compared): string {
@@ -431,7 +441,7 @@ export function overall(compared: Compared): string {
           `The whole run covers the ${alike} of ${alike + unlike} rounds in which all faults hit the same roles.`,
         ]
       : []),
-    ...(row.verdict.kind === 'too-few'
+    ...(row.verdict.kind === 'too-few' && compared.plannedRounds === undefined
       ? [`A significance test needs ${fewestRounds} ${needed}.`]
       : []),
     ...(invalid.length > 0 ? [`Not ranked because of invalid runs: ${listed(invalid)}.`] : []),
@@ -506,12 +516,29 @@ export function consistencyInWords({ verdicts }: Pick<Overview, 'verdicts'>): st
   return ran.map(([system, names]) => `${system}: ${counted(names)}.`).join(' ');
 }
 
+/** More are only counted. */
+const saturatedShown = 5;
+
+function saturatedSentence({ rounds, areLeftOut }: SaturatedRounds): string {
+  const least = Math.round(100 * Math.min(...rounds.map((one) => one.hostUtilization)));
+  const busy = `${rounds.length > 1 ? 'at least ' : ''}${least} % busy`;
+  const which =
+    rounds.length > saturatedShown
+      ? plural(rounds.length, 'round')
+      : `round${rounds.length > 1 ? 's' : ''} ${listed(rounds.map(({ round }) => String(round)))}`;
+  const effect = areLeftOut
+    ? 'so latency is that of the other rounds'
+    : 'so latency is not ranked; use an idle machine, or lower --rate';
+  return `The host was saturated in ${which} (${busy}), ${effect}.`;
+}
+
 /** Why some metrics are not ranked, or may mislead. */
 export const rankingWarnings = ({
   unequalMix,
   unequalDurability,
   unknownLeader,
   harnessLimited,
+  saturated,
 }: Overview): string[] => [
   ...[unequalMix, unequalDurability].filter((one) => one !== undefined),
   ...(unknownLeader === undefined
@@ -524,6 +551,7 @@ export const rankingWarnings = ({
     : [
         `Dissent's clients or proxies were saturated in runs of ${listed(harnessLimited)}, so throughput and latency are not ranked.`,
       ]),
+  ...(saturated === undefined ? [] : [saturatedSentence(saturated)]),
 ];
 
 export const endedEarly = (harnessFailure: string): string =>

@@ -29,6 +29,13 @@ export interface HarnessEffect {
   readonly amount: number;
 }
 
+/** The rounds in which the host was saturated during a run. */
+export interface SaturatedRounds {
+  readonly rounds: readonly { readonly round: number; readonly hostUtilization: number }[];
+  /** Latency is that of the other rounds. If there are none, it is not ranked. */
+  readonly areLeftOut: boolean;
+}
+
 /** What the first screen shows, in the terminal, in Markdown and in HTML. */
 export interface Overview {
   readonly systems: readonly string[];
@@ -51,6 +58,8 @@ export interface Overview {
    * none.
    */
   readonly harnessLimited?: readonly string[];
+  /** Omitted if there are none. */
+  readonly saturated?: SaturatedRounds;
   /** Omitted if no such setting was noticed. */
   readonly dependsOn?: readonly HarnessEffect[];
   /** Why it ran no more rounds. Omitted if their number was fixed. */

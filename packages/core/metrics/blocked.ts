@@ -50,7 +50,7 @@ export function blockedDowntimeMs(
 }
 
 /** A client gives up early if too little time is left for another attempt. */
-const timeoutShareMin = 0.75;
+export const timeoutShareMin = 0.75;
 
 /** A busy host delays timers by less. */
 const timerLagNs = 10e6;

@@ -37,10 +37,12 @@ export interface Spread {
    */
   readonly margin?: number;
   /**
-   * In some run an outage outlasted the workload, or the harness limited the throughput, so the
-   * true values may be higher.
+   * In some run an outage outlasted the workload, the harness limited the throughput, or a latency
+   * was only the timeout of the requests, so the true values may be higher.
    */
   readonly isLowerBound?: true;
+  /** In every episode, this latency was only the timeout of the requests. */
+  readonly isTimeout?: true;
   /** The mean by phase, message type or cause. Omitted unless every episode has them. */
   readonly parts?: Parts;
 }
@@ -168,7 +170,11 @@ function spreadOf(row: Row, system: string, { harnessLimited = [] }: Unranked): 
   if (min === undefined || max === undefined) return null;
   const means = [...runMeans(row, system).values()];
   const margin = marginOf(means);
+  const timeouts = row.group.episodes.filter(
+    (one) => one.system === system && one.episode.timedOut?.includes(row.metric),
+  ).length;
   const isLowerBound =
+    timeouts > 0 ||
     (row.metric === 'throughput' && harnessLimited.includes(system)) ||
     row.group.episodes.some(
       (one) => one.system === system && one.episode.lowerBounds?.includes(row.metric),
@@ -181,6 +187,7 @@ function spreadOf(row: Row, system: string, { harnessLimited = [] }: Unranked): 
     mean: meanOf(means),
     ...(margin !== undefined && { margin }),
     ...(isLowerBound && { isLowerBound }),
+    ...(timeouts === values.length && { isTimeout: true }),
     ...partsOf(row, system),
   };
 }
@@ -261,11 +268,14 @@ export interface Unranked {
   readonly isMixUnequal?: boolean;
   /** The systems whose throughput and latency were those of a saturated harness or proxy. */
   readonly harnessLimited?: readonly string[];
+  /** The host was saturated in every round. */
+  readonly isHostSaturated?: boolean;
 }
 
 /**
  * Rows in order of fault, role and metric; one per metric that at least one system has a value for.
- * `levelShare` is the fraction of the significance level that this test may spend.
+ * `levelShare` is the fraction of the significance level that this test may spend. With 0, nothing
+ * is tested.
  */
 export function compareEpisodes(
   rounds: readonly Round[],
@@ -285,7 +295,7 @@ export function compareEpisodes(
     .flatMap((a, i, sorted) => sorted.slice(i + 1).map((b) => [a, b] as const));
   const pairTests = (['main', 'headline', 'other'] as const).flatMap((kind) => {
     const own = rows.filter((row) => row.group.isAlike && familyOf(row) === kind);
-    return own.length === 0
+    return own.length === 0 || levelShare === 0
       ? []
       : pairs.map((pair) =>
           testPair(pair, own, rounds, (levelShare * levels[kind]) / pairs.length),
@@ -329,11 +339,12 @@ function comparedRow(
 function whyUnranked(
   { metric }: Row,
   valid: readonly string[],
-  { invalid = [], isMixUnequal, harnessLimited = [] }: Unranked,
+  { invalid = [], isMixUnequal, harnessLimited = [], isHostSaturated }: Unranked,
 ): string | undefined {
   if (invalid.length > 0 && valid.length < 2) return `invalid runs of ${invalid.join(', ')}`;
   if (harnessLimited.length > 0 && /^(latency|throughput)/.test(metric))
     return 'the harness was saturated';
+  if (isHostSaturated && metric.startsWith('latency')) return 'the host was saturated';
   return isMixUnequal && /^latency|PerOp$/.test(metric)
     ? 'the mix of operations differed'
     : undefined;

@@ -5,6 +5,7 @@
 
 import { partitionPoint } from '../search.ts';
 import type { Access, Attempts } from './attempts.ts';
+import { timeoutShareMin } from './blocked.ts';
 import { firstAtLeast } from './gaps.ts';
 import { quantiles } from './latency.ts';
 import { outcomeCodes } from './outcome-codes.ts';
@@ -35,6 +36,13 @@ function retryTimes(attempts: Attempts): (at: number) => number {
   };
 }
 
+export interface Latency {
+  readonly p50: number | null;
+  readonly p99: number | null;
+  /** The quantiles that are only the time after which a client gave up. */
+  readonly timedOut: readonly ('p50' | 'p99')[];
+}
+
 /**
  * Of the operations that were invoked in one of the spans, and with `isCompleted` also completed in
  * it. Null if there are too few.
@@ -42,12 +50,13 @@ function retryTimes(attempts: Attempts): (at: number) => number {
 export function latencyIn(
   attempts: Attempts,
   spans: readonly Span[],
-  isCompleted = false,
-): { readonly p50: number | null; readonly p99: number | null } {
+  { isCompleted = false, opTimeoutMs = Infinity } = {},
+): Latency {
   const { invokeNs, completionNs, outcome, isServed } = attempts;
   const retryNs = retryTimes(attempts);
   const successes: number[] = [];
   const failures: number[] = [];
+  const timeouts = new Set<number>();
   for (const { fromNs, toNs } of spans) {
     const end = firstAtLeast(invokeNs, toNs);
     for (let at = firstAtLeast(invokeNs, fromNs); at < end; at += 1) {
@@ -55,7 +64,10 @@ export function latencyIn(
       if (!isOk && isServed[at] === 1) continue;
       const doneNs = isOk ? (completionNs[at] as number) : retryNs(at);
       if (isCompleted && doneNs > toNs) continue;
-      (isOk ? successes : failures).push((doneNs - (invokeNs[at] as number)) / 1e6);
+      const ms = (doneNs - (invokeNs[at] as number)) / 1e6;
+      (isOk ? successes : failures).push(ms);
+      if (!isOk && doneNs === completionNs[at] && ms >= timeoutShareMin * opTimeoutMs)
+        timeouts.add(ms);
     }
   }
   const ofSuccesses = successes.length === 0 ? undefined : quantiles(Float64Array.from(successes));
@@ -66,5 +78,7 @@ export function latencyIn(
     return quantiles(Float64Array.from(successes.concat(slow)))[name];
   };
   const hasP99 = successes.length + failures.length >= fewestForP99;
-  return { p50: quantile('p50'), p99: hasP99 ? quantile('p99') : null };
+  const found = { p50: quantile('p50'), p99: hasP99 ? quantile('p99') : null };
+  const names = ['p50', 'p99'] as const;
+  return { ...found, timedOut: names.filter((name) => timeouts.has(found[name] ?? -1)) };
 }

@@ -13,7 +13,7 @@ import { availability, downtimeSpans } from './availability.ts';
 import { blockedDowntimeMs } from './blocked.ts';
 import type { CounterSample } from './cost.ts';
 import { betweenSamples, costIn } from './episode-cost.ts';
-import { latencyIn } from './episode-latency.ts';
+import { type Latency, latencyIn } from './episode-latency.ts';
 import { faultFigures } from './faults.ts';
 import { describeTargets } from './hits.ts';
 import { impactsOf } from './impact.ts';
@@ -106,6 +106,8 @@ export interface Episode {
   readonly atLeast: Awaited;
   /** The metrics that an outage cut off by the end of the workload understates. */
   readonly lowerBounds?: readonly EpisodeMetric[];
+  /** The latencies that are only the timeout of the requests. */
+  readonly timedOut?: readonly EpisodeMetric[];
 }
 
 /**
@@ -139,6 +141,7 @@ export interface EpisodeEvidence extends Workload {
   readonly usage?: readonly UsageSample[];
   readonly milestones?: Milestones;
   readonly isClosedLoop?: boolean;
+  readonly opTimeoutMs?: number;
   readonly traffic?: readonly TrafficBin[];
   /** The cluster size. If omitted, roles are named after the scheduled targets. */
   readonly nodes?: number;
@@ -180,7 +183,7 @@ export function episodesOf(evidence: EpisodeEvidence): Episode[] {
       After: { fromNs: healedNs, toNs: span.toNs },
     };
     quietFromNs = Math.max(quietFromNs, healedNs);
-    const latency = latencyIn(attempts, [span]);
+    const latency = latencies(view, { '': span, ...phases });
     const limitNs = installed[i + 1]?.startNs ?? historyEndNs;
     const first = inTime(figures[i]?.timeToFirstOkMs, fault.startNs, limitNs);
     const recovery = inTime(figures[i]?.recoveryMs, fault.endNs, limitNs);
@@ -196,13 +199,12 @@ export function episodesOf(evidence: EpisodeEvidence): Episode[] {
         timeToFirstOkMs: first.ms,
         recoveryMs: recovery.ms,
         ...impactFigures(impacts[i]),
-        latencyP50Ms: latency.p50,
-        latencyP99Ms: latency.p99,
-        ...latencies(attempts, phases),
+        ...latency.figures,
         ...nodeFigures(view, span),
       },
       ...downtimeCauses(view, downtimeSpanOf.get(fault) ?? span),
       ...lowerBoundsOf(impacts[i]?.availability),
+      ...latency.marks,
       atLeast: censored(first, recovery, impacts[i]),
     };
   });
@@ -252,12 +254,13 @@ export const wholeRun = 'whole run';
 function wholeEpisode(view: View, whole: Span): Episode {
   const uptime = availability(view.attempts, view.evidence);
   const causes = downtimeCauses(view, whole);
+  const latency = latencies(view, { During: whole });
   return {
     fault: wholeRun,
     role: 'all',
     figures: {
       ...clientFigures(view, whole, uptime),
-      ...latencies(view.attempts, { During: whole }),
+      ...latency.figures,
       ...nodeFigures(view, whole),
       ...resourceFigures(view, whole),
     },
@@ -268,6 +271,7 @@ function wholeEpisode(view: View, whole: Span): Episode {
     },
     atLeast: {},
     ...lowerBoundsOf(uptime),
+    ...latency.marks,
   };
 }
 
@@ -324,11 +328,11 @@ export function faultFreeEpisode(evidence: EpisodeEvidence): Episode | undefined
   const hasWarmTime = warm(spans).some(
     (span) => span.fromNs < span.toNs && successesIn(attempts, span) > 0,
   );
-  const { p50, p99 } = latencyIn(
-    attempts,
-    warm(hasWarmTime ? spans : spansAfter(latencySettleNs)),
-    true,
-  );
+  const quiet = warm(hasWarmTime ? spans : spansAfter(latencySettleNs));
+  const { opTimeoutMs } = evidence;
+  const latency = latencyFigures([
+    ['', latencyIn(attempts, quiet, { isCompleted: true, opTimeoutMs })],
+  ]);
   // In short spans, counting operations and costs over different times would bias their ratio.
   const sampled = spans.flatMap((span) => betweenSamples(evidence.samples, span));
   const okCount = sampled.reduce((sum, span) => sum + successesIn(attempts, span), 0);
@@ -336,7 +340,8 @@ export function faultFreeEpisode(evidence: EpisodeEvidence): Episode | undefined
   return {
     fault: faultFree,
     role: 'all',
-    figures: { latencyP50Ms: p50, latencyP99Ms: p99, ...figures },
+    figures: { ...latency.figures, ...figures },
+    ...latency.marks,
     parts,
     atLeast: {},
   };
@@ -347,7 +352,9 @@ interface View {
   readonly attempts: Attempts;
 }
 
-type Phases = Readonly<Partial<Record<'Before' | 'During' | 'After', Span>>>;
+/** A part of a latency's name. The empty one is for the whole episode. */
+type PhaseName = '' | 'Before' | 'During' | 'After';
+type Phases = Readonly<Partial<Record<PhaseName, Span>>>;
 
 function clientFigures({ attempts }: View, span: Span, own?: Availability): EpisodeFigures {
   return {
@@ -360,18 +367,26 @@ function clientFigures({ attempts }: View, span: Span, own?: Availability): Epis
   };
 }
 
-function latencies(attempts: Attempts, phases: Phases): EpisodeFigures {
-  const { Before, During, After } = phases;
-  const of = (span: Span, isCompleted?: boolean) => latencyIn(attempts, [span], isCompleted);
-  // Exclude operations in flight at the injection: they reflect the fault.
-  const before = Before && of(Before, true);
-  const [during, after] = [During && of(During), After && of(After)];
-  return {
-    ...(before && { latencyBeforeP50Ms: before.p50, latencyBeforeP99Ms: before.p99 }),
-    ...(during && { latencyDuringP50Ms: during.p50, latencyDuringP99Ms: during.p99 }),
-    ...(after && { latencyAfterP50Ms: after.p50, latencyAfterP99Ms: after.p99 }),
-  };
+function latencyFigures(byPhase: readonly (readonly [PhaseName, Latency])[]) {
+  const figures: Partial<Record<EpisodeMetric, number | null>> = {};
+  const timedOut: EpisodeMetric[] = [];
+  for (const [phase, latency] of byPhase) {
+    const names = { p50: `latency${phase}P50Ms`, p99: `latency${phase}P99Ms` } as const;
+    figures[names.p50] = latency.p50;
+    figures[names.p99] = latency.p99;
+    timedOut.push(...latency.timedOut.map((quantile) => names[quantile]));
+  }
+  return { figures, marks: timedOut.length === 0 ? {} : { timedOut } };
 }
+
+/** Operations in flight at the injection reflect the fault, so `Before` excludes them. */
+const latencies = ({ attempts, evidence: { opTimeoutMs } }: View, phases: Phases) =>
+  latencyFigures(
+    (Object.entries(phases) as [PhaseName, Span][]).map(([phase, span]) => [
+      phase,
+      latencyIn(attempts, [span], { isCompleted: phase === 'Before', opTimeoutMs }),
+    ]),
+  );
 
 /** Elections, leader changes and cost per successful operation. */
 function nodeFigures({ evidence, attempts }: View, span: Span): EpisodeFigures {

@@ -22,10 +22,17 @@ import { type Bin, binsOf, pooled } from '#packages/core/metrics/timeline';
 import type { FaultFigures, Leadership } from '#packages/core/metrics/types';
 import { measuredSpan } from '#packages/core/metrics/warm-up';
 import { shortPath } from '#packages/core/short-path';
+import type { CompareSummary } from '#reports/compare/console';
 import { compareJunit, compareMarkdown } from '#reports/compare/files';
 import { renderCompareHtml } from '#reports/compare/html';
 import { labelledReport } from '#reports/compare/labelled';
-import { endedEarly, headlines, rankingWarnings, verdictName } from '#reports/compare/text';
+import {
+  endedEarly,
+  headlines,
+  rankingWarnings,
+  soFarText,
+  verdictName,
+} from '#reports/compare/text';
 import type {
   ComparedRound,
   ComparedRun,
@@ -68,6 +75,7 @@ import { csvFile, exitCodeAmong } from './folder.ts';
 import { type HarnessEvidence, harnessEffects } from './harness-effects.ts';
 import { regionLatencies } from './region-latency.ts';
 import { mixWarning } from './same-mix.ts';
+import { countsLatency, saturatedRoundsIn, withoutLatency } from './saturated-rounds.ts';
 
 export interface CompareRequest extends Omit<TestRequest, 'system' | 'systemOptions'> {
   /** At least two, each once, with their options: `raft`, `raft:preVote=false`. */
@@ -190,11 +198,18 @@ export async function atCommonThreshold<Some extends Pick<Finished, 'request' | 
   finished: Some,
 ): Promise<Some> {
   const ms = finished.request.outageThresholdMs ?? commonThresholdMs(finished.runs);
+  return { ...finished, runs: await atThreshold(ms, finished.folder, finished.runs) };
+}
+
+export async function atThreshold(
+  ms: number,
+  folder: string,
+  given: readonly Run[],
+): Promise<Run[]> {
   const runs: Run[] = [];
-  for (const run of finished.runs) {
-    runs.push(run.outageThresholdMs === ms ? run : await runOf(finished.folder, run, run, ms));
-  }
-  return { ...finished, runs };
+  for (const run of given)
+    runs.push(run.outageThresholdMs === ms ? run : await runOf(folder, run, run, ms));
+  return runs;
 }
 
 function unrankedIn(runs: readonly Run[]) {
@@ -211,10 +226,21 @@ function unrankedIn(runs: readonly Run[]) {
 export function tableOf(runs: readonly Run[], levelShare?: number): ComparedMetric[] {
   const { unequalMix, ...unranked } = unrankedIn(runs);
   const isMixUnequal = unequalMix !== undefined;
-  return compareEpisodes(episodesByRound(runs), { ...unranked, isMixUnequal }, levelShare);
+  const saturated = saturatedRoundsIn(runs);
+  const isHostSaturated = saturated?.areLeftOut === false;
+  const counted = runs.map((run) =>
+    countsLatency(run.round, saturated)
+      ? run
+      : { ...run, episodes: run.episodes.map(withoutLatency) },
+  );
+  const withheld = { ...unranked, isMixUnequal, isHostSaturated };
+  return compareEpisodes(episodesByRound(counted), withheld, levelShare);
 }
 
-function overviewOf({ request, runs, stopping }: Finished): Overview {
+function overviewOf(
+  { request, runs, stopping }: Finished,
+  levelShare = stopping?.levelShare,
+): Overview {
   const { systems, outageThresholdMs } = request;
   const { invalid, harnessLimited, unequalMix } = unrankedIn(runs);
   const unequalDurability = durabilityWarning(runs);
@@ -226,7 +252,10 @@ function overviewOf({ request, runs, stopping }: Finished): Overview {
   const time = runs[0]?.spec.time ?? 0;
   const offered = runs[0]?.results.load?.offered;
   const dependsOn = harnessEffects(runs);
-  const latencyByRegion = regionLatencies(runs);
+  const saturated = saturatedRoundsIn(runs);
+  const latencyByRegion = regionLatencies(
+    runs.filter(({ round }) => countsLatency(round, saturated)),
+  );
   const widthMs = timelineBinMs(time);
   const bySystem = <Value>(of: (own: readonly Run[]) => Value): Record<string, Value> =>
     Object.fromEntries(
@@ -249,10 +278,11 @@ function overviewOf({ request, runs, stopping }: Finished): Overview {
     ...(unequalDurability !== undefined && { unequalDurability }),
     ...(unknownLeader.length > 0 && { unknownLeader }),
     ...(harnessLimited.length > 0 && { harnessLimited }),
+    ...(saturated && { saturated }),
     ...(dependsOn.length > 0 && { dependsOn }),
     ...(stopping && { stopping }),
     differences: controlsOf(runs).differences,
-    table: titled(tableOf(runs, stopping?.levelShare)),
+    table: titled(tableOf(runs, levelShare)),
     firings: byRound(runs).every(isSameSchedule) ? titled(firingsOf(rounds)) : [],
     timeline: {
       binMs: widthMs,
@@ -318,6 +348,28 @@ export async function conclude(given: Finished): Promise<Compared> {
     result: comparison,
     exitCode: exitCodeAmong(codes, interrupted, harnessFailure),
   };
+}
+
+/**
+ * Writes the report of the rounds so far, and returns its summary. It tests no difference, so the
+ * final test keeps its whole significance level. The runs must have one outage threshold.
+ */
+export function reportSoFar(finished: Finished): CompareSummary {
+  const { request, folder, runs } = finished;
+  const overview = overviewOf(finished, 0);
+  const soFar = { ...overview, rounds: byRound(runs).length, plannedRounds: request.rounds };
+  const data = reportDataOf(
+    finished,
+    overview,
+    worst([...runs.map((run) => run.results.valid), 'unknown']),
+  );
+  const report = join(folder, runFiles.report);
+  if (data !== undefined) {
+    const warnings = [`${soFarText(soFar)} Reload this page for later rounds.`, ...data.warnings];
+    const shown = labelledReport({ ...data, headlines: headlines(soFar), warnings });
+    writeWhole(folder, runFiles.report, renderCompareHtml(shown));
+  }
+  return { ...soFar, notValid: notValidIn(runs), report: shortPath(report) };
 }
 
 /** In the order of the rounds. */

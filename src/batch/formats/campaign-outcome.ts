@@ -58,9 +58,9 @@ export function madeUpFor({ runs }: Pick<Campaign, 'runs'>): readonly CampaignRu
 }
 
 /**
- * The most severe code of all runs, hunts and earlier repros that still fail. A campaign is inconclusive if nothing ran, a shard is
- * missing or a cell got no time. Another shard may have run that cell, so for shards only the
- * merged campaign can tell.
+ * The most severe code of all runs, hunts and earlier repros that still fail. A campaign is
+ * inconclusive if nothing ran, a shard is missing or a cell got no time. Another shard may have run
+ * that cell, so for shards only the merged campaign can tell.
  */
 export function exitCodeOf(campaign: Campaign): number {
   const { runs, hunts, interrupted, replayed = [] } = campaign;

@@ -176,6 +176,7 @@ export async function evidenceOf(recorded: Recorded): Promise<EpisodeEvidence> {
     ...evidence,
     nodes: recorded.spec.nodes,
     isClosedLoop: recorded.spec.closedLoop === true,
+    opTimeoutMs: recorded.spec.opTimeoutMs,
     leaderships: measure({ ...evidence, roleEvents }).leaderships,
     electionsNs: roleEvents
       .filter(({ ev }) => ev === 'becomeCandidate')

@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ComparedMetric } from '#packages/core/metrics/compare';
 import { episodeMetrics, wholeRun } from '#packages/core/metrics/episodes';
 import type { Comparison } from '#src/batch/compare/comparison';
 import { accountsWrites } from '#src/cluster/usage/write-accounting';
@@ -76,9 +75,10 @@ describe('dissent compare', () => {
     const folder = latest(out);
     const rounds = readJson(folder, 'schedules.json') as PlayedRound[];
     const hadQuiet = hadQuietBetween(rounds);
-    assertAllMetrics(comparison.table, wholeRun, undefined);
-    assertAllMetrics(comparison.table, 'kill', hadQuiet ? undefined : /After/);
-    assertAllMetrics(comparison.table, 'partition', hadQuiet ? undefined : /Before/);
+    assert.match(String(stderr), /Preliminary results, after round 1 of 2.*report\.html/s);
+    assertAllMetrics(comparison, wholeRun, undefined);
+    assertAllMetrics(comparison, 'kill', hadQuiet ? undefined : /After/);
+    assertAllMetrics(comparison, 'partition', hadQuiet ? undefined : /Before/);
     for (const metric of ['messagesPerOp', 'bytesPerOp']) {
       const { values } = comparison.table.find((row) => row.metric === metric);
       assert.ok(values['raft'].parts['append'] > 0 && values['paxos'].parts['p2a'] > 0, metric);
@@ -108,13 +108,15 @@ describe('dissent compare', () => {
    * `mayLack` matches the metrics that may then be missing.
    */
   function assertAllMetrics(
-    table: readonly ComparedMetric[],
+    { table, saturated }: Comparison,
     fault: string,
     mayLack: RegExp | undefined,
   ): void {
-    const rows = table.filter((row) => row.fault === fault);
+    // A round on a saturated host may have no latency.
+    const counts = (metric: string) => !(saturated?.areLeftOut && metric.startsWith('latency'));
+    const rows = table.filter((row) => row.fault === fault && counts(row.metric));
     const expected = episodeMetrics.filter(
-      (m) => !(fault === wholeRun ? perFault : perRun).test(m),
+      (m) => counts(m) && !(fault === wholeRun ? perFault : perRun).test(m),
     );
     const before = rows.find(({ metric }) => metric === 'successBefore')?.values ?? {};
     // `degradedMs` needs a latency baseline from successful operations before the fault.
