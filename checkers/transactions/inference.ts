@@ -3,6 +3,7 @@
  * explanations of edges.
  */
 
+import type { BadInput } from '#packages/core/errors';
 import type { AnomalyName, Order } from './anomalies.ts';
 import type { Budget } from './budget.ts';
 import type { Finding } from './findings.ts';
@@ -36,6 +37,11 @@ export interface Inference {
   readonly views: () => Views;
   /** Called only for read atomic and causal consistency. */
   readonly accesses: () => Accesses;
+  /**
+   * Set if an initial value is written again, so that the writer of a read is only a guess. A guess
+   * without anomalies explains the history; any other proves nothing, and this error is thrown.
+   */
+  readonly ambiguity?: BadInput | undefined;
   /** The steps of a transaction, if the user knows them in another form. */
   readonly describe?: (transaction: Transaction) => string;
   /** Why the first comes before the second, in a sentence without its full stop. */

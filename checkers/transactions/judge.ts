@@ -192,6 +192,7 @@ function check(
     ...decision.cycles.map(({ name }) => name),
     ...decision.findings.map(({ name }) => name),
   ]);
+  if (inference.ambiguity !== undefined && names.size > 0) throw inference.ambiguity;
   return { transactions, inference, found, decision, names };
 }
 

@@ -115,7 +115,8 @@ function infer(
   options: ListKindOptions,
   wording: ListWording,
 ): Inference {
-  const history = new ListHistory(withoutBeginnings(transactions, options), budget);
+  const shortened = withoutBeginnings(transactions, options);
+  const history = new ListHistory(shortened, budget);
   const graph = new GraphBuilder(transactions.length);
   const reads = new ListReads(history, graph, budget);
   const unseen = unseenElements(history);
@@ -134,6 +135,7 @@ function infer(
     },
     versions: history.elements.count,
     hasReaders: false,
+    ambiguity: shortened.ambiguity,
     isCommitted: history.isCommitted,
     ...timesOf(transactions),
     views: listViews(history),

@@ -4,7 +4,6 @@
  */
 
 import { BadInput } from '#packages/core/errors';
-import type { Operation } from '#packages/core/history/operation';
 import { describeOperation, show } from '#packages/core/history/source';
 import { identity } from '../identity.ts';
 import { asList, isReadStep } from './effects.ts';
@@ -25,6 +24,8 @@ export interface WithoutBeginnings {
   readonly transactions: readonly Transaction[];
   readonly lost: readonly LostBeginning[];
   readonly beginningOf: (key: unknown) => List;
+  /** See `Inference`. */
+  readonly ambiguity?: BadInput | undefined;
 }
 
 /** The part of each first read that no transaction appended. */
@@ -47,18 +48,20 @@ function unwrittenBeginnings(transactions: readonly Transaction[]): (key: unknow
 }
 
 /** An initial element that is also appended would not identify its writer, unless that failed. */
-function refuseWritten(
-  invoke: Operation,
-  steps: readonly Step[],
+function ambiguityIn(
+  transactions: readonly Transaction[],
   beginningOf: (key: unknown) => List,
-): void {
-  for (const [f, key, value] of steps) {
-    if (isReadStep(f)) continue;
-    if (!beginningOf(key).some((one) => identity(one) === identity(value))) continue;
-    throw new BadInput(
-      `operation ${invoke.index}, ${describeOperation(invoke)}: appends ${show(value)}, which is an initial value. Allowed: initial values that are never written, so that a read identifies its writer.`,
-    );
+): BadInput | undefined {
+  for (const { invoke, steps, status } of transactions) {
+    for (const [f, key, value] of status === 'fail' ? [] : steps) {
+      if (isReadStep(f)) continue;
+      if (!beginningOf(key).some((one) => identity(one) === identity(value))) continue;
+      return new BadInput(
+        `operation ${invoke.index}, ${describeOperation(invoke)}: appends ${show(value)}, which is an initial value. Allowed: initial values that are never written, so that a read identifies its writer.`,
+      );
+    }
   }
+  return undefined;
 }
 
 export function withoutBeginnings(
@@ -72,8 +75,7 @@ export function withoutBeginnings(
     options.initFromFirstRead === true
       ? unwrittenBeginnings(transactions)
       : (key: unknown): List => asList(initOf(options, key));
-  for (const { invoke, steps, status } of transactions)
-    if (status !== 'fail') refuseWritten(invoke, steps, beginningOf);
+  const ambiguity = ambiguityIn(transactions, beginningOf);
   const lost: LostBeginning[] = [];
   const shorter = transactions.map((one, id): Transaction => {
     if (!one.isAnswered) return one;
@@ -87,5 +89,5 @@ export function withoutBeginnings(
     });
     return { ...one, steps };
   });
-  return { transactions: shorter, lost, beginningOf };
+  return { transactions: shorter, lost, beginningOf, ambiguity };
 }

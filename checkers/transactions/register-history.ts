@@ -50,6 +50,8 @@ export class RegisterHistory {
   readonly elements: Elements;
   readonly findings = new Findings();
   readonly isCommitted: Uint8Array;
+  /** See `Inference`. */
+  ambiguity: BadInput | undefined;
   /** Per transaction: its keys. Empty unless it committed. */
   readonly touches: (readonly Touch[])[] = [];
   /**
@@ -92,9 +94,17 @@ export class RegisterHistory {
     return element >= 0 && this.#nextOwn[element] === none;
   }
 
-  /** The version of a value that was read; `none` if it was never written. */
-  versionOf(key: number, value: unknown): number {
-    return this.#isInitial(key, value) ? initial : this.elements.find(key, value);
+  /** The version of a value that the transaction `id` read; `none` if it was never written. */
+  versionOf(id: number, key: number, value: unknown): number {
+    const element = this.elements.find(key, value);
+    return this.#isInitial(key, value) && !this.#mayHaveRead(id, element) ? initial : element;
+  }
+
+  /** Whether another transaction began to write it before this one completed, and did not fail. */
+  #mayHaveRead(id: number, element: number): boolean {
+    if (element === none || this.#isOwn(id, element)) return false;
+    const { status, invoke } = this.transactions[this.writerOf(element)] as Transaction;
+    return status !== 'fail' && invoke.index < (this.transactions[id]?.completion?.index ?? 0);
   }
 
   /** `3`, or the initial value. */
@@ -130,9 +140,10 @@ export class RegisterHistory {
         const key = this.elements.keyOf(name);
         // A failed write of the initial value leaves no doubt about what a read of it saw.
         if (isNil(value) || (status !== 'fail' && this.#isInitial(key, value))) {
-          throw new BadInput(
+          this.ambiguity ??= new BadInput(
             `${whichOperation(invoke)}: writes ${show(value ?? null)} to ${show(name)}. Allowed: any value but nil, and initial values that are never written, so that a read identifies its writer.`,
           );
+          if (isNil(value)) throw this.ambiguity;
         }
         const element = this.elements.add(key, value, id);
         if (this.elements.writer[element] !== id) continue;
@@ -196,8 +207,7 @@ export class RegisterHistory {
     steps: readonly Step[],
     at: number,
   ): boolean {
-    const element = this.elements.find(key, value);
-    if (this.elements.writer[element] !== id) return false;
+    if (!this.#isOwn(id, this.versionOf(id, key, value))) return false;
     const isLater = steps
       .slice(at + 1)
       .some(
@@ -221,8 +231,8 @@ export class RegisterHistory {
 
   /** The version that an external read returned. */
   #external(id: number, key: number, value: unknown): number {
-    if (this.#isInitial(key, value)) return initial;
-    const element = this.elements.find(key, value);
+    const element = this.versionOf(id, key, value);
+    if (element === initial) return initial;
     const name = (): string => this.elements.showKey(key);
     if (element === none) {
       const words = (): string =>

@@ -144,6 +144,7 @@ function infer(
     committed: history.isCommitted.reduce((sum, one) => sum + one, 0),
     isCommitted: history.isCommitted,
     versions: history.elements.count,
+    ambiguity: history.ambiguity,
     accesses: () => new Accesses(history),
     ...times,
     ...registerWords(history),

@@ -36,7 +36,7 @@ export interface Views {
 interface Reader {
   isRead(f: string): boolean;
   /** The transactions whose effects the read shows. */
-  writersOf(key: number, value: unknown): Iterable<number>;
+  writersOf(id: number, key: number, value: unknown): Iterable<number>;
   /**
    * `owed`: the last writes to this key of the transactions that earlier reads of the same
    * transaction have shown.
@@ -78,7 +78,7 @@ function observe(
       const key = elements.keyOf(name);
       if (at > 0) reader.onRead(id, key, value, owed.get(key)?.values() ?? []);
       if (at === reads.length - 1) break;
-      for (const writer of reader.writersOf(key, value)) {
+      for (const writer of reader.writersOf(id, key, value)) {
         if (writer === none || observed.has(writer)) continue;
         observed.add(writer);
         const writes = cache.get(writer) ?? lastWritesOf(writer);
@@ -125,7 +125,7 @@ export const listViews = (history: ListHistory) => (): Views => {
     ((value ?? []) as List).map((one) => elements.find(key, one));
   observe(history, {
     isRead: isReadStep,
-    writersOf: (key, value) => elementsIn(key, value).map((one) => elements.writer[one] ?? none),
+    writersOf: (_, key, value) => elementsIn(key, value).map((one) => elements.writer[one] ?? none),
     onRead(id, key, value, owed) {
       let shown: ReadonlySet<number> | undefined;
       for (const element of owed) {
@@ -146,12 +146,12 @@ export const registerViews = (history: RegisterHistory) => (): Views => {
   const pairs: ViewPair[] = [];
   observe(history, {
     isRead: isReadStep,
-    writersOf(key, value) {
-      const read = history.versionOf(key, value);
+    writersOf(id, key, value) {
+      const read = history.versionOf(id, key, value);
       return read < 0 ? [] : [history.writerOf(read)];
     },
     onRead(id, key, value, owed) {
-      const read = history.versionOf(key, value);
+      const read = history.versionOf(id, key, value);
       for (const element of owed) {
         if (element === read) continue;
         if (read === initial) broken.push([id, history.writerOf(element)]);
@@ -160,7 +160,7 @@ export const registerViews = (history: RegisterHistory) => (): Views => {
     },
   });
   const missesOwn = missedOwnWrite(history, (key, value, own) =>
-    history.versionOf(key, value) === own.at(-1) ? undefined : own.at(-1),
+    history.elements.find(key, value) === own.at(-1) ? undefined : own.at(-1),
   );
   return { broken, pairs, missesOwn };
 };

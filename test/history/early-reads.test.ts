@@ -41,6 +41,11 @@ describe('a read before any write of its value', () => {
       { x: 7, z: 8 },
     ],
     ['list-append', [read([7]), update('append', 7, 'fail')], { x: [7] }],
+    ['rw-register', [read(7), update('w', 7)], 7],
+    ['rw-register', [read(7), update('w', 7, 'info')], 7],
+    ['rw-register', [read(7), update('w', 1), read(1), update('w', 7), read(7)], 7],
+    ['list-append', [read([7]), update('append', 7)], { x: [7] }],
+    ['list-append', [read([7]), update('append', 7, 'info'), read([7, 7])], { x: [7] }],
     ['multi-register', [read(7), update('w', 7)], { x: 7 }],
     [
       'register',
@@ -75,8 +80,8 @@ describe('a read before any write of its value', () => {
       [7],
     ],
   ];
-  for (const [model, steps, init] of rows) {
-    it(`is named for ${model}, with --init ${JSON.stringify(init)}`, async () => {
+  for (const [row, [model, steps, init]] of rows.entries()) {
+    it(`is named for ${model}, with --init ${JSON.stringify(init)} (row ${row})`, async () => {
       const { valid, text } = await check(model, steps);
       assert.equal(valid, false);
       assert.match(text, early);
@@ -87,13 +92,29 @@ describe('a read before any write of its value', () => {
 
   it('is named without --init if none would do', async () => {
     for (const [steps, init] of [
-      [[read(7), update('w', 7)], undefined],
+      [[read(7), update('w', 7), read(null)], undefined],
       [[read(7), update('w', 7, 'fail')], 0],
     ] as const) {
       const { text } = await check('rw-register', steps, init);
       assert.match(text, early);
       assert.doesNotMatch(text, /--init/);
     }
+  });
+
+  it('may be a step of the transaction that writes it', async () => {
+    const write = ['w', 'x', 7];
+    const both: Step = ['txn', [['r', 'x', null], write], [['r', 'x', 7], write]];
+    assert.equal((await check('rw-register', [both, read(7)], 7)).valid, true);
+  });
+
+  it('leaves an anomaly in doubt if the initial value is written again', async () => {
+    for (const [model, steps, init] of [
+      ['rw-register', [read(7), update('w', 7), update('w', 1), read(7)], 7],
+      ['rw-register', [update('w', 1), read(7), update('w', 7)], 7],
+      ['list-append', [read([7]), update('append', 7), read([7])], [7]],
+      ['list-append', [read([7, 7]), update('append', 7)], [7]],
+    ] as const)
+      await assert.rejects(check(model, steps, init), /initial values that are never written/);
   });
 
   it('is not confused with a read of an aborted write', async () => {

@@ -104,7 +104,7 @@ describe('transactions with initial values', function () {
       (value) => value ?? 0,
     ));
 
-  it('a read must include the initial elements, and an initial value must never be written', async () => {
+  it('a read must include the initial elements', async () => {
     const read = (value: unknown): Drawn => ({
       op: { f: 'txn', value: [['r', 'x', null]] },
       answer: [['r', 'x', value]],
@@ -117,14 +117,5 @@ describe('transactions with initial values', function () {
     );
     assert.equal(await verdictOf(listAppend({ init: [1, 2] }), history), false);
     assert.equal(await verdictOf(listAppend({ initFromFirstRead: true }), history), false);
-    const written = smallHistory(
-      stream(1, 'written'),
-      { operations: 1, processes: 1, troubleOneIn: 1000 },
-      () => ({ op: { f: 'txn', value: [['w', 'x', 0]] }, answer: [['w', 'x', 0]] }),
-    );
-    await assert.rejects(
-      verdictOf(rwRegister({ init: 0 }), written),
-      /initial values that are never written/,
-    );
   });
 });
