@@ -259,7 +259,7 @@ function bareMean({ metric, values }: ComparedMetric, system: string): string {
 export function meanInWords(row: ComparedMetric | undefined, system: string): string {
   if (row === undefined) return '–';
   const { isTimeout, isLowerBound } = row.values[system] ?? {};
-  if (isTimeout) return `timeout (${bareMean(row, system)})`;
+  if (isTimeout) return 'timeout';
   return `${isLowerBound ? 'at least ' : ''}${bareMean(row, system)}`;
 }
 
@@ -521,7 +521,7 @@ const saturatedShown = 5;
 
 function saturatedSentence({ rounds, areLeftOut }: SaturatedRounds): string {
   const least = Math.round(100 * Math.min(...rounds.map((one) => one.hostUtilization)));
-  const busy = `${rounds.length > 1 ? 'at least ' : ''}${least} % busy`;
+  const busy = `${rounds.length > 1 && least < 100 ? 'at least ' : ''}${least} % busy`;
   const which =
     rounds.length > saturatedShown
       ? plural(rounds.length, 'round')

@@ -63,7 +63,14 @@ describe('the figures of a comparison', () => {
   const medianIn = ({ table }) => table.find(({ metric }) => metric === 'latencyDuringP50Ms');
 
   it('show a percentile that is only the timeout as such', () =>
-    assert.match(summary, /The whole run +raft .* [\d.]+ ms +timeout \(200 ms\)\n/));
+    assert.match(summary, /The whole run +raft .* [\d.]+ ms +timeout\n/));
+
+  it('do not let a timeout make a system the better one', async () => {
+    const finished = finishedWith([]);
+    for (const { episodes } of finished.runs.filter(({ system }) => system === 'raft'))
+      for (const one of episodes) one.timedOut = ['latencyDuringP50Ms'];
+    assert.equal(medianIn((await conclude(finished)).result).verdict.kind, 'not-ranked');
+  });
 
   it('leave a round on a saturated host out of the latency of all systems', async () => {
     const { result } = await conclude(finishedWith([2]));

@@ -162,6 +162,11 @@ function runMeans({ group, metric }: Row, system: string): ReadonlyMap<number, n
   return new Map([...values].map(([round, own]) => [round, meanOf(own)]));
 }
 
+/** In how many episodes a latency was only the timeout of the requests. */
+const timeoutsOf = ({ group, metric }: Row, system: string): number =>
+  group.episodes.filter((one) => one.system === system && one.episode.timedOut?.includes(metric))
+    .length;
+
 function spreadOf(row: Row, system: string, { harnessLimited = [] }: Unranked): Spread | null {
   const values = row.group.episodes
     .flatMap((one) => (one.system === system ? (one.episode.figures[row.metric] ?? []) : []))
@@ -170,9 +175,7 @@ function spreadOf(row: Row, system: string, { harnessLimited = [] }: Unranked): 
   if (min === undefined || max === undefined) return null;
   const means = [...runMeans(row, system).values()];
   const margin = marginOf(means);
-  const timeouts = row.group.episodes.filter(
-    (one) => one.system === system && one.episode.timedOut?.includes(row.metric),
-  ).length;
+  const timeouts = timeoutsOf(row, system);
   const isLowerBound =
     timeouts > 0 ||
     (row.metric === 'throughput' && harnessLimited.includes(system)) ||
@@ -413,6 +416,8 @@ function verdictOf(
     const sentence = `${best.system} did not always recover before the next fault: inconclusive.`;
     return { verdict: { kind: 'within-noise', sentence } };
   }
+  if (timeoutsOf(row, best.system) > 0)
+    return { verdict: { kind: 'not-ranked', sentence: 'Not ranked: requests timed out.' } };
   const difference = { by, from: by - noise, to: by + noise };
   const { better } = metricWords[row.metric];
   const sentence = `${best.system} was ${better} by ${write(by)} (${write(difference.from)} to ${write(difference.to)}).`;
