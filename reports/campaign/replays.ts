@@ -30,6 +30,7 @@ function sentenceOf({
   signature,
   foundAt,
   status,
+  exitCode,
   detail,
   replay,
 }: EarlierFailure): string {
@@ -38,7 +39,11 @@ function sentenceOf({
   if (status === 'passed' || status === 'known') return `${what}${named} ${statusWords[status]}.`;
   // The detail of a failure has its signature.
   const subject = status === 'failed' ? what : what + named;
-  return `${subject} ${statusWords[status]}: ${shorten(detail, 200)}. To replay it: ${replay}`;
+  const excuse =
+    status === 'failed' && exitCode === 0
+      ? ' It does not affect the exit code, because other options, groups or an older release found it.'
+      : '';
+  return `${subject} ${statusWords[status]}: ${shorten(detail, 200)}.${excuse} To replay it: ${replay}`;
 }
 
 /** Those that still fail come first. */

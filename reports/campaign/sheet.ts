@@ -16,7 +16,7 @@ import {
   runSections,
   targetSections,
 } from './real-sections.ts';
-import { replaySentences } from './replays.ts';
+import { replaySentences, stillFailing } from './replays.ts';
 import {
   campaignNotes,
   campaignSentence,
@@ -94,7 +94,9 @@ function totalsSection(data: CampaignReportData): Section {
 export function campaignSheet(data: CampaignReportData, openFailures = 2): Sheet {
   const regression = data.trend.changes.find(isRegression);
   const headline =
-    regression && data.valid !== false ? changeSentence(regression) : campaignSentence(data);
+    regression && data.valid !== false && stillFailing(data) === 0
+      ? changeSentence(regression)
+      : campaignSentence(data);
   const details = [
     trendSections,
     contestSections,

@@ -114,8 +114,11 @@ export interface TestedFigure extends Change {
 }
 
 /** The replay of an earlier campaign's repro. */
-export interface EarlierFailure extends Pick<ReplayedRepro, 'status' | 'exitCode' | 'detail'> {
+export interface EarlierFailure extends Pick<ReplayedRepro, 'status' | 'detail'> {
+  /** That of its failure, if it still fails and this campaign could have found it; otherwise 0. */
+  readonly exitCode: number;
   readonly system: string;
+  readonly group: string;
   readonly world: 'sim' | 'real';
   readonly signature: string;
   /** When the campaign that found it started. */

@@ -38,6 +38,7 @@ import {
   chosenGroups,
   refuseInvalid,
   simulatedSystems,
+  testDigestOf,
   testOf,
 } from './options.ts';
 import {
@@ -366,6 +367,7 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
       merged: false,
       interrupted: signal?.aborted === true,
       command: commands.campaign(minutes),
+      testDigest: testDigestOf(this.#options),
       notRun,
       ...(notRun.length > 0 && { longerCommand: commands.campaign(enoughMinutes) }),
       runs: this.#runs,

@@ -1,6 +1,9 @@
 /** The options of a campaign, and their validation. */
 
+import { createHash } from 'node:crypto';
+import { textOf } from '#checkers/identity';
 import { faults } from '#nemesis/index';
+import { maskOption } from '#packages/core/credentials';
 import { BadInput } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import type { HuntProgress } from '#reports/hunt/status';
@@ -56,6 +59,12 @@ const testFields = [
 export type CampaignTest = Pick<TestRequest, (typeof testFields)[number]>;
 
 export const testOf = (options: CampaignTest): CampaignTest => pickFields(options, testFields);
+
+/** Equal for campaigns whose tests have the same options. */
+export function testDigestOf(options: CampaignTest): string {
+  const masked: unknown = JSON.parse(JSON.stringify(testOf(options), maskOption));
+  return createHash('sha256').update(textOf(masked)).digest('hex').slice(0, 16);
+}
 
 export interface CampaignRequest extends CampaignTest {
   /** System names or adapter files. */

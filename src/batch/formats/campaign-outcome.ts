@@ -72,7 +72,7 @@ export function exitCodeOf(campaign: Campaign): number {
   ];
   return worstExitCode([
     ...all.map((outcome) => codes[outcome]),
-    ...replayed.flatMap(({ status, exitCode }) => (status === 'failed' ? exitCode : [])),
+    ...replayed.map(({ exitCode }) => exitCode),
     ...(interrupted ? [exitCodes.interrupted] : []),
     ...(isWhole(campaign) ? [] : [exitCodes.unknown]),
   ]);

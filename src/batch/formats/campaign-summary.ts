@@ -278,7 +278,10 @@ function totalsOf({ runs, hunts }: Campaign): CampaignReportData['totals'] {
   };
 }
 
-const earlierFailure = ({ repro, ...rest }: CampaignReplay, folder: string): EarlierFailure => ({
+const earlierFailure = (
+  { repro, testDigest: _, ...rest }: CampaignReplay,
+  folder: string,
+): EarlierFailure => ({
   ...rest,
   replay: `npx dissent replay ${shellWord(join(folder, repro))}`,
 });

@@ -116,10 +116,12 @@ export const campaignReplaySchema = z.strictObject({
   repro: z.string(),
   /** Empty if it is unknown. */
   signature: z.string(),
-  /** When the campaign that found it started. */
+  /** When the campaign that found it started, in which group it did, and its `testDigest`. */
   foundAt: z.string(),
+  group: z.string(),
+  testDigest: z.string().optional(),
   status: z.enum(['passed', 'known', 'failed', 'inconclusive', 'not-run', 'error']),
-  /** That of `dissent replay` for this repro. */
+  /** That of its failure, if it still fails and this campaign could have found it; otherwise 0. */
   exitCode: z.int(),
   detail: z.string(),
 });
@@ -145,6 +147,8 @@ export const campaignSchema = z.strictObject({
   expectedGroups: z.array(z.string()).optional(),
   interrupted: z.boolean(),
   command: z.string(),
+  /** Identifies the options of its tests. Omitted by older versions, and if its shards differ. */
+  testDigest: z.string().optional(),
   /** The cells that got no time, such as `real raft clocks`. */
   notRun: z.array(z.string()),
   /** If there are any: the same campaign with more time. */

@@ -4,7 +4,12 @@ import { existsSync, statSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { readDocument, validated } from '../../run/folder/document.ts';
-import { type Campaign, type CampaignHunt, campaignSchema } from './campaign.ts';
+import {
+  type Campaign,
+  type CampaignHunt,
+  type CampaignReplay,
+  campaignSchema,
+} from './campaign.ts';
 import { type CampaignShard, shardName, sharesTests } from './campaign-shards.ts';
 import { type HuntResult, identityOf, resultOf, sumOf } from './hunt-result.ts';
 
@@ -90,6 +95,15 @@ function refuseOthers(shards: readonly CampaignShard[]): void {
   }
 }
 
+/** Several parts may have replayed one repro, and a failure in any of them counts. */
+const joinedReplays = (all: readonly CampaignReplay[]): CampaignReplay[] =>
+  [...Map.groupBy(all, ({ repro }) => repro).values()].flatMap(
+    (same) =>
+      same.find(({ exitCode }) => exitCode !== 0) ??
+      same.find(({ status }) => status === 'failed') ??
+      same.slice(0, 1),
+  );
+
 /**
  * All paths must be relative to one folder. The result is inconclusive without all shards of
  * `groups`. Throws BadInput for no parts, or unrelated ones.
@@ -110,13 +124,8 @@ export function mergeCampaigns(
     ]),
   );
   const expectedGroups = union([groups, ...parts.map((part) => part.expectedGroups ?? [])]);
-  // Several parts may have replayed one repro, and a failure in any of them counts.
-  const replayed = [
-    ...Map.groupBy(
-      parts.flatMap((part) => part.replayed ?? []),
-      ({ repro }) => repro,
-    ).values(),
-  ].flatMap((same) => same.find(({ status }) => status === 'failed') ?? same.slice(0, 1));
+  const replayed = joinedReplays(parts.flatMap((part) => part.replayed ?? []));
+  const { testDigest } = first;
   const total = (of: (part: Campaign) => number): number =>
     parts.reduce((all, part) => all + of(part), 0);
   return {
@@ -132,6 +141,7 @@ export function mergeCampaigns(
     ...(expectedGroups.length > 0 && { expectedGroups }),
     interrupted: parts.some(({ interrupted }) => interrupted),
     command,
+    ...(testDigest && parts.every((part) => part.testDigest === testDigest) && { testDigest }),
     // What one shard had no time for may have been run by another.
     notRun: union(parts.map(({ notRun }) => notRun)).filter((cell) => !ran.has(cell)),
     runs: parts.flatMap(({ runs }) => runs),

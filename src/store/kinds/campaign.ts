@@ -51,7 +51,7 @@ async function readCampaign(reader: StoreReader, folder: string): Promise<EntryF
   }
   const seeds = hunts.reduce((sum, { result }) => sum + result.runs, 0);
   const failures = tested.flatMap((one) => one.failures);
-  const stillFailing = campaign.replayed?.find(({ status }) => status === 'failed');
+  const stillFailing = campaign.replayed?.find(({ exitCode }) => exitCode !== 0);
   const report = reportOf(reader, folder);
   return {
     startedMs: startedOf(folder, campaign.startedAt),

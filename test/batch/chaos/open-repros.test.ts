@@ -5,6 +5,7 @@ import { join, relative } from 'node:path';
 import { campaignSheet } from '#reports/campaign/sheet';
 import { campaignConsole } from '#reports/campaign/text';
 import { openRepros } from '#src/batch/chaos/open-repros';
+import { testDigestOf } from '#src/batch/chaos/options';
 import { summaryOf } from '#src/batch/formats/campaign-summary';
 import { mergeCampaigns, rebased } from '#src/batch/formats/merge-campaigns';
 import { campaign, huntOf, run } from './support.ts';
@@ -19,8 +20,9 @@ const replayOf = (status: string, repro = `../1/${simulated}`) => ({
       repro,
       signature,
       foundAt: '2026-01-01',
+      group: 'everything',
       status,
-      exitCode: status === 'failed' ? 3 : 2,
+      exitCode: status === 'failed' ? 3 : 0,
       detail: 'x',
     },
   ],
@@ -74,6 +76,18 @@ describe('the repros of earlier campaigns', () => {
     });
     const { replayed } = replayOf('failed', `../store/1/${simulated}`);
     assert.deepEqual(mergeCampaigns(parts, '').replayed, replayed);
+  });
+
+  it('are not replaced by a later one that tonight could not have found', () => {
+    const testDigest = testDigestOf({});
+    const own = { ...failing, testDigest };
+    const both = [`2/${simulated}`, `1/${simulated}`];
+    assert.deepEqual(openAfter([own, own]), [`2/${simulated}`]);
+    for (const other of [{ systemOptions: { preVote: false } }, { workload: 'set' }])
+      assert.deepEqual(openAfter([own, { ...failing, testDigest: testDigestOf(other) }]), both);
+    assert.deepEqual(openAfter([own, failing]), both);
+    const links = { testDigest, hunts: [{ ...failing.hunts[0], group: 'links' }] };
+    assert.deepEqual(openAfter([links, own], { groups: ['links'] }), both);
   });
 
   it('fail the campaign if they still fail, and are not called fixed without a pass', () => {

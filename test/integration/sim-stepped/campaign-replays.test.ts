@@ -19,9 +19,12 @@ describe('a campaign after one that failed', () => {
     edit('raft.ts', 'this.load(record);', "{ throw Error('bug'); $& }");
     await night('processes', 1);
     assert.match(
-      await night('links', 1),
-      /1 earlier repro still fails.*still fails: the recorded/s,
+      await night('links', 0),
+      /1 earlier repro still fails.*still fails: the recorded.*not\s+affect\s+the\s+exit/s,
     );
+    const again = await night('processes', 1);
+    assert.match(again, /The repro of \S+ from \S+ still fails/);
+    assert.doesNotMatch(again, /affect\s+the\s+exit/);
     edit('raft.ts', "throw Error('bug')", '');
     assert.match(await night('links', 0), /No failure.*The repro of \S+ from .* passes now/s);
     assert.doesNotMatch(await night('links', 0), /repro of/);
