@@ -149,6 +149,19 @@ describe('compare --capacity and --vary', () => {
     assert.deepEqual([exitCode, result.invalid], [1, ['raft']]);
   });
 
+  it('keeps the schedule of an earlier release when it resumes', async () => {
+    const request = { ...both, world: 'sim', nodes: 3, time: 3, rate: 10, nemesis: ['pause'] };
+    const { folder } = await compareAny(request, { store });
+    const results = join(folder, 'results.jsonl');
+    writeFileSync(results, readFileSync(results, 'utf8').replace(/.*\n$/, ''));
+    const file = join(folder, 'schedule.json');
+    const earlier = [{ ...JSON.parse(readFileSync(file, 'utf8'))[0], at: 123 }];
+    writeFileSync(file, JSON.stringify(earlier));
+    await compareAny(request, { store, folder });
+    const [run] = globSync(join(folder, 'runs/round-1-paxos/2*'));
+    assert.deepEqual((await readRecorded(run)).spec.schedule, earlier);
+  });
+
   it('states the regions, and moves clients to the nearest node that a fault leaves', async () => {
     const rttMs = { a: { b: 10, c: 100 }, b: { c: 100 } };
     const regions = { nodes: ['a', 'b', 'c'], clients: ['a'], rttMs };

@@ -1,9 +1,10 @@
 /** The folder of a comparison, and the files that `--capacity` and `--vary` write into it. */
 
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { worst } from '#checkers/index';
 import type { Schedule } from '#nemesis/schedule/schedule';
+import { loadSchedule } from '#nemesis/schedule/validate';
 import { exitCodes } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
 import { shellWord } from '#packages/core/shell-word';
@@ -25,7 +26,19 @@ export const csvFile = 'results.csv';
 /** Writes the files by which a store recognizes a comparison. */
 export function prepareFolder(folder: string, schedule: Schedule): void {
   mkdirSync(join(folder, 'runs'), { recursive: true });
-  writeWhole(folder, runFiles.schedule, `${JSON.stringify(schedule, null, 2)}\n`);
+  writeWhole(folder, runFiles.schedule, scheduleText(schedule));
+}
+
+const scheduleText = (schedule: Schedule): string => `${JSON.stringify(schedule, null, 2)}\n`;
+
+/**
+ * The schedule of a resumed comparison, if it is not the planned one. Another release may generate
+ * other faults from the same seed, and all runs must have the same.
+ */
+export function earlierSchedule(folder: string, planned: Schedule): Schedule | undefined {
+  const file = join(folder, runFiles.schedule);
+  if (!existsSync(file) || readFileSync(file, 'utf8') === scheduleText(planned)) return undefined;
+  return loadSchedule(file);
 }
 
 /** The files that a replay must load. */
