@@ -21,7 +21,6 @@ const documented: Readonly<Record<string, string>> = {
   episode: 'formats.md',
   explored: 'stepped-nodes.md',
   independentFaults: 'formats.md',
-  isTimeout: 'compare.md',
   replayed: 'nightly.md',
   stableLeader: 'liveness.md',
   saturated: 'compare.md',
