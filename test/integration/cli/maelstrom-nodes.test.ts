@@ -48,8 +48,12 @@ describe('simulated Maelstrom nodes', () => {
     const right = await simulate({ ...partitioned, ...options, bin: example('broadcast') });
     assert.deepEqual(right.reasons, []);
     assert.ok(Number(right.checkers['net']?.['dropped']) > 0);
-    const wrong = await simulate({ ...partitioned, ...options, bin: broken('lossy-broadcast') });
-    assert.equal(wrong.exitCode, 1);
+    // Gossip would find a way around a partial partition.
+    const fault = { kind: 'partition', shape: 'isolate', style: 'drop' };
+    const schedule = [{ at: 2000, for: 1500, fault, target: 'one' }];
+    const lossy = { time: 5, rate: 100, schedule, bin: broken('lossy-broadcast') };
+    const wrong = await simulate({ ...lossy, ...options });
+    assert.equal(wrong.exitCode, 1, wrong.reasons.join('; '));
     assert.ok(anomaliesIn(wrong).includes('missing'));
   });
 
