@@ -97,6 +97,13 @@ describe('a transfer in an episode', () => {
     );
   });
 
+  it('does not count if its target already led, and is elected again', () => {
+    const { request, emit, outcomes } = operating();
+    request('transfer', 'n1');
+    emit(leads('n1'));
+    assert.deepEqual(outcomes(), ['aborted']);
+  });
+
   it('does not count after a refusal', () => {
     const refusal = { type: 'refuse', node: 'n1', id: 1 };
     assert.equal(
