@@ -35,11 +35,13 @@ export async function takeOver(played: Played, loop: Loop): Promise<() => Promis
   }
   if (membership.hasRequests && operator instanceof UserOperator) {
     const namesOf = (some: typeof nodes): string[] => some.map(({ name }) => name);
-    loop.members.confirm(operations.members);
+    const decommissioned = namesOf(nodes.filter(({ isDecommissioned }) => isDecommissioned));
+    // Nodes that have forgotten a removal report that node again.
+    loop.members.confirm(operations.members.filter((name) => !decommissioned.includes(name)));
     operator.continueAfter({
       started: namesOf(nodes.filter(({ starts }) => starts > 0)),
       leaving: namesOf([...membership.leaving.keys()]),
-      decommissioned: namesOf(nodes.filter(({ isDecommissioned }) => isDecommissioned)),
+      decommissioned,
     });
   }
   return () => processes.release(owner);
