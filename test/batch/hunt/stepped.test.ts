@@ -38,6 +38,13 @@ describe('the tests of stepped nodes', () => {
     assert.ok(cost <= 0.05 * 20 * 500 * loopTestCost, `${cost}`);
   });
 
+  it('include even clusters, unless the user or the adapter has named the sizes', () => {
+    const sizesOf = (tests) => distinct(tests, ({ nodes }) => nodes);
+    assert.deepEqual(sizesOf(testsOf({})), new Set([3, 4, 5]));
+    assert.deepEqual(sizesOf(testsOf({}, { nodes: 3 })), new Set([3]));
+    assert.deepEqual(sizesOf(testsOf({}, {}, { hunt: { nodes: [3, 7] } })), new Set([3, 7]));
+  });
+
   it('leave the loop for disk errors', () => {
     const [first] = testsOf({}, { nemesis: ['disk', 'kill'] }, { seedsOf: () => [498] });
     assert.ok(faultsOf([first]).some(({ mode }) => mode === 'error'));

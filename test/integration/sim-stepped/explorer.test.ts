@@ -32,6 +32,7 @@ describe('the explorer', () => {
     'ack-before-sync',
     'concurrent-changes',
     'fixed-quorum',
+    'forgets-config',
   ]) {
     it(`finds ${bug}, and passes its twin with the same seed`, async () => {
       const [faulty, twin] = [await subjectOf(bug, 'bug'), await subjectOf(bug, 'twin')];

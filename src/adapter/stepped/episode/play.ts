@@ -6,7 +6,6 @@
 import { BadInput } from '#packages/core/errors';
 import { scriptOf } from '#packages/core/generator/script';
 import type { History } from '#packages/core/history/operation';
-import { mix } from '../../../sim/mix.ts';
 import type { Episode } from '../../../system-kind/episode.ts';
 import type { EventRecorder } from '../../../system-kind/events/recorder.ts';
 import type { PlayedEpisode } from '../../../system-kind/stage.ts';
@@ -15,10 +14,10 @@ import { Mistake } from '../../mistakes.ts';
 import type { Effect, Input } from '../contract.ts';
 import type { Exchange } from '../exchange.ts';
 import { Adversary } from '../explorer/adversary.ts';
-import { absentIn } from '../explorer/calm.ts';
 import { EpisodeRun } from '../explorer/episode.ts';
 import type { WorldNode } from '../explorer/node.ts';
 import { Observing } from '../explorer/observing.ts';
+import { absentIn } from '../explorer/outage.ts';
 import { replayOf } from '../explorer/policy.ts';
 import { drawProfile } from '../explorer/profile.ts';
 import { setupOf } from '../explorer/setup-of.ts';
@@ -100,7 +99,7 @@ export async function playEpisode(parts: PlayParts, episode: Episode): Promise<P
   } catch (error) {
     throw error instanceof Mistake ? new BadInput(`${stepped.file}: ${error.message}`) : error;
   }
-  const absent = episode.absent ?? absentIn(world, mix(seed, 2));
+  const absent = episode.absent ?? absentIn(world, seed);
   const { history, faults } = recording.finish();
   const { search: _, ...played } = { ...episode, profile, actions: world.trace, absent };
   const spec = {

@@ -13,11 +13,12 @@ import { Dice } from './dice.ts';
 import { Mail } from './mail.ts';
 import type { Means, Move } from './moves.ts';
 import { WorldNode } from './node.ts';
-import { decommission, operate } from './operator.ts';
+import { decommission, operate, scaleDown } from './operator.ts';
 import { Plan } from './plan.ts';
 import type { Policy } from './policy.ts';
+import { blackout, type Probe } from './probes.ts';
 import type { Profile } from './profile.ts';
-import { Requests, readOf } from './requests.ts';
+import { backlogPerBeat, Requests, readOf } from './requests.ts';
 import { beatsPerTimeout } from './setup.ts';
 import { signatureOf } from './signature.ts';
 import type { World } from './world.ts';
@@ -66,6 +67,8 @@ export class Adversary implements Policy {
   #endMs: number | undefined;
   /** Whether a probe has made the last move. */
   #isEnding = false;
+  /** Whether clients have stopped too. Their updates can repair a node, by a new snapshot. */
+  #isIdle = false;
   #deposeAtMs: number;
   #elections = 0;
   #progress = 0;
@@ -83,6 +86,11 @@ export class Adversary implements Policy {
     this.#means = { plan: this.#plan, mail: this.#mail, requests: new Requests(world, this.#dice) };
     this.#lengthMs = lengthMs;
     this.#deposeAtMs = 4 * world.setup.electionTimeoutMs;
+  }
+
+  /** Whether a calm phase should follow. */
+  get endsCalm(): boolean {
+    return this.#isEnding || this.#profile.endsCalm || this.#profile.scalesDown;
   }
 
   next(): Action | undefined {
@@ -106,6 +114,7 @@ export class Adversary implements Policy {
     world.outbox.length = 0;
     if (action?.do === 'heal') mail.flush();
     if (action?.do === 'time') mail.release();
+    if (this.#profile.scalesDown && world.membership.hasRequests) this.#decommission();
     if (this.#reactions.length > 0) this.#makeDueMoves();
     const isQueuing = action !== undefined && 'queued' in action;
     for (const node of world.nodes) {
@@ -118,6 +127,16 @@ export class Adversary implements Policy {
     if (progress > this.#progress) this.#followProgress(action);
     this.#progress = progress;
     this.#updates = world.clients.updates;
+  }
+
+  /** A node goes as soon as it may, when the members may not know that its removal is committed. */
+  #decommission(): void {
+    const plan = this.#plan;
+    if (plan.length > 0 || this.#isEnding || !decommission(plan)) return;
+    // A quorum has become smaller only if the number of voters was even.
+    const chance = plan.nodes.length % 2 === 0 ? 0.8 : 0.1;
+    if (blackout.isPossible(this.#world.setup) && this.#dice.chance(chance))
+      this.#probe(blackout, this.#dice.pick(plan.nodes), undefined);
   }
 
   #planDelivery(): boolean {
@@ -157,7 +176,7 @@ export class Adversary implements Policy {
     plan.pass(beats);
     plan.healDue(world.elapsedMs + beats * plan.beatMs);
     if (!this.#mail.isEased && !this.#isEnding) this.#planMoves(beats);
-    this.#planRequests(beats);
+    if (!this.#isIdle) this.#planRequests(beats);
     return true;
   }
 
@@ -218,6 +237,9 @@ export class Adversary implements Policy {
     const isFutile = elections > 0 && servers[0]?.role !== 'leader' && !setup.isLeaderless;
     const expected = (setup.rate * beats * plan.beatMs) / 1000;
     const { requests } = this.#means;
+    const due = isFutile ? 0 : Math.min(requests.backlog, Math.ceil(beats * backlogPerBeat));
+    requests.backlog -= due;
+    for (let left = due; left > 0; left -= 1) plan.invoke(dice.pick(servers), requests.update());
     for (let left = expected * (isFutile ? 0.1 : 1); dice.chance(left); left -= 1) {
       plan.invoke(dice.pick(dice.chance(0.9) ? servers : plan.nodes), requests.any());
       if (setup.isLeaderless && dice.chance(this.#profile.eagerness))
@@ -231,12 +253,14 @@ export class Adversary implements Policy {
     const dice = this.#dice;
     const { requests } = this.#means;
     const { clients, nodes } = this.#world;
-    if (++this.#followUps >= limits.followUps) return;
+    if (this.#isIdle || ++this.#followUps >= limits.followUps) return;
     const node = action && 'node' in action ? this.#world.nodeOf(action.node) : undefined;
     const rivals = nodes.filter((one) => one !== node && one.role === 'leader');
     const isUpdate = clients.updates > this.#updates;
     if (isUpdate && dice.chance(0.5))
       for (const rival of rivals) plan.invoke(rival, readOf(this.#world, clients.updatedKey));
+    if (isUpdate && this.#profile.scalesDown && !this.#isEnding && dice.chance(0.6))
+      scaleDown(plan);
     const isUrgent = clients.updates === 0 || (rivals.length > 0 && !isUpdate);
     if (!dice.chance(isUrgent ? 0.85 : this.#profile.eagerness)) return;
     plan.invoke(node ?? dice.pick(plan.servers), requests.update());
@@ -246,13 +270,14 @@ export class Adversary implements Policy {
   #reactAt(node: WorldNode, action: Action, effects: readonly Effect[]): void {
     const dice = this.#dice;
     const { key, reactions } = this.#profile;
+    const sender = action.do === 'deliver' ? this.#world.nodeOf(action.from) : undefined;
     if (this.#world.faults.size > 0 && this.#hasSlowDisk(node)) action.holds ??= [node.name, 1];
     const signature = signatureOf(action, effects, node, this.#world);
     const bits = mix(key, signature);
     if (signature === 0) return;
     const count = (this.#counts.get(signature) ?? 0) + 1;
     this.#counts.set(signature, count);
-    if (count <= rareCount && this.#probeAt(node, action, effects)) return;
+    if (count <= rareCount && this.#probeAt(node, sender, effects)) return;
     if (unit(bits) >= reactions) return;
     if (!dice.chance(reaction.chance * Math.min(1, reaction.steps / count) ** 2)) return;
     // The signature mostly decides the move, its target and its delay, so that they recur.
@@ -261,31 +286,42 @@ export class Adversary implements Policy {
     const isWrite = (one: Effect): boolean => one.type === 'write' && one.node === node.name;
     const writes = move.interruptsWrite ? effects.filter(isWrite).length : 0;
     if (writes > 0) action.holds = [node.name, 1 + dice.below(writes)];
-    const target = writes > 0 ? node : this.#targetOf(unit(mix(bits, 2)), node, action);
+    const target = writes > 0 ? node : this.#targetOf(unit(mix(bits, 2)), node, sender);
     const lag = writes > 0 || unit(mix(bits, 3)) < 0.6 ? 0 : Math.floor(dice.between(1, 12));
     this.#reactions.push({ move, target, due: this.#world.trace.length + lag });
   }
 
   /** Returns whether it probes this step, which is a rare one. */
-  #probeAt(node: WorldNode, action: Action, effects: readonly Effect[]): boolean {
+  #probeAt(node: WorldNode, sender: WorldNode | undefined, effects: readonly Effect[]): boolean {
     const world = this.#world;
-    const { probe, probing } = this.#profile;
-    if (!probe?.applies(world, node, effects) || !this.#dice.chance(probing)) return false;
-    if (--this.#left.probes < 0) return false;
-    const sender = action.do === 'deliver' ? world.nodeOf(action.from) : undefined;
+    const { probe } =
+      this.#profile.probes.find(
+        (one) => one.probe.applies(world, node, effects, sender) && this.#dice.chance(one.chance),
+      ) ?? {};
+    if (probe === undefined || --this.#left.probes < 0) return false;
+    this.#probe(probe, node, sender);
+    return true;
+  }
+
+  #probe(
+    probe: Pick<Probe, 'endsAfter' | 'make'>,
+    node: WorldNode,
+    sender: WorldNode | undefined,
+  ): void {
+    const world = this.#world;
     if (probe.endsAfter !== undefined) {
       [this.#isEnding, this.#reactions] = [true, []];
+      this.#isIdle = this.#dice.chance(0.7);
       this.#endMs = world.elapsedMs + probe.endsAfter * this.#plan.beatMs;
     }
     const move = { make: (means: Means) => probe.make(means, node, sender) };
     this.#reactions.push({ move, target: node, due: world.trace.length });
-    return true;
   }
 
   /** The node itself, the sender of its message, or a leader. */
-  #targetOf(choice: number, node: WorldNode, action: Action): WorldNode {
+  #targetOf(choice: number, node: WorldNode, sender = node): WorldNode {
     if (choice >= 0.8) return this.#dice.pick(this.#plan.servers);
-    return (choice >= 0.6 && action.do === 'deliver' && this.#world.nodeOf(action.from)) || node;
+    return choice >= 0.6 ? sender : node;
   }
 
   #moveAt(share: number): Move | undefined {

@@ -4,7 +4,6 @@
  * every voter must catch up.
  */
 
-import { expendable, type Roles } from '#packages/core/roles';
 import type { Action } from '../../../system-kind/episode.ts';
 import { rolesWithLearners } from '../learners.ts';
 import { Dice } from './dice.ts';
@@ -12,26 +11,10 @@ import type { WorldNode } from './node.ts';
 import { Plan } from './plan.ts';
 import type { Policy } from './policy.ts';
 import { readOf, spareUpdate } from './requests.ts';
-import { beatsPerTimeout, type Setup } from './setup.ts';
+import { beatsPerTimeout } from './setup.ts';
 import type { World } from './world.ts';
 
 const limits = { timeouts: 40, actions: 30_000, keysRead: 16 };
-
-const rolesIn = ({ nodes, fixedLearners }: Setup): Roles => rolesWithLearners(nodes, fixedLearners);
-
-/** Returns the nodes that stay down while the others must serve: first those that faults hit. */
-export function absentIn({ setup, nodes, faults, membership }: World, seed: number): string[] {
-  const { outage } = setup.episode;
-  if (outage === undefined || membership.hasRequests) return [];
-  const dice = new Dice(seed);
-  const hit = [...faults.values()].flatMap((fault) => (fault.spec['cuts'] ? [] : fault.nodes));
-  const leaders = dice.chance(0.5) ? nodes.filter(({ role }) => role === 'leader') : [];
-  const order = [...leaders, ...hit, ...dice.shuffled(nodes.slice(0, setup.nodes.length))];
-  const names = [...new Set(order.map(({ name }) => name))];
-  // An absent learner does not make up for an absent voter.
-  const spare = setup.fixedLearners ? expendable(names, rolesIn(setup)) : names;
-  return spare.slice(0, outage.nodes);
-}
 
 export class Calm implements Policy {
   /** Whether it has ended without the progress that it waits for. */
@@ -146,7 +129,8 @@ export class Calm implements Policy {
 
   #lags(goal: number): boolean {
     const { nodes, setup } = this.#world;
-    const voters = this.#server(0).members ?? rolesIn(setup).voters;
+    const voters =
+      this.#server(0).members ?? rolesWithLearners(setup.nodes, setup.fixedLearners).voters;
     return nodes.some(({ name, applied }) => voters.includes(name) && applied < goal);
   }
 }

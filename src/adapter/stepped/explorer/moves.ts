@@ -8,7 +8,7 @@ import type { Mail } from './mail.ts';
 import type { WorldNode } from './node.ts';
 import { operate } from './operator.ts';
 import type { Plan } from './plan.ts';
-import type { Requests } from './requests.ts';
+import { backlogPerBeat, type Requests } from './requests.ts';
 import { type Setup, beatsPerTimeout as timeout } from './setup.ts';
 
 /** What a move works with. */
@@ -44,9 +44,14 @@ export const canCrash = needs('kill', 'power-loss');
 const always = (): boolean => true;
 
 /** Replaces the partition, so that a majority is often connected. */
-export function partition(plan: Plan, shape: object, targets: readonly WorldNode[]): void {
+export function partition(
+  plan: Plan,
+  shape: object,
+  targets: readonly WorldNode[],
+  beats = Infinity,
+): void {
   plan.healAll('partition');
-  plan.inject({ kind: 'partition', style: 'drop', ...shape }, targets);
+  plan.inject({ kind: 'partition', style: 'drop', ...shape }, targets, beats);
 }
 
 function isolate({ plan }: Means, node: WorldNode): void {
@@ -66,6 +71,17 @@ function split({ plan }: Means, node: WorldNode): void {
   const side = order.slice(0, (nodes.length + Number(dice.chance(0.2))) >> 1);
   const isEven = 2 * side.length === nodes.length;
   partition(plan, { shape: isEven ? 'halves' : 'isolate' }, side);
+}
+
+/** A follower misses a run of updates, and must then catch up. */
+function strand({ plan, requests }: Means, node: WorldNode): void {
+  const { dice, nodes, world } = plan;
+  const followers = nodes.filter(({ role }) => role !== 'leader');
+  if (followers.length === 0 || world.clients.updates === 0 || requests.backlog > 0) return;
+  requests.backlog = Math.round(dice.between(5, 30));
+  const beats = requests.backlog / backlogPerBeat + dice.between(2, timeout);
+  const target = followers.includes(node) ? node : dice.pick(followers);
+  partition(plan, { shape: 'isolate', direction: 'both' }, [target], beats);
 }
 
 function cutLinks({ plan }: Means): void {
@@ -161,6 +177,7 @@ const isFault = true;
 export const moves: Readonly<Record<string, Move>> = {
   isolate: { weight: 4, deposes: 1, isFault, isPossible: canPartition, make: isolate },
   split: { weight: 4, deposes: 3, isFault, isPossible: canPartition, make: split },
+  strand: { weight: 4, share: 0.3, isFault, isPossible: canPartition, make: strand },
   cutLinks: { weight: 1, isFault, isPossible: canPartition, make: cutLinks },
   heal: { weight: 1, isPossible: canPartition, make: ({ plan }) => plan.healAll('partition') },
   crash: { weight: 3, isFault, isPossible: canCrash, make: crash },

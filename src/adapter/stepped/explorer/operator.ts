@@ -41,6 +41,17 @@ export function operate(plan: Plan, node: WorldNode): void {
     plan.operate(server, f, subject);
 }
 
+/** The fewest voters that tolerate an outage. */
+export const fewestTolerant = 3;
+
+/** Removes one voter, once the last one is decommissioned. */
+export function scaleDown(plan: Plan): void {
+  const { world, dice, nodes } = plan;
+  const isBusy = nodes.some((node) => world.membership.leaving.has(node));
+  if (isBusy || nodes.length <= fewestTolerant || world.latestLeader?.role !== 'leader') return;
+  plan.operate(world.latestLeader, 'remove-member', dice.pick(nodes));
+}
+
 /** Stops the removed nodes that no member needs any more. Returns whether there were any. */
 export function decommission(plan: Plan): boolean {
   const { membership } = plan.world;

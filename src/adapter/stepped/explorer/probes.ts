@@ -14,10 +14,17 @@ export interface Probe {
   /** The share of the episodes that have it, and the range of its chance at a rare step. */
   readonly share: number;
   readonly chance: readonly [number, number];
+  /** It applies to so few steps that an episode may have it beside another. */
+  readonly isNarrow?: true;
   /** If given, it is the last fault, and a calm phase follows after these beats. */
   readonly endsAfter?: number;
   isPossible(setup: Setup): boolean;
-  applies(world: World, node: WorldNode, effects: readonly Effect[]): boolean;
+  applies(
+    world: World,
+    node: WorldNode,
+    effects: readonly Effect[],
+    sender: WorldNode | undefined,
+  ): boolean;
   make(means: Means, node: WorldNode, sender: WorldNode | undefined): void;
 }
 
@@ -53,4 +60,54 @@ const interruption: Probe = {
   },
 };
 
-export const probes: readonly Probe[] = [recovery, interruption];
+/** A node lags if it has yet to apply so many entries. */
+const lag = 3;
+
+/**
+ * A node that is catching up loses its leader at a step that has stored nothing, such as the first
+ * part of a snapshot. Often it returns in a later term.
+ */
+const interruptedCatchUp: Probe = {
+  ...interruption,
+  share: 0.5,
+  chance: [0.15, 0.6],
+  isNarrow: true,
+  applies: ({ highestApplied }, { name, applied }, effects, sender) =>
+    sender?.role === 'leader' &&
+    applied + lag <= highestApplied &&
+    !effects.some(({ type, node }) => type === 'write' && node === name),
+  make({ plan }, node, leader = node) {
+    plan.healAll();
+    partition(plan, { shape: 'isolate', direction: 'both' }, [node]);
+    if (canCrash(plan.world.setup) && plan.dice.chance(0.6))
+      plan.inject(crashOf(plan), [leader], 0);
+  },
+};
+
+/**
+ * A node that has installed a snapshot becomes the leader, without a restart. Most nodes show their
+ * state to clients only while they lead.
+ */
+const succession: Probe = {
+  share: 0.5,
+  chance: [0.3, 1],
+  isNarrow: true,
+  endsAfter: timeout,
+  isPossible: (setup) => canPartition(setup) || setup.episode.faults.includes('transfer'),
+  applies: (_, { name, role }, effects) =>
+    role !== 'leader' && effects.some(({ type, node }) => type === 'snapshot' && node === name),
+  make({ plan }, node, sender = plan.dice.pick(plan.servers)) {
+    plan.healAll();
+    if (plan.allows('transfer')) plan.operate(sender, 'transfer', node);
+    else partition(plan, { shape: 'isolate', direction: 'both' }, [sender]);
+  },
+};
+
+/** All nodes restart, so that none can remind another of what it has forgotten. */
+export const blackout: Pick<Probe, 'endsAfter' | 'isPossible' | 'make'> = {
+  endsAfter: 0,
+  isPossible: canCrash,
+  make: ({ plan }) => plan.inject(crashOf(plan), plan.nodes, 0),
+};
+
+export const probes: readonly Probe[] = [succession, interruptedCatchUp, recovery, interruption];

@@ -6,6 +6,7 @@
 
 import { Dice } from './dice.ts';
 import { type Move, moves } from './moves.ts';
+import { fewestTolerant } from './operator.ts';
 import { type Probe, probes } from './probes.ts';
 import { beatsPerTimeout, type Setup } from './setup.ts';
 
@@ -17,6 +18,8 @@ export interface Profile {
   /** Moves and requests of the operator at random times, per beat. */
   readonly moveRate: number;
   readonly operatorRate: number;
+  /** Whether the operator removes and decommissions one node at a time, before the outage. */
+  readonly scalesDown: boolean;
   /** The chance that clients follow an election or an acknowledged update with another request. */
   readonly eagerness: number;
   /** The mean time for which a new leader is left alone. With 0, leaders are not deposed. */
@@ -43,10 +46,9 @@ export interface Profile {
   readonly depositions: readonly Move[];
   /** Moves at a leader that has just been deposed, which leave it with uncommitted work. */
   readonly leftovers: readonly Move[];
-  /** Its probe, if any, and the chance of that at a rare step. */
-  readonly probe: Probe | undefined;
-  readonly probing: number;
-  /** Whether a calm phase checks liveness at the end. */
+  /** Its probes, each with its chance at a rare step. */
+  readonly probes: readonly { readonly probe: Probe; readonly chance: number }[];
+  /** Whether a calm phase checks liveness at the end, even if no probe asks for one. */
   readonly endsCalm: boolean;
 }
 
@@ -71,19 +73,29 @@ function drawMoves(dice: Dice, setup: Setup): Pick<Profile, 'moves' | 'depositio
   };
 }
 
+/** Of the probes that apply to many steps, an episode has only one. */
+function drawProbes(dice: Dice, setup: Setup): Profile['probes'] {
+  const drawn = probes.filter((one) => one.isPossible(setup) && dice.chance(one.share));
+  const broad = drawn.find(({ isNarrow }) => !isNarrow);
+  return drawn
+    .filter((probe) => probe.isNarrow || probe === broad)
+    .map((probe) => ({ probe, chance: dice.between(...probe.chance) }));
+}
+
 export function drawProfile(setup: Setup, key: number): Profile {
   const dice = new Dice(key);
-  const { faults, links } = setup.episode;
+  const { faults, links, outage } = setup.episode;
   const delays = Number(faults.some((kind) => delaying.includes(kind)));
   // A long stride is like a pause of all nodes.
   const stride = dice.pick(delays || faults.includes('pause') ? [1, 2, 3, 4, 6] : [1, 2]);
   const operates = faults.includes('transfer') || setup.spares.length > 0;
-  const probe = probes.find((one) => one.isPossible(setup) && dice.chance(one.share));
+  const canScaleDown = faults.includes('membership') && setup.nodes.length > fewestTolerant;
   return {
     key,
     reactions: dice.between(0.05, 0.5),
     moveRate: dice.between(0.2, 2) / beatsPerTimeout,
     operatorRate: dice.sometimes(operates ? 0.8 : 0, 0.2, 3) / beatsPerTimeout,
+    scalesDown: canScaleDown && outage !== undefined && dice.chance(0.7),
     eagerness: dice.sometimes(0.7, 0.3, 0.85),
     tenure: dice.sometimes(setup.isLeaderless ? 0 : 0.7, 2, 20),
     stride,
@@ -96,8 +108,7 @@ export function drawProfile(setup: Setup, key: number): Profile {
     batching: dice.sometimes(0.3, 0.2, 0.9),
     syncBeats: dice.sometimes(faults.length > 0 ? 0.5 : 0, 1, 20),
     ...drawMoves(dice, setup),
-    probe,
-    probing: probe ? dice.between(...probe.chance) : 0,
-    endsCalm: probe?.endsAfter !== undefined || dice.chance(0.3),
+    probes: drawProbes(dice, setup),
+    endsCalm: dice.chance(0.4),
   };
 }

@@ -2,14 +2,14 @@
 
 import { type Assertion, isBroken } from '#checkers/assertions';
 import type { Workload } from '#workloads/workload';
-import { mix } from '../../../sim/mix.ts';
 import type { Action } from '../../../system-kind/episode.ts';
 import { Mistake } from '../../mistakes.ts';
 import type { Effect, Input } from '../contract.ts';
 import { Adversary } from './adversary.ts';
-import { absentIn, Calm } from './calm.ts';
+import { Calm } from './calm.ts';
 import { EpisodeRun } from './episode.ts';
 import { fatalOutputTest } from './fatal-output.ts';
+import { absentIn } from './outage.ts';
 import { replayOf } from './policy.ts';
 import { drawProfile } from './profile.ts';
 import { QuickChecks } from './quick-checks.ts';
@@ -18,7 +18,7 @@ import type { Setup } from './setup.ts';
 import type { Witness } from './witness.ts';
 import { World } from './world.ts';
 
-/** The suspicion of an episode whose calm phase made no progress. */
+/** The suspicion of an episode whose calm phase made no progress, or left the voters in dispute. */
 export const stall = 'stall';
 
 /** The suspicion of an episode in which a node has printed or logged a fatal line. */
@@ -34,7 +34,7 @@ export interface Task {
   readonly actions?: readonly Action[] | undefined;
   readonly absent?: readonly string[] | undefined;
   readonly hasRules: boolean;
-  /** If omitted, the profile decides whether a calm phase follows. */
+  /** If omitted, the adversary decides whether a calm phase follows. */
   readonly endsCalm?: boolean | undefined;
   readonly measuresVariety?: boolean;
 }
@@ -58,11 +58,18 @@ export interface Shared {
   readonly rules: Rules;
 }
 
+/** Whether a voter of the latest leader, which has caught up, reports other voters. */
+function votersDisagree({ nodes, latestLeader, membership }: World): boolean {
+  if (!membership.hasRequests) return false;
+  const voters = nodes.filter(({ name, isUp }) => isUp && latestLeader?.members?.includes(name));
+  return new Set(voters.map(({ members }) => members?.toSorted().join())).size > 1;
+}
+
 export class QuickEpisode {
   readonly #task: Task;
   readonly #checks: QuickChecks;
   readonly #run: EpisodeRun;
-  readonly #endsCalm: boolean;
+  readonly #endsCalm: () => boolean;
   readonly #isFatal: (text: string) => boolean;
   #hasFatalLine = false;
   readonly #kinds = new Set<string>();
@@ -85,15 +92,15 @@ export class QuickEpisode {
           (name) => checks.suspect(name),
         ),
       );
-    const profile = task.actions ? undefined : drawProfile(setup, task.profile);
-    const policy = profile
-      ? new Adversary(world, profile, task.seed, setup.episode.ms)
-      : replayOf(task.actions ?? []);
+    const adversary = task.actions
+      ? undefined
+      : new Adversary(world, drawProfile(setup, task.profile), task.seed, setup.episode.ms);
+    const policy = adversary ?? replayOf(task.actions ?? []);
     this.#isFatal = fatalOutputTest(setup);
     this.#task = task;
     this.#checks = checks;
     this.#run = new EpisodeRun(world, policy, () => checks.suspicion !== undefined);
-    this.#endsCalm = task.endsCalm ?? profile?.endsCalm ?? false;
+    this.#endsCalm = () => task.endsCalm ?? adversary?.endsCalm ?? false;
   }
 
   /** Undefined at its end. */
@@ -101,7 +108,7 @@ export class QuickEpisode {
     const run = this.#run;
     try {
       const inputs = run.nextInputs();
-      if (inputs || !this.#endsCalm || this.#calm || this.#checks.suspicion) return inputs;
+      if (inputs || !this.#endsCalm() || this.#calm || this.#checks.suspicion) return inputs;
     } catch (error) {
       return this.#failOn(error);
     }
@@ -141,7 +148,8 @@ export class QuickEpisode {
     const name = this.#checks.suspicion ?? (this.#hasFatalLine ? fatalLine : undefined);
     if (name !== undefined)
       return { inputs, variety, suspect: { seed, profile, name, actions: trace, absent: [] } };
-    if (!this.#calm?.policy.hasStalled) return { inputs, variety };
+    if (!this.#calm || !(this.#calm.policy.hasStalled || votersDisagree(this.#run.world)))
+      return { inputs, variety };
     const { from, absent } = this.#calm;
     const suspect = { seed, profile, name: stall, actions: trace.slice(0, from), absent };
     return { inputs, variety, suspect };
@@ -159,6 +167,6 @@ export class QuickEpisode {
   }
 
   #absent(): readonly string[] {
-    return this.#task.absent ?? absentIn(this.#run.world, mix(this.#task.seed, 2));
+    return this.#task.absent ?? absentIn(this.#run.world, this.#task.seed);
   }
 }

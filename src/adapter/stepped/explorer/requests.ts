@@ -10,6 +10,9 @@ type Op = ClientOperation['op'];
 /** A key of the other workloads has a bit for each update, and indeterminate ones are costly. */
 const growingUpdatesMax = 12;
 
+/** The rate at which clients send a backlog. */
+export const backlogPerBeat = 2;
+
 /** The keys or values that a calm phase writes begin here. */
 const firstSpare = 9000;
 
@@ -56,6 +59,8 @@ export const readOf = ({ setup }: World, key: string): Op =>
     : { f: 'read', key, value: null };
 
 export class Requests {
+  /** Updates that clients send beside their usual rate. */
+  backlog = 0;
   readonly #world: World;
   readonly #dice: Dice;
   readonly #options: Options;

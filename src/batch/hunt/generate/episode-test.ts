@@ -15,7 +15,7 @@ import { type Episode, longestKeyLife } from '../../../system-kind/episode.ts';
 import type { StepLoop } from '../../../system-kind/step-loop.ts';
 import { systems } from '../../../systems/index.ts';
 import { defaultsOf, type HuntSubject, takesStrings } from '../subject.ts';
-import { buildTest, fittingNodes, takesOddValues } from './build.ts';
+import { buildTest, evenSize, fittingNodes, takesOddValues } from './build.ts';
 import { deal, upTo } from './deal.ts';
 import { variedOptions } from './declared.ts';
 import { exploredWorkloads, isExploredKind } from './explored.ts';
@@ -53,6 +53,13 @@ const recordedOneIn = 7;
 
 const between = (random: Random, low: number, high: number): number =>
   low * (high / low) ** fraction(random);
+
+/** Two halves of an even cluster, or one voter less, show mistakes in the size of a quorum. */
+function nodeCountOf(subject: HuntSubject, sizes: readonly number[], seed: number): number {
+  const even = evenSize(subject);
+  const deck = even === undefined || sizes.includes(even) ? sizes : [...sizes, even];
+  return fittingNodes(subject, deal(deck, seed, 'nodes'));
+}
 
 function workloadOf(subject: HuntSubject, loop: StepLoop, seed: number, random: Random) {
   const possible = exploredWorkloads(subject, loop);
@@ -104,7 +111,7 @@ function hasSurvivors(spec: TestSpec, subject: HuntSubject, kinds: readonly stri
     ...defaultsOf(subject)?.workloadOptions?.[spec.workload],
     ...subject.workloadOptions,
   };
-  const isDue = deal([true, false], spec.seed, 'survivors');
+  const isDue = deal([true, true, true, false], spec.seed, 'survivors');
   return isDue && allowsSurvivors({ ...spec, workloadOptions }, kinds);
 }
 
@@ -137,7 +144,7 @@ export function episodeTest(
 ): TestSpec {
   const random = independentStream(seed, 'episode');
   const { kinds, sizes } = agendaOf(subject, 'sim');
-  const nodes = fittingNodes(subject, deal(sizes, seed, 'nodes'));
+  const nodes = nodeCountOf(subject, sizes, seed);
   const systemOptions = variedOptions(subject, space, { turn: seed });
   const t = electionTimeoutOf({ system: subject.system, systemOptions });
   const ms =
