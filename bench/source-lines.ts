@@ -2,7 +2,7 @@
  * How often the source lines of a failure lie in the edited function, for generated mutants and
  * bugs of the catalogue. bench/README.md has the figures.
  *
- *     npm run bench -- source-lines [--sample tuning,acceptance] [--count 48] [--resume]
+ *     npm run bench -- source-lines [--sample tuning,acceptance] [--count 32] [--resume]
  *
  * `--count` is the number of mutants in a sample. `--resume` keeps the evidence that an interrupted
  * call has left in `--out`.
@@ -22,7 +22,7 @@ import { ownCpuSeconds } from './tree-cpu.ts';
 const { values } = parseArgs({
   options: {
     sample: { type: 'string', default: 'tuning' },
-    count: { type: 'string', default: '48' },
+    count: { type: 'string', default: '32' },
     resume: { type: 'boolean' },
     out: { type: 'string', default: 'store/source-lines' },
   },
@@ -62,7 +62,8 @@ async function measure(bug: Bug, runs: number): Promise<Scored[] | undefined> {
   });
   console.error(`${bug.name} (${ownCpuSeconds().toFixed(0)} CPU s so far): ${bug.defect}`);
   for (const { text, isHit } of lines) console.error(`  ${isHit ? '✓' : ' '}${text}`);
-  return evidence.length > 0 ? lines : undefined;
+  // The evidence of a crash may be empty, but every explained failure has a page.
+  return globSync('hunt/*.html', { cwd: project }).length > 0 ? lines : undefined;
 }
 
 const share = <T>(all: readonly T[], fits: (one: T) => boolean): string =>
