@@ -46,6 +46,9 @@ function written(bug: Bug, variant: Variant, parent: string): string {
   return folder;
 }
 
+const hasLeft = (folder: string, extension: string): boolean =>
+  globSync(`bug/hunt/*.${extension}`, { cwd: folder }).length > 0;
+
 /** Undefined if the hunt has explained no failure, or if the edit is outside all functions. */
 async function measure(bug: Bug, runs: number): Promise<Scored[] | undefined> {
   const folder = resolve(values.out, bug.name);
@@ -63,7 +66,7 @@ async function measure(bug: Bug, runs: number): Promise<Scored[] | undefined> {
   console.error(`${bug.name} (${ownCpuSeconds().toFixed(0)} CPU s so far): ${bug.defect}`);
   for (const { text, isHit } of lines) console.error(`  ${isHit ? '✓' : ' '}${text}`);
   // The evidence of a crash may be empty, but every explained failure has a page.
-  return globSync('hunt/*.html', { cwd: project }).length > 0 ? lines : undefined;
+  return hasLeft(folder, 'html') ? lines : undefined;
 }
 
 const share = <T>(all: readonly T[], fits: (one: T) => boolean): string =>
@@ -75,11 +78,13 @@ const kinds = ['changes', 'effects', 'handlers'];
 
 async function rowOf(name: string, bugs: readonly Bug[], runs: number): Promise<string[]> {
   const measured = await Array.fromAsync(bugs, (bug) => measure(bug, runs));
+  const failed = bugs.filter(({ name }) => hasLeft(resolve(values.out, name), 'repro.json'));
   const failures = measured.filter((one) => one !== undefined);
   const byKind = Map.groupBy(failures.flat(), kindOf);
   return [
     name,
-    `${failures.length} of ${bugs.length}`,
+    `${failed.length} of ${bugs.length}`,
+    `${failures.length}`,
     share(failures, (lines) => lines.some(({ isHit }) => isHit)),
     ...kinds.map((kind) => share(byKind.get(kind) ?? [], ({ isHit }) => isHit)),
   ];
@@ -88,7 +93,9 @@ async function rowOf(name: string, bugs: readonly Bug[], runs: number): Promise<
 /** The tests of a hunt. Most generated mutants fail at once, or not at all. */
 const runs = { mutants: 2, catalogue: 5 };
 
-const rows = [['', 'explained', 'edited function named', ...kinds.map((one) => `${one} in it`)]];
+const rows = [
+  ['', 'failed', 'explained', 'edited function named', ...kinds.map((one) => `${one} in it`)],
+];
 for (const sample of selected(values.sample, samples)) {
   const mutants = mutantsIn(sample, count(values.count));
   rows.push(await rowOf(`${sample}: mutants`, mutants, runs.mutants));
