@@ -16,7 +16,9 @@ function functionsIn(source: string): Map<string, { lines: number[]; text: strin
   );
 }
 
-/** Returns all lines of the edited functions, as `raft.ts:42`. Takes the folders of two projects. */
+/**
+ * Returns all lines of the edited functions, as `raft.ts:42`. Takes the folders of two projects.
+ */
 export function editedLines(bug: string, twin: string): Set<string> {
   const places = globSync('*.ts', { cwd: bug }).flatMap((file) => {
     const [edited = '', correct = ''] = [bug, twin].map((one) =>

@@ -84,7 +84,9 @@ export interface Variant {
     readonly changes: readonly (readonly [changes: Fields, code?: string])[];
     /** The code of the last blocks that `change` runs. */
     readonly blocks?: readonly string[];
-    /** For each message that `library` sends through a callback: the code of its first two places. */
+    /**
+     * For each message that `library` sends through a callback: the code of its first two places.
+     */
     readonly library?: readonly (readonly string[])[];
   };
   /** Why a case of its kind cannot apply, by the case's key. */
