@@ -33,6 +33,7 @@ describe('the explorer', () => {
     'concurrent-changes',
     'fixed-quorum',
     'forgets-config',
+    'promise-not-stored',
   ]) {
     it(`finds ${bug}, and passes its twin with the same seed`, async () => {
       const [faulty, twin] = [await subjectOf(bug, 'bug'), await subjectOf(bug, 'twin')];

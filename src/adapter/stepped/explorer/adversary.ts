@@ -11,7 +11,7 @@ import type { Action } from '../../../system-kind/episode.ts';
 import type { Effect } from '../contract.ts';
 import { Dice } from './dice.ts';
 import { Mail } from './mail.ts';
-import type { Means, Move } from './moves.ts';
+import { bridge, canPartition, crashOf, type Means, type Move } from './moves.ts';
 import { WorldNode } from './node.ts';
 import { decommission, operate, scaleDown } from './operator.ts';
 import { Plan } from './plan.ts';
@@ -269,9 +269,10 @@ export class Adversary implements Policy {
 
   #reactAt(node: WorldNode, action: Action, effects: readonly Effect[]): void {
     const dice = this.#dice;
-    const { key, reactions } = this.#profile;
+    const { key, reactions, restarts } = this.#profile;
     const sender = action.do === 'deliver' ? this.#world.nodeOf(action.from) : undefined;
     if (this.#world.faults.size > 0 && this.#hasSlowDisk(node)) action.holds ??= [node.name, 1];
+    if (sender && sender !== node && restarts > 0 && dice.chance(restarts)) this.#restart(node);
     const signature = signatureOf(action, effects, node, this.#world);
     const bits = mix(key, signature);
     if (signature === 0) return;
@@ -289,6 +290,15 @@ export class Adversary implements Policy {
     const target = writes > 0 ? node : this.#targetOf(unit(mix(bits, 2)), node, sender);
     const lag = writes > 0 || unit(mix(bits, 3)) < 0.6 ? 0 : Math.floor(dice.between(1, 12));
     this.#reactions.push({ move, target, due: this.#world.trace.length + lag });
+  }
+
+  /** A node with a request would lose that too. What a node forgets matters most at a bridge. */
+  #restart(node: WorldNode): void {
+    const { clients, faults, setup } = this.#world;
+    if (clients.waitsFor(node)) return;
+    if (faults.size === 0 && canPartition(setup) && this.#dice.chance(0.3))
+      bridge(this.#means, node);
+    this.#plan.inject(crashOf(this.#plan), [node], 0);
   }
 
   /** Returns whether it probes this step, which is a rare one. */

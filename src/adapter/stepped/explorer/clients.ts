@@ -49,6 +49,10 @@ export class Clients {
     return this.#pending.get(id)?.node === node;
   }
 
+  waitsFor(node: WorldNode): boolean {
+    return this.#pending.values().some((one) => one.node === node);
+  }
+
   /** If all clients are busy, the one that has waited longest gives up first. */
   invoke(node: WorldNode, op: ClientOperation['op'], sinceMs: number): Request {
     const isFull = this.#pending.size === this.processes.length;

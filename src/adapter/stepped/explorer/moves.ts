@@ -84,6 +84,14 @@ function strand({ plan, requests }: Means, node: WorldNode): void {
   partition(plan, { shape: 'isolate', direction: 'both' }, [target], beats);
 }
 
+/** The quorums of two sides then intersect only in this node. */
+export function bridge({ plan }: Means, node: WorldNode): void {
+  const others = plan.dice.shuffled(plan.nodes.filter((one) => one !== node));
+  const side = others.splice(0, others.length >> 1);
+  const cuts = side.flatMap((from) => others.map((to) => [from.name, to.name]));
+  if (cuts.length > 0) partition(plan, { shape: 'graph', direction: 'both', cuts }, plan.nodes);
+}
+
 function cutLinks({ plan }: Means): void {
   const { dice, nodes } = plan;
   const cuts = nodes.flatMap((from) =>
@@ -178,6 +186,7 @@ export const moves: Readonly<Record<string, Move>> = {
   isolate: { weight: 4, deposes: 1, isFault, isPossible: canPartition, make: isolate },
   split: { weight: 4, deposes: 3, isFault, isPossible: canPartition, make: split },
   strand: { weight: 4, share: 0.3, isFault, isPossible: canPartition, make: strand },
+  bridge: { weight: 1, isFault, isPossible: canPartition, make: bridge },
   cutLinks: { weight: 1, isFault, isPossible: canPartition, make: cutLinks },
   heal: { weight: 1, isPossible: canPartition, make: ({ plan }) => plan.healAll('partition') },
   crash: { weight: 3, isFault, isPossible: canCrash, make: crash },

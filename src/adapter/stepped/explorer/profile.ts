@@ -5,7 +5,7 @@
  */
 
 import { Dice } from './dice.ts';
-import { type Move, moves } from './moves.ts';
+import { canCrash, type Move, moves } from './moves.ts';
 import { fewestTolerant } from './operator.ts';
 import { type Probe, probes } from './probes.ts';
 import { beatsPerTimeout, type Setup } from './setup.ts';
@@ -22,6 +22,11 @@ export interface Profile {
   readonly scalesDown: boolean;
   /** The chance that clients follow an election or an acknowledged update with another request. */
   readonly eagerness: number;
+  /**
+   * The chance that a node restarts just after a message. Without a leader, each key has its own
+   * ballots, so those steps matter although they are not rare.
+   */
+  readonly restarts: number;
   /** The mean time for which a new leader is left alone. With 0, leaders are not deposed. */
   readonly tenure: number;
   /** The time that passes at once. */
@@ -97,6 +102,7 @@ export function drawProfile(setup: Setup, key: number): Profile {
     operatorRate: dice.sometimes(operates ? 0.8 : 0, 0.2, 3) / beatsPerTimeout,
     scalesDown: canScaleDown && outage !== undefined && dice.chance(0.7),
     eagerness: dice.sometimes(0.7, 0.3, 0.85),
+    restarts: dice.sometimes(setup.isLeaderless && canCrash(setup) ? 0.4 : 0, 0.05, 0.4),
     tenure: dice.sometimes(setup.isLeaderless ? 0 : 0.7, 2, 20),
     stride,
     isOrdered: links !== 'datagram' || dice.chance(0.4),
