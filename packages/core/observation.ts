@@ -34,6 +34,9 @@ export type Observation =
   | { readonly kind: 'observed'; readonly counts: Counts }
   | ({ readonly kind: 'missed' } & Miss);
 
+/** The remedy of a check that does not concern a system. */
+export const notApplicable = 'this check does not apply';
+
 export const missed = (miss: Miss): Observation => ({ kind: 'missed', ...miss });
 
 /** A count of zero is no evidence, so every caller must say what it would mean. */

@@ -1,6 +1,7 @@
 /** What a hunt has not tested and how to reach it, the likeliest places of a bug first. */
 
 import { isExcused, isMissed, type MissedClaim } from '#packages/core/claim';
+import { notApplicable } from '#packages/core/observation';
 import { claimTitle, evidenceText } from '../kit/claim-text.ts';
 import { dimensionsOf, situationsTitle } from './coverage.ts';
 import { invariantTexts } from './depth.ts';
@@ -19,6 +20,7 @@ const order = [
   'fault',
   'dimension',
   'other fault',
+  'inapplicable',
 ] as const;
 
 interface Gap {
@@ -31,7 +33,10 @@ const basicFaults = ['partition', 'kill', 'power-loss'];
 
 function gapOf(claim: MissedClaim): Gap {
   const { kind, observation } = claim;
-  if (kind !== 'scenario') return { rank: kind, what: claimTitle(claim), how: evidenceText(claim) };
+  if (kind !== 'scenario') {
+    const rank = observation.remedy === notApplicable ? 'inapplicable' : kind;
+    return { rank, what: claimTitle(claim), how: evidenceText(claim) };
+  }
   // The cause of a missed situation is its title.
   const { cause: what, remedy: how } = observation;
   return { rank: how.startsWith('run more tests') ? 'longer hunt' : 'situation', what, how };

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { excuse, excused, excuseTable } from '#packages/core/excuse';
+import { notApplicable } from '#packages/core/observation';
 import { huntSummary } from '#reports/hunt/console';
 import { foundLine } from '#reports/hunt/failure-lines';
 import { huntStatus } from '#reports/hunt/status';
@@ -77,6 +78,12 @@ describe('the terminal output of a hunt', () => {
       '  bursts: run more tests',
     ]);
     assert.match(huntReportText(pass), /seed 6: .*raise --time.*tests: queue.*byzantine/s);
+  });
+
+  it('lists a check that does not apply after every gap', () => {
+    const claims = [missed('liveness', 'idle', notApplicable), pass.claims[0]];
+    const lines = huntSummary({ ...pass, claims, omittedFaults: {}, tested: {} });
+    assert.match(lines.join(), /not tested:, +checker log.*liveness idle/);
   });
 
   it('states a bug once, with the steps that prove it, and keeps the caveats', () => {

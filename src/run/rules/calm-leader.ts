@@ -1,6 +1,6 @@
 /** The rule that a calm cluster keeps its leader, and its excuse for one that rotates. */
 
-import type { Miss } from '#packages/core/observation';
+import { type Miss, notApplicable } from '#packages/core/observation';
 import { plural } from '#reports/kit/text';
 import { systems } from '../../systems/index.ts';
 import { isLeaderless } from '../spec/build-spec.ts';
@@ -38,7 +38,7 @@ export function whyNoStableLeader(spec: TestSpec): Miss | undefined {
   }
   if (!isLeaderless(spec)) return undefined;
   const hasNone = kind?.algorithm !== undefined || kind?.hasOwnIo === false;
-  return hasNone ? { cause: 'the system has no leader', remedy: 'omit this check' } : unknownLeader;
+  return hasNone ? { cause: 'the system has no leader', remedy: notApplicable } : unknownLeader;
 }
 
 /** Consecutive calm periods that all had elections. */

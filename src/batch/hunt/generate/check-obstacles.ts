@@ -1,7 +1,7 @@
 /** Says why a generated test cannot have a final check. */
 
 import { membership, transfer } from '#nemesis/index';
-import type { Miss } from '#packages/core/observation';
+import { type Miss, notApplicable } from '#packages/core/observation';
 import { expendable } from '#packages/core/roles';
 import { outageFaultOf } from '../../../run/recovery/outages.ts';
 import { usesOneKey } from '../../../run/recovery/sentinel.ts';
@@ -46,8 +46,8 @@ function outageObstacle(spec: TestSpec): Miss | undefined {
 
 /** Its write needs a key of its own. */
 function survivorsObstacle(spec: TestSpec): Miss | undefined {
-  const remedy = 'see the final check failover';
-  if (algorithmOf(spec.system)) return { cause: 'that check is for programs', remedy };
+  const remedy = notApplicable;
+  if (algorithmOf(spec.system)) return { cause: 'the algorithm is built in', remedy };
   return usesOneKey(spec) ? { cause: 'the workload has a single key', remedy } : undefined;
 }
 
