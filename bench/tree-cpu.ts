@@ -84,3 +84,27 @@ export async function withCpuTime(
     wallSeconds: (performance.now() - startMs) / 1000,
   };
 }
+
+/** The ticks of a process's own threads, and of the children that it has waited for. */
+function ticksOf(pid: number | 'self'): { own: number; waited: number } {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
+  const sum = (at: number): number => Number(fields[at]) + Number(fields[at + 1]);
+  return { own: sum(11), waited: sum(13) };
+}
+
+function treeTicks(pid: number): number {
+  try {
+    const { own, waited } = ticksOf(pid);
+    return childrenOf(pid).reduce((sum, child) => sum + treeTicks(child), own + waited);
+  } catch {
+    // It has just exited.
+    return 0;
+  }
+}
+
+/**
+ * Of all descendants of this process. Unlike sampling, this counts short-lived processes, but it
+ * loses those that outlive their parent.
+ */
+export const descendantsCpuSeconds = (): number =>
+  (treeTicks(process.pid) - ticksOf('self').own) / ticksPerSecond;

@@ -1,0 +1,64 @@
+/** A project that has installed a package of Dissent, as the README describes. */
+
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { descendantsCpuSeconds } from '../tree-cpu.ts';
+
+export interface Measured {
+  readonly output: string;
+  readonly exitCode: number | null;
+  readonly cpuSeconds: number;
+  /** Until the output first matched `until`. */
+  readonly matchedSeconds: number | undefined;
+}
+
+export interface Watch {
+  readonly until: RegExp;
+  /** Whether to interrupt the command then. */
+  readonly stops?: boolean;
+}
+
+export function install(tarball: string, folder: string): void {
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
+  const flags = ['--no-audit', '--no-fund', '--prefer-offline'];
+  execFileSync('npm', ['install', ...flags, resolve(tarball)], { cwd: folder, stdio: 'ignore' });
+  for (const file of ['dissent.yaml', 'raft.ts'])
+    cpSync(
+      join(folder, 'node_modules/dissent/examples/libraries/typescript', file),
+      join(folder, file),
+    );
+}
+
+/** Runs Node in the project. No other command may run meanwhile, because its time would count. */
+export async function runNode(
+  cwd: string,
+  args: readonly string[],
+  watch?: Watch,
+): Promise<Measured> {
+  const before = descendantsCpuSeconds();
+  const child = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
+  let output = '';
+  let matchedSeconds: number | undefined;
+  const read = (text: string): void => {
+    output += text;
+    if (matchedSeconds !== undefined || !watch?.until.test(output)) return;
+    matchedSeconds = descendantsCpuSeconds() - before;
+    if (watch.stops) child.kill('SIGINT');
+  };
+  for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', read);
+  await once(child, 'close');
+  const cpuSeconds = descendantsCpuSeconds() - before;
+  return { output, exitCode: child.exitCode, cpuSeconds, matchedSeconds };
+}
+
+export const runDissent = (cwd: string, line: string, watch?: Watch): Promise<Measured> =>
+  runNode(cwd, ['node_modules/dissent/bin/dissent.js', ...line.split(' ')], watch);
+
+export function expectExit(code: number, ran: Measured): Measured {
+  if (ran.exitCode === code) return ran;
+  throw new Error(`exit code ${ran.exitCode} instead of ${code}:\n${ran.output}`);
+}
