@@ -80,6 +80,8 @@ export interface LoopCluster extends Disposable {
   /** Whether messages pass in this direction. */
   isOpen(from: string, to: string): boolean;
   counters(): SimCounters;
+  /** Says which node is doing what, for the progress of a slow test. */
+  activity(): string | undefined;
 }
 
 /** Replays lists of actions with the quick checks of a search. */
@@ -105,6 +107,8 @@ export interface Explorer {
       Pick<Episode, 'seed' | 'profile' | 'actions' | 'absent' | 'suspicion'>
     >;
   }>;
+  /** As `LoopCluster.activity`, for the latest search. */
+  activity(): string | undefined;
   quickRunner(test: Named, episode: Episode): QuickRunner;
 }
 

@@ -63,6 +63,10 @@ export class Exchange {
     return this.#queued.length > 0;
   }
 
+  get queued(): readonly Input[] {
+    return this.#queued;
+  }
+
   get hasOnlyTicks(): boolean {
     return this.#queued.every(({ type }) => type === 'tick' || type === 'wake');
   }

@@ -152,7 +152,8 @@ export class LoopTest {
     const { messages } = this.#cluster.counters();
     const start = this.#history ? undefined : { virtualMs: this.#nowMs, lastLine: undefined };
     const virtualMs = this.#history && this.#nowMs;
-    return { seed, realMs, virtualMs, start, workloadMs: 1000 * time, messages };
+    const activity = this.#cluster.activity();
+    return { seed, realMs, virtualMs, start, workloadMs: 1000 * time, messages, activity };
   }
 
   writeFiles(folder: string): void {

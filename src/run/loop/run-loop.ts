@@ -10,7 +10,7 @@ import { limitMsOf } from '../execute/program-run.ts';
 import { hostInputsOf } from '../programs/host-inputs.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import type { JobHost } from '../programs/program-test.ts';
-import { announceSlowTest, slowTestMs } from '../programs/slow-tests.ts';
+import { slowTestMs, watchTest } from '../programs/slow-tests.ts';
 import { type LoopHost, LoopTest } from './loop-test.ts';
 
 const abortPollMs = 200;
@@ -39,9 +39,7 @@ function loadCluster({ spec: { system } }: ProgramJob) {
 export async function runLoop(job: ProgramJob, host: LoopHost): Promise<ProgramRun> {
   channel('dissent:simulation').publish(job.spec);
   const test = new LoopTest(job, host, await loadCluster(job));
-  const startMs = performance.now();
-  const announce = (): void => announceSlowTest(test.progress(performance.now() - startMs));
-  using _ = setInterval(announce, slowTestMs).unref();
+  using _ = watchTest((realMs) => test.progress(realMs));
   const run = await test.run();
   if (job.files) test.writeFiles(job.files.folder);
   return run;

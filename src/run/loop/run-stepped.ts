@@ -7,6 +7,7 @@ import { traceVariable } from '../../system-kind/source-trace.ts';
 import type { Explorer, Named } from '../../system-kind/step-loop.ts';
 import { programSimulatorOf } from '../../systems/index.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
+import { watchTest } from '../programs/slow-tests.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
@@ -31,6 +32,8 @@ export async function explorerFor({ system, sim, env }: TestSpec): Promise<Explo
  */
 async function searched(spec: TestSpec, episode: Episode) {
   const explorer = await explorerFor(spec);
+  const searching = { seed: spec.seed, virtualMs: undefined, workloadMs: 0, isSearching: true };
+  using _watch = watchTest((realMs) => ({ ...searching, realMs, activity: explorer?.activity() }));
   const { explored, found, richest } = (await explorer?.search(named(spec), episode)) ?? {};
   const { search: _, absent: _absent, ...own } = episode;
   const time = explorer && richest === undefined ? spec.time : episode.ms / 1000;
@@ -46,6 +49,7 @@ export async function runStepped(
   run: (job: ProgramJob) => Promise<ProgramRun>,
 ): Promise<ProgramRun> {
   const { episode } = job.spec;
+  using _ = watchTest();
   const { spec = job.spec, explored } =
     episode?.search && !job.isTrial ? await searched(job.spec, episode) : {};
   const ran = await (job.debug

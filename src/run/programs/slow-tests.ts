@@ -26,6 +26,10 @@ export interface SlowTest {
   readonly busiest?: string;
   /** The messages between nodes so far, which the step loop reports instead. */
   readonly messages?: number;
+  /** Stepped nodes: which one is doing what. */
+  readonly activity?: string | undefined;
+  /** The explorer has not chosen its episode yet. */
+  readonly isSearching?: boolean;
 }
 
 /** The real time until a test's first report, and between two. */
@@ -43,8 +47,45 @@ export function announceSlowTest(test: SlowTest | string): void {
   channel.close();
 }
 
+type Progress = (realMs: number) => SlowTest;
+
+/** The calls of `watchTest` that are in effect, innermost last. */
+const watchers: { readonly progress: Progress | undefined }[] = [];
+let timer: Disposable | undefined;
+
+/** Polls, because a report may become due between two runs. */
+function startTimer(): Disposable {
+  const startMs = performance.now();
+  let dueMs = slowTestMs;
+  return setInterval(() => {
+    const realMs = performance.now() - startMs;
+    const test = realMs >= dueMs && watchers.at(-1)?.progress?.(realMs);
+    if (!test) return;
+    dueMs = realMs + slowTestMs;
+    announceSlowTest(test);
+  }, 250).unref();
+}
+
+/**
+ * Announces the progress of this thread's test until the result is disposed of. A test may consist
+ * of many short runs, so nested calls share the clock of the outermost.
+ */
+export function watchTest(progress?: Progress): Disposable {
+  const own = { progress };
+  if (watchers.push(own) === 1) timer = startTimer();
+  return {
+    [Symbol.dispose]() {
+      watchers.splice(watchers.indexOf(own), 1);
+      if (watchers.length === 0) timer?.[Symbol.dispose]();
+    },
+  };
+}
+
 function describe(test: SlowTest): string {
   const { seed, realMs, virtualMs, start, workloadMs, busiest, messages } = test;
+  const activity = test.activity === undefined ? '' : ` · ${test.activity}`;
+  if (test.isSearching)
+    return `seed ${seed} is still searching after ${duration(realMs)}${activity}`;
   const cost = messages === undefined ? `CPU: ${busiest}` : plural(messages, 'message');
   const of = (virtualMs ?? 0) > workloadMs ? '(final phase)' : `of ${duration(workloadMs)}`;
   const where =
@@ -52,7 +93,7 @@ function describe(test: SlowTest): string {
       ? `starting the cluster, at ${duration(start?.virtualMs ?? 0)}`
       : `at ${duration(virtualMs)} ${of}`;
   const log = start?.lastLine ? ` · ${start.lastLine}` : '';
-  return `seed ${seed} is still simulating after ${duration(realMs)}: ${where} · ${cost}${log}`;
+  return `seed ${seed} is still simulating after ${duration(realMs)}: ${where} · ${cost}${activity}${log}`;
 }
 
 /** A hunt alone keeps every core busy, so only a load well above that counts. */

@@ -92,6 +92,10 @@ export class Host implements Disposable {
     return results || runInLanes(this.#session, this.#shared, tasks, 1);
   }
 
+  activity(): string | undefined {
+    return this.#session.counts.describe();
+  }
+
   [Symbol.dispose](): void {
     this.#session[Symbol.dispose]();
   }

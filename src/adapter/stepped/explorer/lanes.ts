@@ -39,14 +39,14 @@ export async function runInLanes(
       episode: new QuickEpisode(shared, task),
     }),
   );
-  const nextLine = (lane: Lane): string | undefined => {
+  const nextInputs = (lane: Lane): readonly Input[] | undefined => {
     const inputs = lane.episode.nextInputs();
-    if (inputs) return lineOf(inputs, lane.cluster);
+    if (inputs) return inputs;
     results[lane.task] = lane.episode.result();
     const task = tasks[started];
     if (task === undefined) return undefined;
     [lane.task, lane.episode] = [started++, new QuickEpisode(shared, task)];
-    return nextLine(lane);
+    return nextInputs(lane);
   };
   session.onPrint = (text) => {
     for (const { episode } of lanes) episode.printed(text);
@@ -56,11 +56,15 @@ export async function runInLanes(
   };
   session.renew();
   for (;;) {
-    const lines = lanes.map(nextLine);
-    lanes = lanes.filter((_, i) => lines[i] !== undefined);
+    const next = lanes.map(nextInputs);
+    const due = next.filter((inputs) => inputs !== undefined);
+    lanes = lanes.filter((_, i) => next[i] !== undefined);
     if (lanes.length === 0) return results;
+    const lines = due.map((inputs, i) => lineOf(inputs, lanes[i]?.cluster));
+    session.counts.sent(due);
     try {
-      const responses = await session.exchange(lines.filter((line) => line !== undefined));
+      const responses = await session.exchange(lines);
+      session.counts.responded();
       for (const [i, { episode }] of lanes.entries())
         episode.take(effectsIn(responses[i] ?? '', nodes) as readonly Effect[]);
     } catch (error) {

@@ -120,9 +120,12 @@ function hostOf(stepped: SteppedSystem, test: Named): Host {
 }
 
 export function explorerOf(stepped: SteppedSystem): Explorer {
+  let searching: Host | undefined;
   return {
+    activity: () => searching?.activity(),
     async search(test, episode) {
       using host = hostOf(stepped, test);
+      searching = host;
       const wanted = episode.search?.episodes ?? 0;
       const count = Math.ceil(wanted * shareOf(stepped, await host.abilities()));
       const tasks = tasksOf(episode, count).slice(0, episode.search?.limit);

@@ -4,6 +4,7 @@
 
 import type { Assertion } from '#checkers/assertions';
 import { maxLineLength } from '../contract.ts';
+import { InputCounts } from '../input-counts.ts';
 import { type Borrowed, borrowProcess } from '../loop/programs.ts';
 import type { Program } from '../system.ts';
 
@@ -14,6 +15,8 @@ export class Session implements Disposable {
   /** Gets what the program prints. */
   onPrint: (text: string) => void = () => undefined;
   onAssertion: (assertion: Assertion) => void = () => undefined;
+  /** Of the lines that `runInLanes` has sent. */
+  readonly counts = new InputCounts();
   readonly #program: Program;
   readonly #env: object | undefined;
   #borrowed: Borrowed | undefined;

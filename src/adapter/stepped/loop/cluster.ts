@@ -229,6 +229,10 @@ export class StepLoopCluster implements LoopCluster {
     return { ...this.#network.traffic, fsyncs, events: this.#context.timeline.events };
   }
 
+  activity(): string | undefined {
+    return this.#roundTrips.counts.describe();
+  }
+
   [Symbol.dispose](): void {
     this.#roundTrips.close(this.#nodes.every(({ end }) => end === undefined));
   }

@@ -2,6 +2,7 @@
 
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
 import type { Exchange } from '../exchange.ts';
+import { InputCounts } from '../input-counts.ts';
 import type { ProgramOutput } from '../output.ts';
 import { type ProgramHooks, type RunningProgram, testErrorOf } from '../program.ts';
 import type { SteppedSystem } from '../system.ts';
@@ -11,6 +12,7 @@ import { startProgram } from './programs.ts';
 export class RoundTrips {
   readonly output: ProgramOutput;
   readonly trace: TraceRecorder | undefined;
+  readonly counts: InputCounts;
   readonly #stepped: SteppedSystem;
   readonly #context: LoopContext;
   readonly #hooks: ProgramHooks;
@@ -24,6 +26,8 @@ export class RoundTrips {
     this.#stepped = stepped;
     this.#context = context;
     this.output = output;
+    // The simulated runtime has no real clock, and its own watchdog.
+    this.counts = new InputCounts(context.simulation && (() => 0));
     this.#isIsolated = context.spec.sim?.stepLoop?.isolated === true;
     this.trace = traceRecorder(context.spec.env, () => context.timeline.nowNs());
     this.#hooks = {
@@ -78,6 +82,7 @@ export class RoundTrips {
     const { spec, timeline, simulation } = this.#context;
     const wait = { ...Promise.withResolvers<void>(), pending: due.length };
     this.#wait = wait;
+    this.counts.sent(due.map(({ queued }) => queued));
     const fire = (): void => {
       for (const exchange of due) exchange.flush();
     };
@@ -89,7 +94,9 @@ export class RoundTrips {
 
   #onResponse(): void {
     const wait = this.#wait;
-    if (wait !== undefined && --wait.pending === 0) wait.resolve();
+    if (wait === undefined || --wait.pending !== 0) return;
+    this.counts.responded();
+    wait.resolve();
   }
 
   #inHarness(run: () => void): void {
