@@ -1,10 +1,11 @@
 /** A pool of worker threads that run one job at a time each. */
 
+// A default import: Node 20 lacks flushCompileCache, and must load far enough to report that.
 import module from 'node:module';
 import { parentPort, Worker } from 'node:worker_threads';
+import { defaultCompileCache } from '#packages/core/compile-cache';
 import { HarnessFailure } from '#packages/core/errors';
 import { skipBuilds } from '../adapter/build.ts';
-// A default import: Node 20 lacks flushCompileCache, and must load far enough to report that.
 import { skipGlueNotices } from '../adapter/sdk/notice.ts';
 import { reapChildren } from '../cluster/unreaped.ts';
 import { fromSentError, type SentError, toSentError } from '../run/execute/sent-error.ts';
@@ -54,7 +55,8 @@ export class Pool<Job, Answer> implements AsyncDisposable {
   /** `program` is the worker's module; every worker gets `workerData`. Threads start on demand. */
   constructor(program: URL, workers: number, workerData: unknown) {
     this.#start = () => {
-      const worker = new Worker(program, { workerData });
+      const env = { ...defaultCompileCache, ...process.env };
+      const worker = new Worker(program, { workerData, env });
       worker.on('message', (reply: Reply<Answer>) => this.#settle(worker, reply));
       worker.on('error', (error) => this.#lost(worker, error));
       worker.on('exit', (code) => this.#lost(worker, new Error(`it ended with code ${code}`)));

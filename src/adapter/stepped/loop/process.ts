@@ -2,9 +2,8 @@
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { type Assertion, isBroken } from '#checkers/assertions';
+import { defaultCompileCache } from '#packages/core/compile-cache';
 import { type Guardian, startGuardian } from '../../../cluster/guardian.ts';
 import { unreaped } from '../../../cluster/unreaped.ts';
 import { readBusySeconds } from '../../../sim/runtime/kernel/turns.ts';
@@ -29,14 +28,13 @@ export interface Listener {
 
 /**
  * One thread spares Go its idle spinning, and a fixed hash seed makes Python's sets repeat.
- * Buffered output would appear in a later step. Only the CLI has chosen a compile cache, so a hunt
- * from code gets Node's default one.
+ * Buffered output would appear in a later step.
  */
 const environment = {
   GOMAXPROCS: '1',
   PYTHONHASHSEED: '0',
   PYTHONUNBUFFERED: '1',
-  NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-cache'),
+  ...defaultCompileCache,
 };
 
 /** Polls are counted instead of time, which passes also while the harness is suspended. */
