@@ -148,12 +148,13 @@ export class LoopTest {
 
   /** Describes how far the test has come after this much real time. */
   progress(realMs: number): SlowTest {
-    const { seed, time } = this.#job.spec;
+    const { seed, time, episode } = this.#job.spec;
     const { messages } = this.#cluster.counters();
     const start = this.#history ? undefined : { virtualMs: this.#nowMs, lastLine: undefined };
     const virtualMs = this.#history && this.#nowMs;
     const activity = this.#cluster.activity();
-    return { seed, realMs, virtualMs, start, workloadMs: 1000 * time, messages, activity };
+    const phase = episode && start ? 'episode' : undefined;
+    return { seed, realMs, virtualMs, start, workloadMs: 1000 * time, messages, activity, phase };
   }
 
   writeFiles(folder: string): void {

@@ -32,7 +32,12 @@ export async function explorerFor({ system, sim, env }: TestSpec): Promise<Explo
  */
 async function searched(spec: TestSpec, episode: Episode) {
   const explorer = await explorerFor(spec);
-  const searching = { seed: spec.seed, virtualMs: undefined, workloadMs: 0, isSearching: true };
+  const searching = {
+    seed: spec.seed,
+    virtualMs: undefined,
+    workloadMs: 0,
+    phase: 'search',
+  } as const;
   using _watch = watchTest((realMs) => ({ ...searching, realMs, activity: explorer?.activity() }));
   const { explored, found, richest } = (await explorer?.search(named(spec), episode)) ?? {};
   const { search: _, absent: _absent, ...own } = episode;

@@ -28,8 +28,8 @@ export interface SlowTest {
   readonly messages?: number;
   /** Stepped nodes: which one is doing what. */
   readonly activity?: string | undefined;
-  /** The explorer has not chosen its episode yet. */
-  readonly isSearching?: boolean;
+  /** Instead of starting a cluster, the explorer chooses an episode, and then plays it. */
+  readonly phase?: 'search' | 'episode' | undefined;
 }
 
 /** The real time until a test's first report, and between two. */
@@ -83,9 +83,12 @@ export function watchTest(progress?: Progress): Disposable {
 
 function describe(test: SlowTest): string {
   const { seed, realMs, virtualMs, start, workloadMs, busiest, messages } = test;
+  const still = `seed ${seed} is still simulating after ${duration(realMs)}`;
   const activity = test.activity === undefined ? '' : ` · ${test.activity}`;
-  if (test.isSearching)
+  if (test.phase === 'search')
     return `seed ${seed} is still searching after ${duration(realMs)}${activity}`;
+  if (test.phase === 'episode')
+    return `${still}: at ${duration(start?.virtualMs ?? 0)} of its episode${activity}`;
   const cost = messages === undefined ? `CPU: ${busiest}` : plural(messages, 'message');
   const of = (virtualMs ?? 0) > workloadMs ? '(final phase)' : `of ${duration(workloadMs)}`;
   const where =
@@ -93,7 +96,7 @@ function describe(test: SlowTest): string {
       ? `starting the cluster, at ${duration(start?.virtualMs ?? 0)}`
       : `at ${duration(virtualMs)} ${of}`;
   const log = start?.lastLine ? ` · ${start.lastLine}` : '';
-  return `seed ${seed} is still simulating after ${duration(realMs)}: ${where} · ${cost}${activity}${log}`;
+  return `${still}: ${where} · ${cost}${activity}${log}`;
 }
 
 /** A hunt alone keeps every core busy, so only a load well above that counts. */

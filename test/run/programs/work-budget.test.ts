@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { globSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 import { BadInput, Interrupted, Undecided } from '#packages/core/errors';
+import { InputCounts } from '#src/adapter/stepped/input-counts';
 import { symptomsIn, type Verdict } from '#src/run/analyze/verdict';
-import { announceSlowTest, printSlowTests } from '#src/run/programs/slow-tests';
+import { announceSlowTest, printSlowTests, watchTest } from '#src/run/programs/slow-tests';
 import { startProgress } from '#src/run/programs/start-progress';
 import { type Reading, StormDetector } from '#src/run/programs/storm';
 import { runInMemory } from '#src/run/run-in-memory';
@@ -228,6 +230,42 @@ describe('a slow simulated test', () => {
     using _ = printSlowTests(resolve);
     announceSlowTest({ seed: 4, realMs: 10_000, virtualMs: 2000, workloadMs: 5000, messages: 900 });
     assert.match(await promise, /at 2 s of 5 s · 900 messages$/);
+  });
+
+  it('keeps one clock for the search and the short runs of a test', async () => {
+    const { promise, resolve } = Promise.withResolvers<string>();
+    using _ = printSlowTests(resolve);
+    let nowMs = 0;
+    const now = mock.method(performance, 'now', () => nowMs);
+    mock.timers.enable({ apis: ['setInterval'] });
+    try {
+      using _test = watchTest();
+      for (const seed of [1, 2]) {
+        const searching = { seed, workloadMs: 0, phase: 'search', activity: 'n1 is busy' };
+        using _run = watchTest((realMs) => ({ ...searching, realMs }));
+        nowMs += 6000;
+        mock.timers.tick(6000);
+      }
+    } finally {
+      mock.timers.reset();
+      now.mock.restore();
+    }
+    assert.equal(await promise, 'seed 2 is still searching after 12 s · n1 is busy');
+  });
+
+  it('names the most frequent input of a stepped node, or those without a response', () => {
+    let nowMs = 0;
+    const counts = new InputCounts(() => nowMs);
+    const [tick, wake] = [
+      { node: 'n1', type: 'tick' },
+      { node: 'n2', type: 'wake' },
+    ];
+    counts.sent([[tick, wake], [wake]]);
+    assert.equal(counts.describe(), 'n2 has handled 2 timers, of 3 inputs in all');
+    nowMs = 8000;
+    assert.equal(counts.describe(), 'no response for 8 s to a tick of n1, a timer of n2');
+    counts.responded();
+    assert.match(counts.describe(), /^n2 has handled/);
   });
 
   it('shows the virtual time and the latest log line of a start, as text', async () => {
