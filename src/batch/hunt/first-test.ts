@@ -20,16 +20,19 @@ const restartsOf = ({ sim, schedule, nodes }: TestSpec): number =>
 
 /**
  * A final check or such a process takes about as long as starting the cluster and its final phase.
+ * The cost of an episode is unknown until it has run, and low.
  */
 const costOf = (test: TestSpec): number =>
-  runCost(test) + fixedCost * ((test.finalChecks?.length ?? 0) + restartsOf(test));
+  test.episode
+    ? 0
+    : runCost(test) + fixedCost * ((test.finalChecks?.length ?? 0) + restartsOf(test));
 
 /** The check must reach replication and recovery. An election test may need a measurement first. */
 const preferences: readonly ((test: TestSpec) => boolean)[] = [
   // The system may refuse to start.
   ({ focus }) => focus !== 'even-cluster',
   ({ nodes }) => nodes > 1,
-  ({ schedule }) => schedule.length > 0,
+  ({ schedule, episode }) => schedule.length > 0 || episode !== undefined,
   ({ focus }) => !isElectionLayout(focus),
 ];
 

@@ -321,13 +321,13 @@ export class Triage {
     const saved = this.#options.world.save(tried, { signature, onRun: onProgress, leftMs });
     this.#workloads.set(tried.seed, tried.facts.workload);
     // Other workers must see it while it runs again.
-    keep(saved.unshrunk);
+    const found = keep(saved.unshrunk);
+    onFailure?.(found);
+    onProgress();
     const faultless = await saved.withoutFaults?.();
     // Its other symptoms may have needed the faults.
     if (faultless?.signatures) signatures = faultless.signatures;
-    const unshrunk = keep(faultless ?? saved.unshrunk);
-    onFailure?.(unshrunk);
-    onProgress();
+    const unshrunk = faultless ? keep(faultless) : found;
     await saved.verify();
     const run = async (): Promise<HuntCounts> => {
       const shrinks = Number(this.#options.shrinkBudgetMs > 0);

@@ -13,6 +13,12 @@ describe('the first test of a hunt', () => {
     assert.deepEqual(orderOf(), []);
   });
 
+  it('is the first episode, whatever its planned length', () => {
+    const episode = { ...long, schedule: [], episode: {} };
+    assert.deepEqual(orderOf(episode, {}), [1, 2]);
+    assert.deepEqual(orderOf({}, { ...episode, focus: 'even-cluster' }, episode), [3, 1, 2]);
+  });
+
   it('has several nodes and a fault, for the check of determinism', () => {
     assert.deepEqual(orderOf({ nodes: 1 }, { schedule: [] }, long), [3, 1, 2]);
   });
