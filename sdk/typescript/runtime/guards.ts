@@ -42,7 +42,7 @@ const guarded: readonly (readonly [Unsupported, module: string, names: RegExp])[
   ['file', 'wasi', /^WASI$/],
   ['file', 'zlib', /^(ZipFile|zipFiles)$/],
   ['thread', 'worker_threads', /^(Worker|postMessageToThread)$/],
-  ['thread', 'child_process', /^((exec|execFile|spawn)(Sync)?|fork|ChildProcess)$/],
+  ['thread', 'child_process', /^(exec|execFile|spawn|fork|ChildProcess)$/],
   ['thread', 'cluster', /^fork$/],
   ['call', 'worker_threads', /^(Message|Broadcast)Channel$/],
   ['call', 'crypto', /^generate(Key|KeyPair|Prime)$/],

@@ -45,7 +45,8 @@ const harmless = {
     Uint8Array Uint8ClampedArray undefined unescape URIError URL URLPattern
     URLSearchParams WeakMap WeakRef WeakSet WritableStream
     WritableStreamDefaultController WritableStreamDefaultWriter`,
-  child_process: ``,
+  // They take no virtual time, and released nodes may call them.
+  child_process: `execFileSync execSync spawnSync`,
   cluster: `disconnect setupMaster setupPrimary Worker`,
   crypto: `argon2Sync Certificate checkPrimeSync Cipheriv createCipheriv
     createDecipheriv createHash createHmac createMac createPrivateKey
