@@ -189,7 +189,7 @@ describe('the step loop', () => {
   it('falls back to the simulated runtime for a program that does not repeat', async () => {
     const { dissent, edit } = store();
     edit('node.mjs', 'record: {', '$& salt: crypto.randomUUID(),');
-    const output = await dissent(`${hunt} --nemesis kill --time 1 --rate 20 --runs 3`);
+    const output = await dissent(`${hunt} --nemesis kill --time 1 --rate 20 --runs 6`);
     assert.match(output, /3 tests ran in the simulated runtime, which took [\d.]+ times.*`seed`/);
     assert.match(output, /first effect that differs between two runs: a written record/);
     assert.match(await dissent('adapter --nodes 1'), /first effect that differs: a written record/);
