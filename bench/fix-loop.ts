@@ -1,7 +1,8 @@
 /**
- * The CPU time of finding and fixing the README's bug, in two installed packages that `npm pack` has
- * made. Each figure is the median of several rounds, in which the packages take turns after a hunt
- * has filled their caches. `--mutants N` also hunts N generated mutants with the first. Linux only.
+ * The CPU time of finding and fixing the README's bug, in two installed packages that `npm pack`
+ * has made. Each figure is the median of several rounds, in which the packages take turns after a
+ * hunt has filled their caches. `--mutants N` also hunts N generated mutants with the first. Linux
+ * only.
  *
  *     npm run bench -- fix-loop OURS.tgz THEIRS.tgz [--rounds 3] [--mutants 60] [--seed 1]
  */

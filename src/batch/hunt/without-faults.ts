@@ -39,9 +39,15 @@ export async function withoutFaults(
 ): Promise<Run<SimulatedOutcome> | undefined> {
   if (failed.schedule.length === 0) return undefined;
   const time = Math.min(failed.time, Math.ceil(shownMs + slackMs) / 1000);
-  const spec = { ...faultlessTest(failed), time, nemesis: [] };
-  const shown = async (options: SimulatedOptions) =>
-    showing(failure.signature, await run(spec, options));
+  const spec: TestSpec = { ...faultlessTest(failed), time, nemesis: [] };
+  const shown = async (options: SimulatedOptions, test = spec) =>
+    showing(failure.signature, await run(test, options));
+  if (spec.episode && failure.by === 'liveness') {
+    // A node that never works may fill a new episode with a storm, and stalls without one too.
+    const empty = { ...spec, episode: { ...spec.episode, actions: [] } };
+    const outcome = await shown({ hash: true }, empty);
+    if (outcome) return asPlayed({ spec: empty, outcome });
+  }
   // Most failures need their faults, and an early one needs no final phase to tell.
   if (time < failed.time && !(await shown({ skipsFinalPhase: true }))) return undefined;
   const outcome = await shown({ hash: true });

@@ -1,7 +1,7 @@
 /** A user fixes the bugs of one node in turn, with nothing but `hunt` and `replay`. */
 
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { useProjects } from './support.ts';
 
@@ -67,5 +67,18 @@ describe('the fix loop of a node with two bugs', () => {
     project.edit('raft.ts', ...tally.toReversed());
     const text = await project.dissent(`replay ${repro}`);
     assert.match(text, /^passed: the stored test and \d variations; chance of a miss about 1 %/m);
+  });
+});
+
+describe('a node that answers every reply', () => {
+  const projects = useProjects();
+
+  it('fails with only the first actions of its storm', async () => {
+    const { cwd, edit, dissent } = projects('typescript');
+    edit('raft.ts', "(m.type === 'Append')", "(m.type !== 'Append')");
+    await dissent('hunt --runs 1 --seed 2 --shrink-budget 0', 3);
+    const [repro] = globSync(join(cwd, 'store/hunt/*.repro.json'));
+    const { actions } = JSON.parse(readFileSync(repro, 'utf8')).spec.episode;
+    assert.ok(actions.length <= 1000, `${actions.length} actions`);
   });
 });

@@ -108,6 +108,17 @@ function chosenIn(results: readonly Result[], seed: number): Result['suspect'] {
     .sort((a, b) => a.actions.length - b.actions.length)[0];
 }
 
+/** A storm fills an episode with actions, each of which costs every repeat a round trip. */
+const stallActionsMax = 1000;
+
+/** Returns the stall with only its first actions, as long as those seem to stall too. */
+async function shortened(host: Host, suspect: Result['suspect']): Promise<Result['suspect']> {
+  if (suspect?.name !== stall || suspect.actions.length <= stallActionsMax) return suspect;
+  const actions = suspect.actions.slice(0, suspect.actions.length / 8);
+  const [result] = await host.run([{ ...suspect, actions, hasRules: false, endsCalm: true }]);
+  return result?.suspect?.name === stall ? shortened(host, result.suspect) : suspect;
+}
+
 function richestOf(tasks: readonly Task[], results: readonly Result[]): number | undefined {
   // Among equals, one without another failure can pass.
   const varieties = results.map(({ variety, suspect }) => variety - (suspect ? 0.5 : 0));
@@ -138,7 +149,7 @@ export function explorerOf(stepped: SteppedSystem): Explorer {
       const inputs = results.reduce((sum, one) => sum + one.inputs, 0);
       const alike = results.filter(({ suspect }) => suspect && suspect.name === episode.suspicion);
       const isNarrow = alike.length > 0 || episode.search?.only;
-      const suspect = chosenIn(isNarrow ? alike : results, episode.seed);
+      const suspect = await shortened(host, chosenIn(isNarrow ? alike : results, episode.seed));
       const explored = {
         episodes: results.length,
         inputs,
