@@ -28,8 +28,8 @@ export const runCost = (test: TestSpec): number =>
   fixedCost +
   costOf(test.operations ? { ...test, rate: test.operations.length / test.time } : test);
 
-/** A test of the step loop takes about as long as this many units in the slower simulator. */
-export const loopTestCost = 50;
+/** A seed's search and test take about as long as this many units in the slower simulator. */
+export const loopTestCost = 150;
 
 /** What a test of scale 1 may cost. */
 const baseCost = 180;
