@@ -1,0 +1,15 @@
+/** Shortens the repeats of a stall, whose first run has waited for the whole recovery limit. */
+
+import { stallLimitMs } from '../../run/rules/calm-majority.ts';
+import type { TestSpec } from '../../run/spec/spec.ts';
+
+/**
+ * Returns the test with this share of the time for which a healthy quorum may stall, unless that
+ * saves less than half.
+ */
+export function impatient(spec: TestSpec, share = 1): TestSpec | undefined {
+  const recoveryTimeoutMs = Math.ceil(share * stallLimitMs(spec));
+  return 2 * recoveryTimeoutMs <= spec.recoveryTimeoutMs
+    ? { ...spec, recoveryTimeoutMs }
+    : undefined;
+}
