@@ -16,6 +16,7 @@ import { finalClaims } from '../rules/claims.ts';
 import { withoutCoincidences } from '../rules/coincidences.ts';
 import { minSuccesses } from '../rules/min-successes.ts';
 import type { ProbeRecord } from '../rules/probes.ts';
+import { valueClaims } from '../rules/value-claims.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { checkerClaims, claimsOfSystem, faultClaims } from './claims.ts';
 import { commandCheck } from './command-check.ts';
@@ -24,7 +25,6 @@ import { readBackCheckers } from './read-back.ts';
 import { type Watched, withEarliest, withSymptoms } from './signature.ts';
 import { unlessSilent } from './silent-nodes.ts';
 import { unlessUnsupported } from './unsupported-calls.ts';
-import { valueClaims } from './value-claims.ts';
 import {
   type CheckResults,
   checkersOf,

@@ -4,8 +4,8 @@ import type { Claim } from '#packages/core/claim';
 import { type ExcuseName, excuse, excused } from '#packages/core/excuse';
 import type { History } from '#packages/core/history/operation';
 import { emptyValueErrors } from '#workloads/empty-value';
-import { type ProbeRecord, requestsOf } from '../rules/probes.ts';
 import type { TestSpec } from '../spec/spec.ts';
+import { type ProbeRecord, requestsOf } from './probes.ts';
 
 const claimOf = (name: string, cause: ExcuseName): Claim => ({
   kind: 'scenario',
