@@ -4,11 +4,10 @@ import { stallLimitMs } from '../../run/rules/calm-majority.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 
 /**
- * Returns the test with this share of the time for which a healthy quorum may stall, unless that
- * saves less than half.
+ * Returns the test with the time for which a healthy quorum may stall, unless that saves little.
  */
-export function impatient(spec: TestSpec, share = 1): TestSpec | undefined {
-  const recoveryTimeoutMs = Math.ceil(share * stallLimitMs(spec));
+export function impatient(spec: TestSpec): TestSpec | undefined {
+  const recoveryTimeoutMs = stallLimitMs(spec);
   return 2 * recoveryTimeoutMs <= spec.recoveryTimeoutMs
     ? { ...spec, recoveryTimeoutMs }
     : undefined;

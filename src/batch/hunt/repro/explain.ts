@@ -11,7 +11,6 @@ import { stallsLabel } from '#packages/core/stall-marks';
 import { renderHtml } from '#reports/kit/html';
 import type { Results } from '#reports/run/results';
 import type { ReportData } from '#reports/run/types';
-import type { SourceEvidence } from '#reports/source/types';
 import { briefEvidence, otherCauses } from '#reports/verdict/brief';
 import { failureTitle } from '#reports/verdict/failure-title';
 import { analyzeFailure } from '../../../run/analyze/analyze.ts';
@@ -19,9 +18,6 @@ import { readReport } from '../../../run/analyze/render.ts';
 import { noteExecution } from '../../../run/programs/run-program.ts';
 import { simulateIntoFolder } from '../../../run/run-test.ts';
 import { stallsItself } from '../../../run/spec/sim-options.ts';
-import type { TestSpec } from '../../../run/spec/spec.ts';
-import { programSimulatorOf } from '../../../systems/index.ts';
-import { impatient } from '../impatient.ts';
 import { factsOf } from './explain-facts.ts';
 import { type Replayed, replayRepro } from './replay.ts';
 import type { Repro } from './repro.ts';
@@ -115,18 +111,21 @@ export async function failurePage(
  * lost. `isFresh`: the code cannot have changed. Rejects with HarnessFailure if the simulation
  * itself fails.
  */
-export const explain = (repro: Repro, command = '', isFresh = false): Promise<ReportData> =>
-  withRun(repro.spec, async (folder) => {
-    const warning = isFresh ? undefined : await differenceFrom(repro);
-    return simulatedReport(folder, repro, command, warning, analyzeFailure);
-  });
-
-/** Simulates a test into a temporary folder. */
-async function withRun<T>(spec: TestSpec, use: (folder: string) => Promise<T>): Promise<T> {
+export async function explain(repro: Repro, command = '', isFresh = false): Promise<ReportData> {
   const store = mkdtempSync(join(tmpdir(), 'dissent-explain-'));
   try {
-    const options = { store, core: 'some' } as const;
-    return await use((await simulateIntoFolder({ ...spec, trace: true }, options, true)).folder);
+    const { folder } = await simulateIntoFolder(
+      { ...repro.spec, trace: true },
+      { store, core: 'some' },
+      true,
+    );
+    return await simulatedReport(
+      folder,
+      repro,
+      command,
+      isFresh ? undefined : await differenceFrom(repro),
+      analyzeFailure,
+    );
   } finally {
     rmSync(store, { recursive: true, force: true });
   }
@@ -144,25 +143,8 @@ export async function simulatedReport(
 ): Promise<ReportData> {
   const data = await reproReport(folder, repro, command, read);
   const { startedAt: _, ...test } = data.test;
-  const source =
-    (await briefStallSource(repro, data)) ?? (await sourceEvidence(folder, repro, data));
+  const source = await sourceEvidence(folder, repro, data);
   return { ...data, test: { ...test, ...(warning && { warning }) }, ...(source && { source }) };
-}
-
-/** Tracing costs several times the run, so a stall is traced with a short recovery limit. */
-async function briefStallSource(
-  repro: Repro,
-  { results: { failure } }: ReportData,
-): Promise<SourceEvidence | undefined> {
-  const isTraced = programSimulatorOf(repro.spec.system)?.prepareTrace !== undefined;
-  const spec = isTraced && failure?.by === 'liveness' && impatient(repro.spec, 1 / 4);
-  if (!spec || failure.name === 'traffic-is-bounded') return undefined;
-  return withRun(spec, async (folder) => {
-    const data = await analyzeFailure(folder, repro.failure.signature);
-    if (data.results.failure?.name !== failure.name) return undefined;
-    const source = await sourceEvidence(folder, { ...repro, spec }, data);
-    return source?.kind === 'traced' ? { ...source, toMs: source.toMs ?? data.durationMs } : source;
-  });
 }
 
 const differenceFrom = async (repro: Repro): Promise<string | undefined> =>
