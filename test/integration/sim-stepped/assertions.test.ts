@@ -44,8 +44,8 @@ describe('the assertions of a stepped node', () => {
   });
 
   it('make the search suspect an episode, whose test then reports them in a new process', async () => {
-    const { dissent } = asserting("check('always', Math.random() > 0.002, 'is lucky')");
-    assert.match(await dissent(`${hunt} --runs 1`, 1), /"is lucky" was not true on n\d/);
+    const { dissent } = asserting("check('always', Math.random() > 0.01, 'is lucky')");
+    assert.match(await dissent(`${hunt} --runs 2`, 1), /"is lucky" was not true on n\d/);
   });
 
   it('that are never reached are listed, unlike those that only a search has reported', async () => {

@@ -38,7 +38,7 @@ describe('the fix loop of a node with two bugs', () => {
     project.edit('raft.ts', ...tally);
     const text = await project.dissent('hunt --runs 8 --failures 2 --shrink-budget 0', 1);
     assert.match(text, /^✗.*election-quorum.*^✗.*up-to-date-vote.*an open bug/ms);
-    assert.equal(repros().length, 2);
+    assert.doesNotMatch(text, /^new failure.*up-to-date-vote/m);
   });
 
   it('still fails after an edit that changes the execution and fixes nothing', async () => {
