@@ -30,9 +30,8 @@ export function saturatedRoundsIn(runs: readonly Measured[]): SaturatedRounds | 
 export const countsLatency = (round: number, found: SaturatedRounds | undefined): boolean =>
   found?.areLeftOut !== true || found.rounds.every((one) => one.round !== round);
 
-export const withoutLatency = ({ figures, timedOut: _, ...episode }: Episode): Episode => ({
-  ...episode,
-  figures: Object.fromEntries(
-    Object.entries(figures).filter(([metric]) => !metric.startsWith('latency')),
-  ),
-});
+export function withoutLatency(episode: Episode): Episode {
+  const { figures, timedOut: _, ...rest } = episode;
+  const kept = Object.entries(figures).filter(([metric]) => !metric.startsWith('latency'));
+  return { ...rest, figures: Object.fromEntries(kept) };
+}

@@ -278,13 +278,10 @@ function totalsOf({ runs, hunts }: Campaign): CampaignReportData['totals'] {
   };
 }
 
-const earlierFailure = (
-  { repro, testDigest: _, ...rest }: CampaignReplay,
-  folder: string,
-): EarlierFailure => ({
-  ...rest,
-  replay: `npx dissent replay ${shellWord(join(folder, repro))}`,
-});
+function earlierFailure(replayed: CampaignReplay, folder: string): EarlierFailure {
+  const { repro, testDigest: _, ...rest } = replayed;
+  return { ...rest, replay: `npx dissent replay ${shellWord(join(folder, repro))}` };
+}
 
 /** `folder`: the campaign's, as a user would type it, for the lines that replay failures. */
 export function summaryOf(

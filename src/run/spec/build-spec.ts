@@ -246,6 +246,18 @@ export function buildSpec(asked: TestRequest, seed: number): TestSpec {
   return spec;
 }
 
+function refuseUnrunnable(spec: TestSpec, system: SystemKind): void {
+  refuseTooLate(spec);
+  refuseUnobservable(spec);
+  refuseUnusableParameters(spec, system);
+  refuseUnthrottleable(spec);
+  refuseMisfits(spec, system);
+  refuseLargeValues(spec, system);
+  refuseUnknownGroups(spec, system);
+  if (system.refusesFaults && spec.nemesis.length + spec.schedule.length > 0)
+    throw new BadInput(system.refusesFaults);
+}
+
 /** As `buildSpec`, for a request whose simulator options the user has not written. */
 export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
   const { system, systemOptions } = systemOf(asked);
@@ -292,15 +304,7 @@ export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
   };
   // The rest is validated first: generating a schedule needs valid numbers.
   const spec = withNetwork(withWorkBudget(parseSpec(draft, 'the test')), system, request.network);
-  refuseTooLate(spec);
-  refuseUnobservable(spec);
-  refuseUnusableParameters(spec, system);
-  refuseUnthrottleable(spec);
-  refuseMisfits(spec, system);
-  refuseLargeValues(spec, system);
-  refuseUnknownGroups(spec, system);
-  if (system.refusesFaults && kinds.length + spec.schedule.length > 0)
-    throw new BadInput(system.refusesFaults);
+  refuseUnrunnable(spec, system);
   if (request.schedule !== undefined || kinds.length === 0) return spec;
   const schedule = generateSchedule({
     seed,
