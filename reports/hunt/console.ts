@@ -138,12 +138,12 @@ export const huntNotes = (result: HuntSummary): string[] => [
   ...guidanceLines(result),
 ];
 
-/** `printed`: the `foundLines` above it, whose evidence a single failure does not repeat. */
+/** `printed`: the `foundLines` above it, of which a single failure repeats only the first fact. */
 export function huntSummary(result: HuntSummary, printed: readonly string[] = []): string[] {
   const blocks = simplestFirst(result.failures).map((one) => {
     const lines = failureLines(one);
-    const newAt = lines.findIndex((line, i) => i > 0 && line !== printed[i]);
-    return result.failures.length > 1 ? lines : lines.toSpliced(1, newAt - 1);
+    const newAt = lines.findIndex((line, i) => i > 1 && line !== printed[i]);
+    return result.failures.length > 1 ? lines : lines.toSpliced(2, newAt - 2);
   });
   return [...blocks.flatMap((lines) => [...lines, '']), ...verdictLines(result)];
 }

@@ -3,7 +3,7 @@ import { mock } from 'node:test';
 import { excuse, excused, excuseTable } from '#packages/core/excuse';
 import { notApplicable } from '#packages/core/observation';
 import { huntSummary } from '#reports/hunt/console';
-import { foundLine } from '#reports/hunt/failure-lines';
+import { foundLine, foundLines } from '#reports/hunt/failure-lines';
 import { huntStatus } from '#reports/hunt/status';
 import { briefEvidence, otherCauses } from '#reports/verdict/brief';
 import { huntReportText } from '#test/support/hunt-report';
@@ -160,5 +160,25 @@ describe('the terminal output of a hunt', () => {
       Object({ ...progress, virtualSeconds: 9, covered: ['1 of 2 workloads'] }),
     );
     assert.match(written.join(), /30 tests · 3.0\/s · no failure · 50 s left(?! ·)/);
+  });
+});
+
+describe('the summary of a failure that was printed when it was found', () => {
+  it('repeats what went wrong, and only the steps that are new', () => {
+    const found = {
+      seed: 1,
+      by: 'invariant',
+      invariant: 'x',
+      explanation: 'n1 voted twice\nthe first vote\nthe second vote',
+      faults: 0,
+      operations: 0,
+      repro: '',
+    };
+    const failure = { ...found, evidence: [...found.explanation.split('\n'), 'at raft.ts:9'] };
+    const result = { ...pass, valid: false, failures: [failure] };
+    assert.deepEqual(huntSummary(result, foundLines(found)).slice(1, 3), [
+      '  n1 voted twice',
+      '  at raft.ts:9',
+    ]);
   });
 });
