@@ -238,7 +238,8 @@ describe('rw-register', () => {
     assert.deepEqual(names(check(texts, { init: { x: 0 } })), ['garbage-read']);
     assert.equal(check(texts, { initFromFirstRead: true }).valid, true);
     assert.deepEqual(names(check(['wx5', 'rx0'], { init: 0 })), ['G-single-realtime']);
-    assert.throws(() => check(['wx0', 'rx0'], { init: 0 }), BadInput);
+    assert.equal(check(['wx0', 'rx0'], { init: 0 }).valid, true);
+    assert.throws(() => check(['wx0', 'wx5', 'rx0'], { init: 0 }), BadInput);
   });
 
   it('refuses writes of nil', () => {
