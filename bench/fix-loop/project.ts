@@ -43,15 +43,22 @@ export async function runNode(
   const child = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   let matchedSeconds: number | undefined;
+  // A command does not wait for the processes that it kills last, so they count only while alive.
+  let cpuSeconds = 0;
+  const sample = (): void => {
+    cpuSeconds = Math.max(cpuSeconds, descendantsCpuSeconds() - before);
+  };
+  using _ = setInterval(sample, 100);
   const read = (text: string): void => {
+    sample();
     output += text;
     if (matchedSeconds !== undefined || !watch?.until.test(output)) return;
-    matchedSeconds = descendantsCpuSeconds() - before;
+    matchedSeconds = cpuSeconds;
     if (watch.stops) child.kill('SIGINT');
   };
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', read);
   await once(child, 'close');
-  const cpuSeconds = descendantsCpuSeconds() - before;
+  sample();
   return { output, exitCode: child.exitCode, cpuSeconds, matchedSeconds };
 }
 
