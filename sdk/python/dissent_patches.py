@@ -250,8 +250,11 @@ _CHANGES_FILE: dict[str, Callable[..., bool]] = {
     "os.mkdir": lambda path, *_: not os.path.isdir(path),
     **{
         f"os.{name}": lambda *_: True
-        for name in ("rename", "remove", "rmdir", "link", "symlink", "truncate")
-        + ("chmod", "chown", "utime", "setxattr", "removexattr")
+        for names in (
+            ("rename", "remove", "rmdir", "link", "symlink", "truncate"),
+            ("chmod", "chown", "utime", "setxattr", "removexattr"),
+        )
+        for name in names
     },
 }
 
