@@ -13,7 +13,6 @@ import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { defaultSimOptions } from '../../sim/test-options.ts';
 import { type Fallback, type Fallbacks, untimedFallback } from '../formats/hunt-coverage.ts';
-import { impatient } from './impatient.ts';
 import type { Run } from './runner.ts';
 
 type Mode = NonNullable<NonNullable<TestSpec['sim']>['stepLoop']>;
@@ -59,15 +58,17 @@ const hasStall = ({ verdict }: SimulatedOutcome): boolean =>
  * an ordinary process. The simulated runtime also changes random numbers and the order of threads,
  * so the stall must end there, and return once that runtime's clock is frozen.
  */
-async function waitsForRealTime({ spec, outcome }: LoopRun, run: RunTest): Promise<boolean> {
+async function waitsForRealTime(
+  { outcome }: LoopRun,
+  run: (mode: Mode) => Promise<LoopRun>,
+): Promise<boolean> {
   if (!hasStall(outcome) || symptomsIn(outcome.verdict).some(({ by }) => by !== 'liveness'))
     return false;
-  const played = outcome.shortened ?? spec;
   // A program that the runtime cannot run keeps its failure.
-  const outcomeIn = (test: TestSpec, mode: Mode) => run(inMode(test, mode)).catch(() => undefined);
-  const running = await outcomeIn(impatient(played) ?? played, { shim: true });
+  const outcomeIn = async (mode: Mode) => (await run(mode).catch(() => undefined))?.outcome;
+  const running = await outcomeIn({ shim: true });
   if (!running || running.verdict.kind === 'undecided' || hasStall(running)) return false;
-  const frozen = await outcomeIn(played, { shim: true, frozenClock: true });
+  const frozen = await outcomeIn({ shim: true, frozenClock: true });
   return frozen !== undefined && hasStall(frozen);
 }
 
@@ -126,7 +127,7 @@ class LoopModes {
     let difference: string | undefined;
     let discarded: Discarded | undefined;
     if (this.#fallback === undefined) {
-      const plain = await this.#plain(timed, run, isFollowed);
+      const plain = await this.#plain(timed, isFollowed);
       if (plain && 'outcome' in plain) return plain;
       discarded = plain;
       if (this.#fallback === 'shim') difference = await findDifference(spec, { isolated: true });
@@ -159,7 +160,6 @@ class LoopModes {
   /** Returns the run that counts, unless the test must run again in a fallback. */
   async #plain(
     run: (mode: Mode) => Promise<LoopRun>,
-    runTest: RunTest,
     isFollowed: boolean,
   ): Promise<LoopRun | Discarded | undefined> {
     const shared = await run({}).catch((error: unknown) => {
@@ -172,7 +172,7 @@ class LoopModes {
     const { traceHash } = shared.outcome;
     const isolated = await run({ isolated: true });
     const isSame = isolated.outcome.traceHash === traceHash;
-    if (isSame && !(await waitsForRealTime(shared, runTest))) return shared;
+    if (isSame && !(await waitsForRealTime(shared, run))) return shared;
     // When a shared process exits, it takes the other nodes' effects with it, and any may be the
     // cause.
     if (!isSame && hasCrash(shared) && hasCrash(isolated) && (await this.#repeats(isolated, run)))

@@ -229,30 +229,6 @@ describe('the mode of the step loop', () => {
       assert.deepEqual(await modeIf(plain, running, frozen), {});
   });
 
-  it('repeats a stall in the simulated runtime with a short recovery limit', async () => {
-    const failed = { kind: 'failed', by: 'liveness', name: 'stall', signature: 's' };
-    const limitsIf = async (stalls) => {
-      using _ = enterCommandScope();
-      const limits = [];
-      const run = async ({ sim: { stepLoop }, recoveryTimeoutMs }) => {
-        if (stepLoop.shim) limits.push(recoveryTimeoutMs);
-        const verdict = stalls(stepLoop) ? failed : { kind: 'passed' };
-        return { verdict, faults: [], ends: [], claims: [], traceHash: 'a' };
-      };
-      const builtin = { system: 'raft', systemOptions: { electionTimeoutMs: 150 } };
-      const spec = { ...builtin, seed: 1, sim: { stepLoop: {} }, recoveryTimeoutMs: 600_000 };
-      const { outcome } = await attemptInLoop(
-        spec,
-        run,
-        () => true,
-        async () => 'a field',
-      );
-      return [outcome.verdict.kind, ...limits];
-    };
-    assert.deepEqual(await limitsIf(() => true), ['failed', 8000]);
-    assert.equal((await limitsIf(({ shim, frozenClock }) => !shim || frozenClock))[0], 'passed');
-  });
-
   it('is checked before a hunt can pass, however many restarts its tests have', async () => {
     const firstCheck = async (followed) => {
       const { runs } = await hunt(() => ({ faults: Array(40).fill(restart) }), 4, true, followed);

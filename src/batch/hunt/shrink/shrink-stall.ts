@@ -5,9 +5,9 @@
 
 import { symptomsIn } from '../../../run/analyze/verdict.ts';
 import type { SimulatedOutcome } from '../../../run/outcome.ts';
+import { stallLimitMs } from '../../../run/rules/calm-majority.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { Stopwatch } from '../../run-batch.ts';
-import { impatient } from '../impatient.ts';
 import { showing } from '../known/match.ts';
 import type { Repro } from '../repro/repro.ts';
 import type { Run } from '../runner.ts';
@@ -22,12 +22,12 @@ export async function shrinkStall(
   limits: ShrinkLimits,
 ): Promise<Repro> {
   const { record } = candidates;
-  const { recoveryTimeoutMs } = impatient(failed.spec) ?? {};
-  if (record === undefined || recoveryTimeoutMs === undefined)
+  const recoveryTimeoutMs = stallLimitMs(failed.spec);
+  if (record === undefined || 2 * recoveryTimeoutMs > failed.spec.recoveryTimeoutMs)
     return shrinkFailure(failed, candidates, limits);
   const signature = symptomsIn(failed.outcome.verdict)[0]?.signature;
   const brief = (spec: TestSpec): TestSpec => ({ ...spec, recoveryTimeoutMs });
-  const hurried: Candidates<SimulatedOutcome> = {
+  const impatient: Candidates<SimulatedOutcome> = {
     ...candidates,
     run: (spec, signal, upcoming) => candidates.run(brief(spec), signal, upcoming?.map(brief)),
     async record(spec) {
@@ -41,7 +41,7 @@ export async function shrinkStall(
   const { onSmaller: _, ...unsaved } = limits;
   const watch = new Stopwatch();
   try {
-    return await shrinkFailure(failed, hurried, unsaved);
+    return await shrinkFailure(failed, impatient, unsaved);
   } catch (error) {
     if (!(error instanceof Recovered)) throw error;
     const budgetMs = Math.max(0, limits.budgetMs - 1000 * watch.seconds);
