@@ -1,7 +1,7 @@
 // Package labrpc runs a lab of MIT 6.824 or 6.5840 as a durable Maelstrom node. It has the
 // interfaces of the course's ClientEnd and Persister, so the algorithm needs no change.
 //
-// It fits the labs before 2025. For Raft alone, in any layout, see docs/async-go.md.
+// It fits the labs before 2025. For Raft alone, in any layout, see docs/courses.md.
 //
 // In a copy of your module:
 //

@@ -1,4 +1,4 @@
-// Runs the Raft lab of MIT 6.824 or 6.5840 as an async node; see docs/async-go.md. It needs no edits.
+// Runs the Raft lab of MIT 6.824 or 6.5840 as an async node; see docs/courses.md. It needs no edits.
 // In the build, Dissent adds a hook to the course's ClientEnd and Persister, and changes no file.
 package main
 

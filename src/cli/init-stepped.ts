@@ -66,7 +66,8 @@ function writeNode(
 export function writeStepped(file: string, wanted: string, name: string): void {
   const tree = treeAt(dirname(file));
   const { glue, reason, folder } = chooseGlue(wanted, tree);
-  const { build, program, files } = glue.draft(tree, folder);
+  const draft = glue.draft(tree, folder);
+  const { program, files } = draft;
   const sources = Object.entries(files).map(
     ([path, text]) => [join(dirname(file), nodeFolder, path), text] as const,
   );
@@ -78,14 +79,15 @@ export function writeStepped(file: string, wanted: string, name: string): void {
     printLine('note: threads cannot be stepped, so it is a Maelstrom node, whose hunts are slower');
   writeNode(
     file,
-    isStepped ? steppedText(glue, name, program, build) : maelstromText(name, program),
+    isStepped ? steppedText(glue, name, program, draft) : maelstromText(name, program),
     sources,
   );
   const [node, source] = sources.at(-1) ?? [];
   const edit = source?.includes('TODO')
-    ? `edit the lines marked TODO in ${node}`
-    : `check electionTimeoutMs in ${file}`;
-  printLine(`next: ${edit}, then run: ${checkCommand(file)} --save-mapping`);
+    ? `edit the lines marked TODO in ${node}, then `
+    : `check electionTimeoutMs in ${file}, then `;
+  const isReady = glue.hasTicks && !source?.includes('TODO');
+  printLine(`next: ${isReady ? '' : edit}run: ${checkCommand(file)} --save-mapping`);
 }
 
 /** The adapter of a Maelstrom node that exists already. */

@@ -163,6 +163,28 @@ describe('init in a library', () => {
     await dissent('test --dry-run --system-options {"snapshotEvery":0}');
   });
 
+  for (const [parts, code, expected] of [
+    [
+      'lacks',
+      'handleSnapshot(m pb.Message) {\n// pb.MessageType_MsgTimeoutNow\n}',
+      /append\].*Every: 0/s,
+    ],
+    [
+      'has',
+      'handleSnapshot(m pb.Message) {\nsend(pb.MessageType_MsgTimeoutNow)\n}',
+      /transfer\].*Every: -1/s,
+    ],
+  ] as const)
+    it(`declares what a TinyKV can do that ${parts} the later parts`, async () => {
+      await dissent('init', {
+        'go.mod': 'module tinykv',
+        'kv/main.go': 'package main\nfunc main() { go serve(net.Listen()) }',
+        'proto/pkg/eraftpb/eraftpb.pb.go': '',
+        'raft/rawnode.go': `import pb "tinykv/proto/pkg/eraftpb"\n${code}`,
+      });
+      assert.match(read('dissent.yaml'), expected);
+    });
+
   for (const glue of [
     'go',
     'python',

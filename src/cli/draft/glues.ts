@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { parse } from 'smol-toml';
 import { copyOf, nodeFolder as folder, packageText, withNeeded } from '../../adapter/sdk/files.ts';
-import { labMain } from './mit-lab.ts';
+import { labMain, tinyKvMain, tinyKvParts } from './courses.ts';
 import { fields, lineOf } from './text.ts';
 import { has, type Tree, tableAt, tableIn } from './toolchain.ts';
 
@@ -31,6 +31,10 @@ export interface Draft {
   readonly program: string | MaelstromDraft;
   /** Their contents, by their path within the folder. The last is the node to fill in. */
   readonly files: Readonly<Record<string, string>>;
+  /** The adapter's lines from `operations` on, if the node does not serve just the glue's Store. */
+  readonly abilities?: readonly string[];
+  /** The adapter's `options` that the node reads, in YAML. */
+  readonly options?: string;
 }
 
 export interface Glue {
@@ -45,10 +49,10 @@ export interface Glue {
   readonly evidence?: RegExp;
   /** Matches a use of the real clock, which this glue controls. Any `evidence` takes precedence. */
   readonly clockEvidence?: RegExp;
+  /** Whether its node counts ten ticks for an election timeout, so that any value is right. */
+  readonly hasTicks?: boolean;
   /** If its libraries have a usual one. */
   readonly electionTimeoutMs?: number;
-  /** The adapter's `options` that it reads, in YAML. */
-  readonly options?: string;
   /** `library` is the folder of the package that has the algorithm. */
   draft(tree: Tree, library: string): Draft;
 }
@@ -63,6 +67,23 @@ const goDraft = (glue: string, main: string): Draft => ({
   program: `command: ${folder}/node`,
   files: { ...copies(glue), 'main.go': main },
 });
+
+const snapshotOption = (every: number): string =>
+  `{ snapshotEvery: ${every} }     # entries between snapshots: -1 varies them, and 0 takes none`;
+
+function tinyKvDraft(tree: Tree): Draft {
+  const { hasSnapshots, hasTransfers } = tinyKvParts(tree);
+  const all = 'read, write, cas, delete, add, append';
+  return {
+    ...goDraft('dissent.go', tinyKvMain(tree, example('starters/go-tinykv/main.go'))),
+    abilities: [
+      hasTransfers
+        ? `  operations: [${all}, transfer]`
+        : `  operations: [${all}]     # add transfer after part 3A`,
+    ],
+    options: snapshotOption(hasSnapshots ? -1 : 0),
+  };
+}
 
 function cargoManifest(tree: Tree, library: string, dependencies: readonly string[] = []): string {
   const manifest = tableIn(tree, join(library, 'Cargo.toml'), parse);
@@ -104,7 +125,7 @@ function pythonProgram(tree: Tree, library: string): string {
   });
 }
 
-const stepped = { purpose: 'a stepped node', page: 'stepped-nodes.md' };
+const stepped = { purpose: 'a stepped node', page: 'stepped-nodes.md', hasTicks: true };
 const asyncPage = 'async-nodes.md';
 
 /** Within a language, the first that fits is chosen. */
@@ -113,12 +134,19 @@ export const glues: readonly Glue[] = [
     name: 'go-mit-lab',
     language: 'go',
     purpose: "MIT's Raft lab",
-    page: 'async-go.md',
+    page: 'courses.md',
     evidence: /\[\]\*labrpc\.ClientEnd/,
     electionTimeoutMs: 300,
-    options:
-      '{ snapshotEvery: -1 }     # entries between snapshots: -1 varies them, and 0 takes none',
-    draft: (tree) => goDraft('dissent_lab.go', labMain(tree)),
+    draft: (tree) => ({ ...goDraft('dissent_lab.go', labMain(tree)), options: snapshotOption(-1) }),
+  },
+  {
+    name: 'go-tinykv',
+    language: 'go',
+    purpose: "TinyKV's package raft",
+    page: 'courses.md',
+    evidence: /\/proto\/pkg\/eraftpb(?=")/,
+    hasTicks: true,
+    draft: tinyKvDraft,
   },
   {
     name: 'go-async',

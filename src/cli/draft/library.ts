@@ -2,9 +2,9 @@
 
 import { BadInput } from '#packages/core/errors';
 import { algorithmPackage } from './algorithm.ts';
+import { isCourse } from './courses.ts';
 import { type Glue, glues, type Language, languages } from './glues.ts';
 import type { Project } from './inspect.ts';
-import { isMitLab } from './mit-lab.ts';
 import { sourceText, type Tree } from './toolchain.ts';
 
 /** Tests and examples often drive a synchronous library with threads and timers. */
@@ -37,7 +37,7 @@ export function libraryIn(
   project: Project,
   tree: Tree,
 ): { readonly language: Language; readonly hasServer: boolean } | undefined {
-  if (isMitLab(tree)) return { language: 'go', hasServer: false };
+  if (isCourse(tree)) return { language: 'go', hasServer: false };
   const language = (Object.keys(languages) as Language[]).find((one) =>
     Object.values(languages[one]).some((pattern) => pattern.test(project.manifest)),
   );

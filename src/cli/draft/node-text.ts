@@ -15,18 +15,22 @@ const faultLines = [
   '# excludeFaults: [kill]     # if the node writes nothing',
 ];
 
+const storeAbilities = [
+  "  operations: [read, write, cas, delete, add, append]     # those of the glue's Store",
+];
+
 export const steppedText = (
-  { page, evidence, options, electionTimeoutMs = 1000 }: Glue,
+  { page, hasTicks, electionTimeoutMs = 1000 }: Glue,
   name: string,
   program: string,
-  build: Draft['build'],
+  { build, options, abilities = storeAbilities }: Draft,
 ): string =>
   [
     ...headOf(page, name, build),
     'stepped:',
     `  ${program}`,
-    "  operations: [read, write, cas, delete, add, append]     # those of the glue's Store",
-    `electionTimeoutMs: ${electionTimeoutMs}     # ${evidence ? "set it to the library's shortest election timeout" : 'ten ticks'}`,
+    ...abilities,
+    `electionTimeoutMs: ${electionTimeoutMs}     # ${hasTicks ? 'ten ticks' : "set it to the library's shortest election timeout"}`,
     ...(options ? [`options: ${options}`] : []),
     ...faultLines,
     '',

@@ -4,10 +4,11 @@
 import fs, { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { BadInput, Interrupted, Undecided } from '#packages/core/errors';
-import { type Edit, editedFiles } from '../../../sim/runtime/go/overlay/edits.ts';
+import { type Edits, editedFiles } from '../../../sim/runtime/go/overlay/edits.ts';
 import { goReleases } from '../../../sim/runtime/go/overlay/standard-library.ts';
 import { overlayFlag } from '../../go/overlay.ts';
 import { type GoEnvironment, goEnvironment, overlayableRoot } from '../../go/toolchain.ts';
+import { courseEdits, labFiles } from './courses.ts';
 import { preemptionSource } from './preemption.ts';
 import { runtimeEdits, runtimeSource } from './runtime.ts';
 
@@ -18,42 +19,16 @@ const oldestMinor = 25;
 
 const minorOf = (version: string): number => Number(/go1\.(\d+)/.exec(version)?.[1]);
 
-const labNetwork: Edit[] = [
-  [/^type ClientEnd struct \{/m, '$& Dissent func(string, interface{}, interface{}) bool;'],
-  [
-    /^func \((\w+) \*ClientEnd\) Call\((\w+) string, (\w+)[^,]*, (\w+) .*bool \{/m,
-    '$& if $1.Dissent != nil { return $1.Dissent($2, $3, $4) };',
-  ],
-];
-
-const labDisk: Edit[] = [
-  [/^type Persister struct \{/m, '$& Dissent func();'],
-  [
-    /^func \((\w+) \*Persister\) Save\w*\(.*\{/gm,
-    '$& if $1.Dissent != nil { defer $1.Dissent() };',
-  ],
-];
-
-/** Hooks for dissent_lab.go in the course's network and disk, which has moved in 2025. */
-function labFiles(root: string): File[] {
-  const refusal = (reason: string): BadInput =>
-    new BadInput(
-      `${root} is not a known layout of MIT's lab: ${reason}.\nnext: restore the course's labrpc.go and persister.go; see docs/async-go.md`,
-    );
-  const read = (path: string): string => {
-    if (!existsSync(join(root, path))) throw refusal(`it has no ${path}`);
-    return readFileSync(join(root, path), 'utf8');
-  };
-  const disk = `${existsSync(join(root, 'tester1')) ? 'tester1' : 'raft'}/persister.go`;
-  const files = editedFiles({ 'labrpc/labrpc.go': labNetwork, [disk]: labDisk }, read, refusal);
-  return files.map(([path, text]) => [join(root, path), text]);
-}
-
 /**
  * Returns the edited files of Go's runtime, or none, with a warning, for a toolchain that the edits
  * do not fit. Throws BadInput for an old one.
  */
-export function runtimeFiles(version: string, root: string, warn: (text: string) => void): File[] {
+export function runtimeFiles(
+  version: string,
+  root: string,
+  warn: (text: string) => void,
+  more: Edits = {},
+): File[] {
   const minor = minorOf(version);
   const next = `next: install Go ${goReleases.join(' or ')}, or set GOTOOLCHAIN=go${goReleases[0]}.0`;
   if (minor < oldestMinor) throw new BadInput(`${version} is too old for an async node.\n${next}`);
@@ -61,7 +36,11 @@ export function runtimeFiles(version: string, root: string, warn: (text: string)
   try {
     if (!goReleases.includes(`1.${minor}`)) throw new Undecided('it is for other releases');
     const read = (path: string): string => readFileSync(pathOf(path), 'utf8');
-    const edited = editedFiles(runtimeEdits, read, (reason) => new Undecided(reason));
+    const edited = editedFiles(
+      { ...runtimeEdits, ...more },
+      read,
+      (reason) => new Undecided(reason),
+    );
     const files: File[] = [
       ...edited,
       ['runtime/dissent.go', runtimeSource],
@@ -89,7 +68,7 @@ function seedsRuntime(folder: string): boolean {
 /** A stepped node also runs without the overlay, and a hunt says so if that costs time. */
 const steppedFiles = (folder: string, version: string, root: string): File[] =>
   seedsRuntime(folder) && minorOf(version) >= oldestMinor
-    ? runtimeFiles(version, root, () => undefined)
+    ? runtimeFiles(version, root, () => undefined, courseEdits(folder))
     : [];
 
 /** The overlay that the glue in `folder` needs, and the variables that select its toolchain. */
@@ -102,7 +81,7 @@ export function nodeOverlay(
   const GOROOT = overlayableRoot(environment);
   const files = [
     ...(has('dissent_async.go')
-      ? runtimeFiles(environment.GOVERSION, GOROOT, warn)
+      ? runtimeFiles(environment.GOVERSION, GOROOT, warn, courseEdits(folder))
       : steppedFiles(folder, environment.GOVERSION, GOROOT)),
     ...(has('dissent_lab.go') ? labFiles(dirname(folder)) : []),
   ];
