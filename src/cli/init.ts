@@ -13,15 +13,18 @@ import { readUserJson } from '#packages/core/user-files/json';
 import { plain } from '#reports/kit/text';
 import { describedSystem } from '../adapter/described.ts';
 import { setIfEqual } from '../adapter/resp.ts';
+import { driverVersion } from '../adapter/server.ts';
 import { adapterJsonSchema } from '../adapter/yaml/json-schema.ts';
 import { exampleFile, withPages } from '../batch/example-file.ts';
 import { eventKinds } from '../system-kind/events/events.ts';
 import { newCommand } from './command.ts';
+import type { GrpcRequests } from './draft/grpc.ts';
 import { inspectForCommand, inspectProject, type Project, treeAt } from './draft/inspect.ts';
 import { glueNames, libraryIn } from './draft/library.ts';
 import { maelstromNodeIn } from './draft/maelstrom.ts';
 import { nestedProjects } from './draft/nested.ts';
-import { clusterList, deleteLine, projectLines } from './draft/text.ts';
+import { objections } from './draft/node-server.ts';
+import { clusterList, deleteLine, inline, projectLines } from './draft/text.ts';
 import {
   type ClientTemplate,
   clientBuildIn,
@@ -118,6 +121,12 @@ const clients: Readonly<Record<string, (path: string, project?: Project) => read
   ],
 };
 
+const grpcLines = ({ read, write }: GrpcRequests): readonly string[] => [
+  `  read: ${inline(read)}`,
+  `  write: ${inline(write)}`,
+  '  refused: []     # responses that guarantee that the request was not executed, such as [{ has: not the leader }]; never a timeout',
+];
+
 const clientTodo =
   '  # TODO: your requests, over HTTP, gRPC or the Redis protocol. For any other: dissent init --client python';
 
@@ -169,7 +178,7 @@ function textOf(head: readonly string[], { protocol, path }: Answers, project?: 
     '',
     'client:',
     ...(project ? [clientTodo] : []),
-    ...client(path, project),
+    ...(project?.grpc ? grpcLines(project.grpc) : client(path, project)),
     '',
   ].join('\n');
 }
@@ -214,18 +223,41 @@ function projectFor(given: string | undefined, flags: Flags): Project | undefine
   if (project && (given === undefined || projectFiles.includes(name)))
     for (const one of projectFiles)
       refuseToReplace(join(folder, one), 'edit it, or remove it for a new draft');
-  return project;
+  const hasRequests = (flags.protocol ?? flags.path ?? flags.client) !== undefined;
+  return project && hasRequests ? { ...project, grpc: undefined } : project;
 }
 
-function printProject({ manifest, server, others, isUnknown }: Project): void {
+function printObjection({ server, others, objection }: Project): void {
+  if (objection === undefined) return;
+  const rest = others.length === 0 ? '' : ', and no other program is one';
+  const program = server.name ?? server.source;
+  printLine(
+    plain(
+      `note: ${program} seems to be no node's server, since it ${objections[objection]}${rest}`,
+    ),
+  );
+}
+
+function printProject(project: Project): void {
+  const { manifest, server, others, isUnknown, deployment, problems = [] } = project;
+  for (const problem of problems) printLine(plain(`note: ${problem}`));
   if (isUnknown)
     return printLine(plain(`found ${manifest}, but cannot tell how to start its server`));
-  const choice = others.length === 0 ? '' : `, the likeliest of ${others.length + 1} programs`;
+  const choice =
+    others.length === 0 || deployment ? '' : `, the likeliest of ${others.length + 1} programs`;
   const found =
     server.source === undefined
       ? withPages('no program; to test a library, see docs/stepped-nodes.md')
       : `the server ${server.name ?? server.source}${choice}`;
   printLine(plain(`found ${manifest} and ${found}`));
+  printObjection(project);
+  if (deployment) {
+    const { file, nodes, envFiles } = deployment;
+    const what = nodes.length > 1 ? `${nodes.length} nodes` : 'its command';
+    printLine(plain(`found ${what} in ${file}`));
+    for (const one of envFiles)
+      printLine(plain(`note: the draft has the variables of ${one}; remove any secret`));
+  }
   if (
     server.words[0] === 'python3' &&
     executableIn(process.env['PATH'] ?? '', 'python3')?.includes('/shims/')
@@ -298,6 +330,7 @@ function writeIfNode(project: Project, name = project.name): boolean {
   printLine(
     plain(`found ${project.manifest} and no server; if there is one, use \`init ${projectFile}\``),
   );
+  printObjection(project);
   writeStepped(projectFile, language, name);
   return true;
 }
@@ -339,7 +372,9 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
   const base = isExample ? writeExample(file) : textOf(head, answers, project);
   const text =
     client === undefined ? base : withClient(base, client.program(clientFolder, project), project);
-  describedSystem(parse(text), file);
+  // Drafted gRPC requests are left to `adapter`, since protobufjs may not be installed yet.
+  const unchecked = project?.grpc && { proto: undefined, client: { program: 'true' } };
+  describedSystem({ ...parse(text), ...unchecked }, file);
   if (project) printProject(project);
   writeAdapter(file, text, adapterJsonSchema());
   for (const [name, content] of Object.entries(project?.server.files ?? {}))
@@ -351,8 +386,12 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
     );
   }
   const edit = text.includes('# TODO') ? `edit the lines marked TODO in ${file}, then run: ` : '';
+  const install =
+    project?.grpc && !driverVersion('protobufjs', file) && !driverVersion('protobufjs')
+      ? 'npm install protobufjs'
+      : undefined;
   printLine(
-    `next: ${edit}${checkCommand(file, project ? undefined : clientBuildIn(folder, client))}`,
+    `next: ${edit}${checkCommand(file, project ? install : clientBuildIn(folder, client))}`,
   );
 }
 

@@ -48,7 +48,7 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
   ['timers', { 'package.json': '{}', 'lib/raft.js': 'setTimeout(vote)' }, /glue for .* timers/],
   [
     'a server if the program listens',
-    { ...crate, 'src/main.rs': `${spawns} TcpListener` },
+    { ...crate, 'src/main.rs': `${spawns} TcpListener env::args()` },
     /--stepped rust`\nfound Cargo.toml and the server/,
   ],
   [
@@ -57,9 +57,58 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
     /threads and channels, because/,
   ],
   [
-    'a server if an example listens',
-    { ...crate, 'src/lib.rs': spawns, 'examples/server.rs': 'fn main() { TcpListener }' },
+    'a server if an example takes arguments and serves clients',
+    { ...crate, 'src/lib.rs': spawns, 'examples/server.rs': 'env::args(); axum::serve()' },
     /found Cargo.toml and the server/,
+  ],
+  [
+    'no example that only talks to its peers',
+    { ...crate, 'src/lib.rs': spawns, 'examples/chat.rs': 'env::args(); TcpListener' },
+    /and no server.*examples.chat.rs .* serves no clients/s,
+  ],
+  [
+    'no program that reads only its log level',
+    { ...crate, 'src/main.rs': `${spawns} TcpListener\nenv::var("RUST_LOG")\n// env::args()` },
+    /and no server.*reads no argument, variable or configuration/s,
+  ],
+  [
+    'no demo of a whole cluster',
+    {
+      'go.mod': 'module raft',
+      'raft/rpc.go': 'func RequestVote() { net.Listen() }',
+      'main.go':
+        'package main\nfunc main() {\n n := flag.Int("nodes", 3, "")\n for i := range *n {\n  go raft.NewNode(i).Run()\n }\n}',
+    },
+    /and no server.*whole cluster in one process/s,
+  ],
+  [
+    'a server that describes its peers in a loop',
+    {
+      'setup.py': '',
+      'run.py': 'from raft import Node\nport = sys.argv[1]\nfor p in peers:\n  add(Node(p))',
+      'raft.py': 'import socket\ndef request_vote(): pass',
+    },
+    /found setup.py and the server run.py/,
+  ],
+  [
+    'no module that only a compiler names',
+    {
+      'package.json': '{"scripts": {"build": "babel index.js log.js -d lib"}}',
+      'index.js': 'requestVote(socket, process.env.PORT)',
+      'log.js': "require('./index')",
+    },
+    /found package.json and no server/,
+  ],
+  [
+    'the program that reads arguments, and not a storage class with a better name',
+    {
+      'setup.py': '',
+      'kv_server_store.py': "if __name__ == '__main__': Store()",
+      'launch.py':
+        'import config, socket\ndef request_vote(): pass\nif __name__ == "__main__": pass',
+      'config.py': 'def load(): return os.environ',
+    },
+    /the server launch.py/,
   ],
 ];
 

@@ -15,9 +15,12 @@ import { upFrom } from '#packages/core/ancestors';
 import { systems } from '../../systems/index.ts';
 import { cargo } from './cargo.ts';
 import { cmake } from './cmake.ts';
+import { type Deployment, findDeployment } from './containers/deployment.ts';
 import { go } from './go.ts';
 import { gradle } from './gradle.ts';
+import { type GrpcRequests, grpcRequests } from './grpc.ts';
 import { maven } from './maven.ts';
+import { type Objection, Sources } from './node-server.ts';
 import { npm } from './npm.ts';
 import { python } from './python.ts';
 import { type Candidate, sourceText, type Toolchain, type Tree } from './toolchain.ts';
@@ -25,13 +28,20 @@ import { type Candidate, sourceText, type Toolchain, type Tree } from './toolcha
 export interface Project {
   readonly manifest: string;
   /** Its build system is not supported, so its programs are not known. */
-  readonly isUnknown?: true;
+  readonly isUnknown?: true | undefined;
   /** Valid as the name of a system. */
   readonly name: string;
   /** Without a source if the project has no program. */
   readonly server: Omit<Candidate, 'source'> & { readonly source?: string };
   /** The most likely first. */
   readonly others: readonly Candidate[];
+  /** Why even the likeliest program is no node's server. */
+  readonly objection?: Objection | undefined;
+  /** How a Compose file or Dockerfile starts the server. */
+  readonly deployment?: Deployment | undefined;
+  /** Why such files could not be read. */
+  readonly problems?: readonly string[];
+  readonly grpc?: GrpcRequests | undefined;
   /** The `.proto` files that define services. */
   readonly protos?: readonly string[];
   /** A source file that seems to serve HTTP's DELETE for keys. */
@@ -133,13 +143,43 @@ const fileWithDeletes = (tree: Tree, { source }: Candidate): string | undefined 
 const projectMarker =
   /^(?:src|(?:GNUm|M|m)akefile|meson\.build|rebar\.config|build\.xml|Gemfile|dune-project|deps\.edn|deno\.json)$|\.(?:bazel|sbt|sln|[cf]sproj|cabal|c|cc|cpp|clj|cs|erl|exs?|go|hs|java|kt|ml|py|rb|rs|scala|swift|zig)$/;
 
-function unknownProject(root: string): Project | undefined {
+function unknownProject(root: string, marker: RegExp): Project | undefined {
   const names = isReadable(root) ? readdirSync(root).sort() : [];
-  const manifest = names.find((one) => projectMarker.test(one));
+  const manifest = names.find((one) => marker.test(one));
   if (manifest === undefined) return undefined;
   const build = names.some((one) => /makefile$/i.test(one)) ? 'make' : undefined;
   const name = nameOfFolder(root);
   return { manifest, isUnknown: true, name, server: { words: ['./server'], build }, others: [] };
+}
+
+/** Prefers the program that a container runs, and then one that passes for a node's server. */
+function withCheckedServer(project: Project, tree: Tree): Project {
+  const { name, server, others } = project;
+  const protos = servicesIn(tree);
+  const { source } = server;
+  const all = source === undefined ? [] : [{ ...server, source }, ...others];
+  const sources = new Sources(tree, all);
+  const likeliest = all.find((one) => sources.objectionTo(one) === undefined) ?? all[0];
+  const candidates = all.toSorted((a, b) => Number(b === likeliest) - Number(a === likeliest));
+  const grpc = grpcRequests(tree, protos);
+  const found = findDeployment({ tree, name, candidates, protocol: grpc && 'grpc' });
+  const { candidate, nodes = [] } = found.deployment ?? {};
+  // One container may run a demo, but several are a cluster, whatever their sources suggest.
+  const isDeployed = candidate && (nodes.length > 1 || !sources.objectionTo(candidate));
+  const chosen = isDeployed ? candidate : likeliest;
+  if (chosen === undefined) return { ...project, problems: found.problems };
+  return {
+    ...project,
+    isUnknown: undefined,
+    server: chosen,
+    others: candidates.filter((one) => one.source !== chosen.source),
+    objection: isDeployed ? undefined : sources.objectionTo(chosen),
+    deployment: isDeployed && found.deployment?.isInformative ? found.deployment : undefined,
+    problems: found.problems,
+    deletesIn: fileWithDeletes(tree, chosen),
+    protos,
+    grpc,
+  };
 }
 
 function inspect(root: string, toolchains: readonly Toolchain[]): Project | undefined {
@@ -158,10 +198,7 @@ function inspect(root: string, toolchains: readonly Toolchain[]): Project | unde
         a.source.length - b.source.length ||
         a.source.localeCompare(b.source, 'en'),
     );
-    if (server !== undefined) {
-      const deletesIn = fileWithDeletes({ root, files }, server);
-      return { manifest, name, server, others, protos: servicesIn({ root, files }), deletesIn };
-    }
+    if (server !== undefined) return { manifest, name, server, others };
     library ??= { manifest, name, server: toolchain.placeholder, others };
   }
   return library;
@@ -175,8 +212,14 @@ export const manifestNames = allToolchains.map(({ manifests }) => manifests);
 /**
  * Undefined if the folder holds no project. Throws BadInput for a manifest that cannot be parsed.
  */
-export const inspectProject = (root: string): Project | undefined =>
-  inspect(root, allToolchains) ?? unknownProject(root);
+export function inspectProject(root: string): Project | undefined {
+  const project = inspect(root, allToolchains) ?? unknownProject(root, projectMarker);
+  if (project) return withCheckedServer(project, treeAt(root));
+  // Scripts in a subfolder need no manifest.
+  const composed = unknownProject(root, /compose\.ya?ml$/);
+  const checked = composed && withCheckedServer(composed, treeAt(root));
+  return checked?.deployment && checked;
+}
 
 /**
  * For `--command`. Scripts run its adapter unedited, so a further build system must not start to
@@ -184,5 +227,5 @@ export const inspectProject = (root: string): Project | undefined =>
  */
 export function inspectForCommand(root: string): Project | undefined {
   const project = inspect(root, [cargo, go, maven, python]);
-  return project && { ...project, deletesIn: undefined };
+  return project && { ...project, protos: servicesIn(treeAt(root)) };
 }

@@ -5,7 +5,8 @@ import { algorithmPackage } from './algorithm.ts';
 import { isCourse } from './courses.ts';
 import { type Glue, glues, type Language, languages } from './glues.ts';
 import type { Project } from './inspect.ts';
-import { sourceText, type Tree } from './toolchain.ts';
+import { codeOf, network } from './node-server.ts';
+import type { Tree } from './toolchain.ts';
 
 /** Tests and examples often drive a synchronous library with threads and timers. */
 const isAuxiliary = (file: string): boolean =>
@@ -19,9 +20,8 @@ export const withoutAuxiliaries = (tree: Tree): Tree => ({
 /** The first match outside comments and Rust's test modules, such as "a.rs:3 has `spawn`". */
 function search(tree: Tree, language: Language, pattern: RegExp): string | undefined {
   for (const file of tree.files.filter((one) => languages[language].sources.test(one)).sort()) {
-    const [code = ''] = sourceText(tree, file).split(/^#\[cfg\(test\)\]\s*mod \w+ \{/m);
-    for (const [index, line] of code.split('\n').entries()) {
-      const match = /^\s*(?:\/[/*]|\*|#(?!\[))/.test(line) ? null : pattern.exec(line);
+    for (const [index, line] of codeOf(tree, file).split('\n').entries()) {
+      const match = pattern.exec(line);
       if (match) return `${file}:${index + 1} has \`${match[0].trim()}\``;
     }
   }
@@ -29,8 +29,6 @@ function search(tree: Tree, language: Language, pattern: RegExp): string | undef
 }
 
 const consensus = /request_?vote|append_?entries|acceptor|ballot|(?:\.|::)candidate\b/i;
-const network =
-  /listen|socket|\bbind\b|\bserve(?:\b|_)|_server\(|http|grpc|tcp|udp|zmq|axum|actix|rocket|flask|fastapi/i;
 
 /** Defined for a project without a program, and for one that implements a consensus algorithm. */
 export function libraryIn(
@@ -45,11 +43,11 @@ export function libraryIn(
   const hasNoProgram = project.server.source === undefined && !project.isUnknown;
   if (hasNoProgram) return { language, hasServer: false };
   if (search(tree, language, consensus) === undefined) return undefined;
-  // A library may have its own transport, and examples that serve no clients.
-  const files = isAuxiliary(project.server.source ?? '')
-    ? tree.files.filter(isAuxiliary)
-    : tree.files;
-  return { language, hasServer: search({ ...tree, files }, language, network) !== undefined };
+  // Without a manifest, the programs are not known.
+  const hasServer = project.isUnknown
+    ? search(tree, language, network) !== undefined
+    : project.objection === undefined;
+  return { language, hasServer };
 }
 
 /** No glue controls them. */

@@ -25,8 +25,14 @@ import { isBelow, tsconfigOf } from './tsconfig.ts';
 const textsIn = (value: unknown): string[] =>
   [value, ...Object.values(tableAt(value))].filter((one) => typeof one === 'string');
 
+/** Compilers, linters and test runners name files without running them as programs. */
+const readsFiles =
+  /^\s*(?:\w+=\S+\s+|npx\s+)*(?:babel|browserify|webpack|rollup|esbuild|tsc|tsup|uglifyjs|terser|\w*lint|jshint|prettier|standard|jsdoc|mocha|jest|vitest|tape?|ava|nyc|c8|cp|rm)\b/;
+
 const filesNamedIn = (value: unknown): string[] =>
   textsIn(value)
+    .flatMap((line) => line.split(/[;&|]+/))
+    .filter((command) => !readsFiles.test(command))
     .flatMap((line) => line.split(/[\s'"]+/))
     .filter((word) => /^[^*]+\.[cm]?[jt]s$/.test(word));
 

@@ -3,6 +3,7 @@
 import { stringify } from 'yaml';
 import { shellWord } from '#packages/core/shell-word';
 import { plain } from '#reports/kit/text';
+import type { Deployment } from './containers/deployment.ts';
 import type { Project } from './inspect.ts';
 
 const othersMax = 5;
@@ -28,14 +29,20 @@ function otherPrograms({ others, server }: Project): readonly string[] {
   ];
 }
 
-/** A comment, since an adapter with `proto` needs a driver and all the imports. */
-const protoLines = ({ protos = [] }: Project): readonly string[] =>
-  protos.length === 0
-    ? []
+export const inline = (value: unknown): string =>
+  stringify(value, { lineWidth: 0, singleQuote: true, collectionStyle: 'flow' }).trimEnd();
+
+/** A comment unless the requests need it, since `proto` needs a driver and all the imports. */
+function protoLines({ protos = [], grpc }: Project): readonly string[] {
+  if (protos.length === 0) return [];
+  const field = `proto: ${plain(JSON.stringify(protos))}     # needs \`npm install protobufjs\``;
+  return grpc
+    ? [field]
     : [
-        `# proto: ${plain(JSON.stringify(protos))}     # decodes gRPC between nodes, and allows requests such as`,
+        `# ${field}; decodes gRPC between nodes, and allows requests such as`,
         "#   read: { rpc: Get, body: { key: '{key}' }, field: value, decode: json }",
       ];
+}
 
 /** A server without deletes might take one for a write, and be blamed for it. */
 export const deleteLine = (field: string, project?: Project): string =>
@@ -53,16 +60,72 @@ export interface Choices {
   readonly clientBuild?: string | undefined;
 }
 
-export function projectLines(project: Project, given: Choices): readonly string[] {
-  const { words, go, env, build, source, name, args } = project.server;
+const placeholderLines = [
+  '# {node} is n1, {number} 1, {dir} the data directory; {client} and {peer} are HOST:PORT to listen at',
+  '# (also {client.host}, {client.port}); {peers} repeats `peers` for each other node.',
+];
+
+const peersLine = (peers = '{number}={host}:{port}'): string => fields({ peers });
+
+function guessedLines({ server }: Project, given: Choices): readonly string[] {
+  const { words, env, source, name, args } = server;
   const { command = `${lineOf(words)} ${args ?? '{number} {dir} {client} {peer} {peers}'}` } =
     given;
-  const builds = [build, given.clientBuild].filter((one) => one !== undefined);
-  const todo = [
-    `# TODO: ${source ? `the arguments or \`env\` that ${plain(name ?? source)} takes` : 'your server and its arguments'}.`,
-    '# {node} is n1, {number} 1, {dir} the data directory; {client} and {peer} are HOST:PORT to listen at',
-    '# (also {client.host}, {client.port}); {peers} repeats `peers` for each other node.',
+  const todo = `# TODO: ${source ? `the arguments or \`env\` that ${plain(name ?? source)} takes` : 'your server and its arguments'}.`;
+  return [
+    ...(given.command === undefined ? [todo, ...placeholderLines] : []),
+    fields({ command, env }),
+    ...(command.includes('{peers}') ? [peersLine(given.peers)] : []),
+    command.includes('{cluster}') ? clusterList : `# ${clusterList}`,
+    `${args && given.command === undefined ? '' : '# '}peerPorts: [client]     # if clients and peers use the same port`,
   ];
+}
+
+function deployedLines(deployment: Deployment): readonly string[] {
+  const { file, nodes, omitted, envFiles, addresses, fixedPaths } = deployment;
+  const { listen, ...rest } = deployment.fields;
+  const from = [file, ...envFiles].join(' and ');
+  const ports = addresses.others.map(({ ports: [port], label }) =>
+    label ? `${port} (${label})` : port,
+  );
+  const notes = [
+    nodes.length > 1
+      ? `The services ${nodes.join(', ')} of ${from}, without containers.`
+      : `TODO: the arguments or \`env\` with each node's identity and peers; ${from} starts only one.`,
+    ...(omitted.length > 0 ? [`Not started: ${omitted.join(', ')}.`] : []),
+    ...fixedPaths.map(
+      (path) => `TODO: the arguments or \`env\` that move its volume ${path} to {dir}.`,
+    ),
+  ];
+  return [
+    ...notes.map((note) => `# ${plain(note)}`),
+    ...(nodes.length > 1 ? [] : [...placeholderLines, `# ${peersLine()}`, `# ${clusterList}`]),
+    fields(rest),
+    ...(listen === undefined ? [] : [`listen: ${inline(listen)}`]),
+    ...(ports.length > 0
+      ? [plain(`#   Its other ports, if clients use one of them: ${ports.join(', ')}`)]
+      : []),
+  ];
+}
+
+const optionalFields = [
+  'join: --join {first.client}     # for the first start of all nodes but n1; appended, or in place of {join}',
+  "config: { node.conf: 'id = {number}' }     # files to write into {dir}",
+  'form: { POST: /init }     # requests that form the cluster',
+  "cwd: '{dir}'     # if it writes to its working directory",
+  'listen: [127.0.0.1:8001, 127.0.0.1:8002, 127.0.0.1:8003]     # if its addresses are fixed',
+  "ready: { run: 'true' }     # if it listens only on UDP",
+  'excludeFaults: [kill]     # if it keeps its state only in memory; then also remove `hunt`',
+  'tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down',
+  'electionTimeoutMs: 5000     # if elections take seconds',
+];
+
+export function projectLines(project: Project, given: Choices): readonly string[] {
+  const { server, deployment } = project;
+  const { go } = server;
+  const builds = [server.build, given.clientBuild].filter((one) => one !== undefined);
+  const isUnset = (line: string): boolean =>
+    deployment?.fields[line.slice(0, line.indexOf(':'))] === undefined;
   return [
     fields({ name: given.name ?? project.name, world: 'sim', repros: 'repros' }),
     '# known: known-failures.txt',
@@ -77,22 +140,8 @@ export function projectLines(project: Project, given: Choices): readonly string[
           '#   It is simulated as WebAssembly. For --gdb and --coverage, write {package: ..., runtime: native}.',
         ]
       : []),
-    ...(given.command === undefined ? todo : []),
-    fields({ command, env }),
-    ...(command.includes('{peers}')
-      ? [fields({ peers: given.peers ?? '{number}={host}:{port}' })]
-      : []),
-    command.includes('{cluster}') ? clusterList : `# ${clusterList}`,
-    `${args && given.command === undefined ? '' : '# '}peerPorts: [client]     # if clients and peers use the same port`,
-    '# join: --join {first.client}     # for the first start of all nodes but n1; appended, or in place of {join}',
-    "# config: { node.conf: 'id = {number}' }     # files to write into {dir}",
-    '# form: { POST: /init }     # requests that form the cluster',
-    "# cwd: '{dir}'     # if it writes to its working directory",
-    '# listen: [127.0.0.1:8001, 127.0.0.1:8002, 127.0.0.1:8003]     # if its addresses are fixed',
-    "# ready: { run: 'true' }     # if it listens only on UDP",
-    '# excludeFaults: [kill]     # if it keeps its state only in memory; then also remove `hunt`',
-    '# tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down',
-    '# electionTimeoutMs: 5000     # if elections take seconds',
+    ...(deployment ? deployedLines(deployment) : guessedLines(project, given)),
+    ...optionalFields.filter(isUnset).map((line) => `# ${line}`),
     ...protoLines(project),
     ...otherPrograms(project),
     '',
