@@ -32,6 +32,8 @@ export interface Anomaly {
    * A possible cause other than the system under test. The explanation contains this sentence too.
    */
   readonly cause?: string;
+  /** The inferred mappings of messages on which it rests, as an adapter would have them. */
+  readonly assumes?: readonly string[];
   /**
    * The `index` of the invocation or completion of the one operation that cannot be explained, if
    * there is one. Reports highlight it.

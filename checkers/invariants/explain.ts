@@ -5,12 +5,15 @@ import type { Anomaly } from '../checker.ts';
 import { protocolRules } from '../protocol/all.ts';
 import type { Disturbance } from './disturbances.ts';
 import { applyOrder, type Rule } from './facts.ts';
-import type { LogEvent } from './log-event.ts';
+import type { Assumption, LogEvent } from './log-event.ts';
 import type { Conflict } from './log-invariants.ts';
 import { ranksOf } from './rank.ts';
 
 /** Of what happened between two lines, this many first and last steps are shown. */
 const stepsAtEachEnd = 4;
+
+export const assumptionHeading =
+  'This assumes an inferred mapping. To correct it, run `dissent adapter --save-mapping`:';
 
 function textOf({ node, line, message }: LogEvent): string {
   if (message !== undefined) return `${node} sent to ${message.to}: ${line}`;
@@ -84,13 +87,26 @@ function causesOf(
   return (last.message ? mappingCauses : otherCauses)(conflict, rule, last);
 }
 
+/** The inferred mappings of the cited messages, and of those whose absence the rule relies on. */
+function assumedIn({ name, events }: Conflict, all: readonly Assumption[]): string[] {
+  const messages = events.flatMap(({ message }) => message ?? []);
+  const { counts } = protocolRules.get(name) ?? {};
+  const isKnown = (label: string): boolean => all.some(({ type }) => type === label);
+  const isCited = (type: string | undefined): boolean =>
+    messages.some(({ label }) => (type === undefined ? !isKnown(label) : label === type));
+  return all.flatMap(({ kind, type, text }) => (kind === counts || isCited(type) ? text : []));
+}
+
+/** `assumptions`: the mapping of messages, if it is inferred. */
 export function anomalyOf(
   conflict: Conflict,
   context: readonly LogEvent[],
   disturbances: readonly Disturbance[],
   originNs: number,
+  assumptions: readonly Assumption[] = [],
 ): Anomaly {
   const { name, explanation, events, basis } = conflict;
+  const assumes = assumedIn(conflict, assumptions).map(plain);
   const [first, second] = [events[0], events.at(-1)] as [LogEvent, LogEvent];
   const time = (ns: number): string => `${((ns - originNs) / 1e9).toFixed(3)} s`;
   const step = (ns: number, text: string): string => `${time(ns).padStart(10)}  ${text}`;
@@ -133,6 +149,7 @@ export function anomalyOf(
     `${explanation}.`,
     ...[...earlier, ...cited.slice(-1)].map(({ line }) => line),
     ...(basis === undefined ? [] : [`${basis}.`]),
+    ...(assumes.length > 0 ? [assumptionHeading, ...assumes.map((one) => `- ${one}`)] : []),
     ...causesOf(conflict, second, disturbances),
   ];
   return {
@@ -140,6 +157,7 @@ export function anomalyOf(
     ...(conflict.variant && { signature: `${name} (${conflict.variant})` }),
     explanation: lines.map(plain).join('\n'),
     operations: [],
+    ...(assumes.length > 0 && { assumes }),
     events: events.map((event) => ({ ...event, timeNs: event.timeNs - originNs })),
   };
 }

@@ -51,6 +51,16 @@ export interface RuleViolation {
   readonly evidence: readonly (Matched & { readonly node: string; readonly ageNs: number })[];
 }
 
+/** One mapping that a hunt has inferred. */
+export interface Assumption {
+  /** Such as `vote`. */
+  readonly kind: string;
+  /** Undefined for a response that is paired with its request. */
+  readonly type: string | undefined;
+  /** As an adapter would have it. */
+  readonly text: string;
+}
+
 /** What `events.messages` saw in a run. */
 export interface MessageSummary {
   /** By key, such as `messages.vote`. */
@@ -71,6 +81,12 @@ export interface MessageSummary {
   readonly uncheckedRules?: Readonly<Record<string, Miss>>;
   /** The nodes that were sent entries without their commands. */
   readonly witnesses?: readonly string[];
+  /** Only if the mapping is inferred. */
+  readonly inferred?: {
+    readonly assumptions: readonly Assumption[];
+    /** Hashes of the shapes of those messages from which more might be inferred. */
+    readonly outlines: readonly number[];
+  };
   /** The world does not show messages. */
   readonly isUnread?: true;
 }

@@ -69,7 +69,9 @@ export function logMonitor(
       const evidence = { tallies, counts, messages, exempt, excuses, ...sizes };
       const observations = observationsOf(declared ?? [], evidence);
       return {
-        anomalies: conflicts.map((one) => anomalyOf(one, context, disturbances, originNs)),
+        anomalies: conflicts.map((one) =>
+          anomalyOf(one, context, disturbances, originNs, messages?.inferred?.assumptions),
+        ),
         reason: conflicts[0] && plain(conflicts[0].explanation),
         details: {
           eventCounts: Object.fromEntries(counts),

@@ -35,6 +35,12 @@ export function mappingMiss(
       isOptional: true,
     };
   const { count = 0, problems: [problem] = [] } = summary.mappings[key] ?? {};
+  if (summary.inferred && (problem !== undefined || count === 0))
+    return {
+      cause: plain(`the inferred mapping of ${key} did not match`),
+      remedy: 'run more tests, or review the mapping that `dissent adapter --save-mapping` saves',
+      isOptional: true,
+    };
   if (problem !== undefined)
     return {
       cause: plain(problem),

@@ -3,6 +3,7 @@
 import { duration, grouped, plain, plural } from '../kit/text.ts';
 import { activeTestsNeeded, missingEvidence } from './coverage.ts';
 import { coverageLines, excusedLines, listed } from './coverage-lines.ts';
+import { inferredTexts } from './depth.ts';
 import { nearMatchLines, simplestFirst } from './entries.ts';
 import { failureLines } from './failure-lines.ts';
 import { sourceLines } from './source.ts';
@@ -155,6 +156,7 @@ export function verdictLines(result: HuntSummary): string[] {
     huntHeadline(result),
     ...caveats(result, valid === 'unknown' ? undecidedLinesMax : 1),
     ...signatureLines(result),
+    ...inferredTexts(result),
     ...excusedLines(result),
     ...(failures.length === 0 ? coverageLines(result) : []),
     ...(source ? sourceLines(source) : []),

@@ -11,7 +11,7 @@ import {
   crashPointsTitle,
   dimensionsOf,
 } from './coverage.ts';
-import { electionTexts } from './depth.ts';
+import { electionTexts, inferredTexts } from './depth.ts';
 import { fileRows, sourceTotals, unreachedFunctions } from './source.ts';
 import type { HuntReportData, SeedRow } from './types.ts';
 import { untestedTexts } from './untested.ts';
@@ -69,7 +69,7 @@ export function coverageSections(data: HuntReportData): Section[] {
     .toSorted(([, a], [, b]) => a - b)
     .map(([name, count]) => ({ name, counts: { [system]: count } }));
   const notes = ['Only conclusive tests count, and only faults that took effect.'];
-  const depth = electionTexts(data);
+  const depth = [...inferredTexts(data), ...electionTexts(data)];
   const untested = untestedTexts(data);
   return [
     ...(untested.length > 0

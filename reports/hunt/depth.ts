@@ -33,6 +33,18 @@ export function electionTexts({ protocol, runs }: HuntSummary): string[] {
   ];
 }
 
+/** What the hunt has inferred from the messages, in place of a declaration. */
+export function inferredTexts({ protocol }: HuntSummary): string[] {
+  const { messages = {}, roles } = protocol?.inferred ?? {};
+  const kinds = Object.keys(messages);
+  const name = 'prepare' in messages || 'accept' in messages ? 'Paxos' : 'Raft';
+  const mapping = `inferred: the mapping of ${name}'s messages (${kinds.join(', ')}); \`dissent adapter --save-mapping\` saves it`;
+  return [
+    ...(kinds.length > 0 ? [mapping] : []),
+    ...(roles ? ['inferred: who leads, from the messages, since the nodes report no roles'] : []),
+  ];
+}
+
 /** One line for each event that would check more of them. */
 export function invariantTexts({ protocol, tested, runs, claims = [] }: HuntSummary): string[] {
   if (protocol === undefined || runs === 0) return [];

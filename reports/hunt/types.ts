@@ -42,6 +42,10 @@ export interface ProtocolRow {
   readonly electionTimeout?:
     | { readonly ms: number; readonly source: 'declared' | 'measured' | 'assumed' }
     | undefined;
+  /** What the hunt has inferred: a mapping by kind of message, and whether it gives the roles. */
+  readonly inferred?:
+    | { readonly messages?: object | undefined; readonly roles?: true | undefined }
+    | undefined;
   /** By invariant: what it needs in order to be checked. */
   readonly needs?: Readonly<Record<string, string>> | undefined;
 }

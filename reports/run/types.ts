@@ -168,6 +168,8 @@ export interface ReportAnomaly {
   readonly explanation: string;
   /** A possible cause other than the system under test. */
   readonly cause?: string;
+  /** The inferred mappings of messages on which it rests. */
+  readonly assumes?: readonly string[];
   /** In invocation order. May be limited to those nearest to the impossible one. */
   readonly operations: readonly EvidenceOperation[];
   /** Operations of the anomaly that are not listed. */

@@ -1,5 +1,6 @@
 /** The few lines of a failure's evidence that a hunt prints. */
 
+import { assumptionHeading } from '#checkers/invariants/explain';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import { shorten } from '../kit/text.ts';
 import type { EvidenceStep, Harm } from '../run/results.ts';
@@ -84,8 +85,9 @@ export function briefEvidence({ results, anomalies, source }: ReportData): strin
 
 /** How a correct system could have failed in this way. */
 export function otherCauses({ anomalies }: ReportData): string[] {
-  const { cause, events = [] } = anomalies[0] ?? {};
+  const { cause, assumes, events = [] } = anomalies[0] ?? {};
   if (cause !== undefined) return [cause];
+  if (assumes) return [assumptionHeading, ...assumes.map((one) => `  ${one}`)];
   return events.some((one: LogEvent) => one.message !== undefined)
     ? ['A wrong mapping of messages can cause this too; the report lists what to rule out.']
     : [];

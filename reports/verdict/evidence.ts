@@ -178,6 +178,7 @@ export function reportAnomaly(
       .map((one) => operationOf(one, one === impossible)),
     left: attempts.length - near.size,
     ...(anomaly.cause === undefined ? {} : { cause: plain(anomaly.cause) }),
+    ...(anomaly.assumes && { assumes: anomaly.assumes.map(plain) }),
     ...(anomaly.events === undefined ? {} : { events: anomaly.events }),
     ...(anomaly.cycle === undefined ? {} : { cycle: printable(anomaly.cycle) }),
   };

@@ -8,7 +8,7 @@ import {
   type EventSources,
   roleEvents,
 } from '../system-kind/events/recorder.ts';
-import { mappedIn } from '../system-kind/messages/mapping.ts';
+import { mappedIn, unmappedIn } from '../system-kind/messages/mapping.ts';
 import type { EventOffer } from '../system-kind/protocol.ts';
 import { hasLeads } from './groups.ts';
 import type { Options, System } from './system.ts';
@@ -40,6 +40,7 @@ export const logSourcesOf = (
 ): EventSources => ({
   patterns: patternsOf(system.events),
   mapped: mappedIn(system.events),
+  unmapped: unmappedIn(system.events),
   skipRules: typeof system.events === 'object' ? system.events.skipRules : undefined,
   toleratesMinority: system.tolerates === 'minority',
   parsesRoles: system.roleIn !== undefined,
@@ -70,7 +71,10 @@ const offers = new WeakMap<System, Map<string | undefined, EventOffer>>();
 
 export function eventOfferOf(system: System, world?: string): EventOffer {
   const byWorld = offers.get(system) ?? new Map<string | undefined, EventOffer>();
-  const offer = byWorld.get(world) ?? applicableOffer(offerIn(system, world), system.leaderless);
+  const offer = byWorld.get(world) ?? {
+    ...applicableOffer(offerIn(system, world), system.leaderless),
+    isUnmapped: unmappedIn(system.events) !== undefined,
+  };
   offers.set(system, byWorld.set(world, offer));
   return offer;
 }

@@ -16,7 +16,8 @@ import { presets } from '../system-kind/events/presets.ts';
 import { realRecorder } from '../system-kind/events/real-events.ts';
 import type { EventRecorder, EventSources } from '../system-kind/events/recorder.ts';
 import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
-import { mappedIn } from '../system-kind/messages/mapping.ts';
+import { type Inferred, sourcesWith } from '../system-kind/messages/inferred.ts';
+import { mappedIn, unmappedIn } from '../system-kind/messages/mapping.ts';
 import type { EventOffer } from '../system-kind/protocol.ts';
 import type { RunningSystem, StartContext } from '../system-kind/system.ts';
 import { type MessageHooks, messageHooksFor } from './message-events.ts';
@@ -47,24 +48,26 @@ function declaredIn(source: Settings['events'] = {}): DeclaredEvents {
 export function eventSourcesIn(
   source: Settings['events'],
   tolerates?: Settings['tolerates'],
+  inferred?: Inferred,
 ): EventSources | undefined {
   const { events } = declaredIn(source);
   const file = typeof source === 'string' ? source : source?.file;
-  const [patterns, mapped] = [patternsOf(events), mappedIn(events)];
-  return patterns.length + mapped.length > 0
-    ? {
-        patterns,
-        mapped,
-        file,
-        skipRules: typeof events === 'object' ? events.skipRules : undefined,
-        toleratesMinority: tolerates === 'minority',
-      }
-    : undefined;
+  const declared = {
+    patterns: patternsOf(events),
+    mapped: mappedIn(events),
+    unmapped: unmappedIn(events),
+    file,
+    skipRules: typeof events === 'object' ? events.skipRules : undefined,
+    toleratesMinority: tolerates === 'minority',
+  };
+  const sources = sourcesWith(declared, inferred);
+  return sources.patterns.length > 0 || sources.mapped?.length ? sources : undefined;
 }
 
 export function eventOfferIn(source: Settings['events']): EventOffer {
-  const { patterns = [], mapped } = eventSourcesIn(source) ?? {};
-  return offerOf(patterns, [], mapped);
+  const { events } = declaredIn(source);
+  const isUnmapped = unmappedIn(events) !== undefined;
+  return { ...offerOf(patternsOf(events), [], mappedIn(events)), isUnmapped };
 }
 
 /** A stored run can be analyzed without its file. */

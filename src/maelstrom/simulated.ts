@@ -130,7 +130,7 @@ function startNodeIn(
 export async function startMaelstrom(context: SimulatedContext): Promise<SimulatedSystem> {
   const { simulation, seed, signal } = context;
   const options = context.options as Settings;
-  const sources = eventSourcesIn(options.events, options.tolerates);
+  const sources = eventSourcesIn(options.events, options.tolerates, context.inferred);
   const events = new SimulatedEvents(
     context,
     sources ?? { patterns: [] },

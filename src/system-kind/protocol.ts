@@ -73,6 +73,8 @@ export interface EventOffer {
   /** Whether it maps messages, and the world shows them. */
   readonly readsMessages?: boolean;
   readonly mapped?: readonly Mapped[];
+  /** Whether it declares no `events.messages`, so that a hunt may infer them. */
+  readonly isUnmapped?: boolean;
   /** Whether its log or its messages tell who leads. */
   readonly logsLeaders: boolean;
   /** Whether only status requests reveal a new leader. */

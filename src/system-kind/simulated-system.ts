@@ -6,6 +6,7 @@ import type { NodeThreads } from '#reports/threads/types';
 import type { NodeEnd } from '../sim/process.ts';
 import type { Simulation } from '../sim/runtime/kernel/simulation.ts';
 import type { ProgramNode } from '../sim/runtime/node.ts';
+import type { Inferred } from './messages/inferred.ts';
 import type { MessageSink } from './messages/message.ts';
 import type { RunningSystem, StartContext } from './system.ts';
 
@@ -13,6 +14,7 @@ export interface SimulatedContext
   extends Pick<StartContext<unknown>, 'nodes' | 'seed' | 'options' | 'signal'> {
   /** See `TestSpec`. */
   readonly startCrash?: number | undefined;
+  readonly inferred?: Inferred | undefined;
   readonly onStartCrash?: (node: string, call: string) => void;
   /** See `ProgramJob`. */
   readonly shortStepsFromNs?: number | undefined;

@@ -11,6 +11,7 @@ import { diskProfiles } from '#packages/faulty-folder/model/profile';
 import { networkKinds } from '../cluster/network/network.ts';
 import { simOptionsSchema } from '../sim/test-options.ts';
 import { episodeSchema } from './episode.ts';
+import { inferredSchema } from './messages/inferred.ts';
 import { finalChecks } from './tolerance.ts';
 
 /** With more nodes or clients on one host, a test measures the host. */
@@ -170,6 +171,8 @@ export const specSchema = z.strictObject({
   diskProfile: z.enum(diskProfiles).optional(),
   /** The simulator's options. Ignored on real processes. */
   sim: simOptionsSchema.optional(),
+  /** The mapping of messages that a simulated hunt has inferred. The adapter's own replaces it. */
+  inferred: inferredSchema.optional(),
   /** Protocol traces in `nodes/<n>/trace.jsonl`. */
   trace: z.boolean(),
   /** What kind of test a hunt generated, such as `elections`. It has no effect on the run. */

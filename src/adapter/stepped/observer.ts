@@ -32,6 +32,7 @@ const isInAlgorithm = (site: string): boolean => /\((?!main\.go:)[^()]+:\d+\)/.t
 export interface ObserverParts {
   readonly recorder: EventRecorder;
   readonly sink: MessageSink | undefined;
+  readonly roleIn?: ReplicaParts['roleIn'];
   readonly record: RecordEvent | undefined;
   readonly capture: MessageCapture | undefined;
   /** Whether the nodes' logs have a line for each event. */
@@ -92,6 +93,7 @@ export class NodeObserver {
     this.#detector.started(node);
     return {
       detector: this.#detector,
+      roleIn: this.#parts.roleIn,
       log: (line) => {
         this.#print(node, line);
         onNodeEvent({ node, source: 'log', text: line });
@@ -154,8 +156,8 @@ export class NodeObserver {
   }
 
   #onSend(from: string, to: string, body: Payload): (() => void) | undefined {
-    const { record, sink, onActivity } = this.#parts;
-    if (!sink && !record && !onActivity) return undefined;
+    const { record, capture, sink, onActivity } = this.#parts;
+    if (!sink && !record && !capture && !onActivity) return undefined;
     const receipts: Receipt[] = [];
     for (const fields of sink || onActivity ? unbatched(opened(body.value)) : []) {
       const named = namedMessage(fields);
@@ -164,7 +166,7 @@ export class NodeObserver {
       if (label !== 'message') onActivity?.(from, `the message "${label}"`);
       if (sink) receipts.push(sink(message));
     }
-    let delivered = record && this.#record(from, to, body);
+    let delivered = (record ?? capture) && this.#record(from, to, body);
     return () => {
       for (const receipt of receipts) receipt.arrive('now');
       delivered?.();

@@ -20,6 +20,7 @@ import type { EventEffect } from './events.ts';
 import type { Exchange, Receiver } from './exchange.ts';
 import type { StackCounts } from './go/stacks.ts';
 import type { Payload } from './payload.ts';
+import type { RoleReader } from './sent-roles.ts';
 import type { StepDetector } from './step-detector.ts';
 
 /** JSON omits the function, and a simulated link passes it on. */
@@ -43,6 +44,8 @@ export interface ReplicaParts {
   onStall?(site: string, ms: number): void;
   log(line: string): void;
   onEvent(event: EventEffect): void;
+  /** Only for a node that reports no roles. */
+  readonly roleIn?: RoleReader | undefined;
   /** Before the write is durable, because a crash may keep it all the same. */
   onReplace?(): void;
   onStacks?(stacks: StackCounts): void;
@@ -262,6 +265,8 @@ export class SteppedReplica implements Replica, Receiver {
       this.#parts.exchange.submit({ type: 'message', node: to, now: this.#now, from: to, body });
       return;
     }
+    const role = this.#parts.roleIn?.(this.#node, this.#status, body);
+    if (role) this.#onEvent(role);
     const onArrival = this.#parts.onSend?.(to, body);
     const message: Envelope = { kind: 'algorithm', message: body, onArrival };
     effects.push({ kind: 'send', to, message, afterDurable: 0 });

@@ -18,6 +18,7 @@ import { ProgramOutput } from './output.ts';
 import { summaryOf } from './panic.ts';
 import { testErrorOf } from './program.ts';
 import { type ReplicaParts, SteppedReplica } from './replica.ts';
+import { roleReaderFor } from './sent-roles.ts';
 import { SimulatedProgram } from './simulated-program.ts';
 import type { SteppedSystem } from './system.ts';
 import { type TraceRecorder, traceRecorder } from './trace/recorder.ts';
@@ -59,6 +60,7 @@ export class SteppedCluster {
     this.observer = new NodeObserver({
       recorder: this.events.recorder,
       sink: this.events.sink,
+      roleIn: roleReaderFor(stepped.sources, context.inferred),
       record: simulation.record,
       capture: simulation.network.capture,
       printsEvents: true,

@@ -51,7 +51,8 @@ const others: Readonly<Record<string, string>> = {
   'leader.field': 'The path to the field of a JSON response that names the leader.',
   'leader.header': 'The header that names the leader.',
   'events.preset': "The patterns for a library's own log.",
-  'events.messages': 'The messages of Raft or Paxos. `dissent adapter --world sim` proposes them.',
+  'events.messages':
+    'The messages of Raft or Paxos. If omitted, simulated hunts infer them; `none` prevents that.',
   'events.optional': 'The keys of patterns that may match no line of a test.',
   'apply.ordered': 'False if a process may apply a lower index after a higher one.',
   'logs.files': "A node's log files, such as '{dir}/server.log'.",

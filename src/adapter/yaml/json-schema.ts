@@ -79,7 +79,7 @@ function eventsSchema(): z.ZodType {
   const fields = {
     ...Object.fromEntries(kinds),
     messages: z.union([
-      z.enum(Object.keys(messagePresets)),
+      z.enum([...Object.keys(messagePresets), 'none']),
       z.strictObject(Object.fromEntries(messages)).partial(),
     ]),
     preset,

@@ -6,6 +6,7 @@ import { type ExcuseName, excuseTable } from '#packages/core/excuse';
 import type { Miss } from '#packages/core/observation';
 import { mergeSources } from '#packages/core/source-coverage';
 import type { Explored } from '../../system-kind/episode.ts';
+import { inferredSchema } from '../../system-kind/messages/inferred.ts';
 
 const counts = z.record(z.string(), z.number());
 const flag = z.literal(true).exactOptional();
@@ -91,6 +92,8 @@ const protocolSchema = z.strictObject({
   electionTimeout: z
     .strictObject({ ms: z.number(), source: z.enum(['declared', 'measured', 'assumed']) })
     .optional(),
+  /** What the hunt has inferred from the messages. */
+  inferred: inferredSchema.optional(),
   /** By invariant: what it needs in order to be checked. */
   needs: z.record(z.string(), z.string()).optional(),
 });

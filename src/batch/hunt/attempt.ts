@@ -30,6 +30,8 @@ export interface Attempt<O extends Outcome = Outcome> {
   readonly facts: TestFacts;
   /** If the hunt measured it after its start. */
   readonly electionTimeout?: ElectionTimeout;
+  /** If its run has revised what the hunt had inferred. */
+  readonly inferred?: TestSpec['inferred'];
   /** Why the harness could not finish it. The verdict is then inconclusive. */
   readonly harnessError?: string;
   /** Of a simulated program. */

@@ -2,31 +2,25 @@
 
 import type { Outcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import { worldKindOf } from '../../run/spec/worlds.ts';
-import { systems } from '../../systems/index.ts';
+import { offerIn } from '../../run/triggers/offer.ts';
 import type { ProtocolDepth } from '../formats/hunt-coverage.ts';
 import { electionTimeoutFor, type HistoryOf } from './election-timeout.ts';
 import { isElectionLayout } from './generate/focus.ts';
+import { isUsers } from './inference.ts';
 import type { Run } from './runner.ts';
-import type { HuntSubject } from './subject.ts';
-
-const offerFor = ({ system, systemOptions, world }: TestSpec) =>
-  systems.get(system)?.events?.(systemOptions, world);
+import type { ProbedSubject } from './subject.ts';
 
 /** Whether the test's system reports when a node becomes leader. */
 export const showsElections = (spec: TestSpec): boolean =>
-  offerFor(spec)?.names.includes('becomeLeader') === true;
+  offerIn(spec)?.names.includes('becomeLeader') === true;
 
 /** By invariant: the line that would declare it. */
-function invariantNeeds(spec: TestSpec): Record<string, string> {
-  const { missing = [], readsMessages } = offerFor(spec) ?? {};
-  // Users cannot edit a shipped adapter, and a single node has no protocol.
-  const canAdd = spec.nodes > 1 && (spec.systemFile !== undefined || spec.system === 'maelstrom');
-  if (!canAdd) return {};
-  const canMap =
-    readsMessages === false && !worldKindOf(spec).hasHosts && spec.systemFile !== undefined;
+function invariantNeeds(spec: TestSpec, whyUnmapped: string | undefined): Record<string, string> {
+  const { missing = [] } = offerIn(spec) ?? {};
+  // A single node has no protocol.
+  if (spec.nodes === 1 || !isUsers(spec)) return {};
   return Object.fromEntries([
-    ...(canMap ? [['the rules of Raft or Paxos', 'run `dissent adapter --save-mapping`']] : []),
+    ...(whyUnmapped ? [['the rules of Raft or Paxos', whyUnmapped]] : []),
     ...missing.flatMap(({ invariants, line }) =>
       invariants.map((name) => [name, `add to events  ${line}`]),
     ),
@@ -38,15 +32,21 @@ function invariantNeeds(spec: TestSpec): Record<string, string> {
  * there is no protocol to see.
  */
 async function protocolOf(
-  subject: HuntSubject,
+  subject: ProbedSubject,
   tests: readonly TestSpec[],
   run: HistoryOf,
 ): Promise<ProtocolDepth | undefined> {
-  const needs: Record<string, string> = Object.assign({}, ...tests.map(invariantNeeds));
+  const { inferred, whyUnmapped } = subject;
+  const needs: Record<string, string> = Object.assign(
+    {},
+    ...tests.map((one) => invariantNeeds(one, whyUnmapped)),
+  );
+  const known = { needs, ...(inferred && { inferred }) };
   const test = tests.find(({ focus }) => isElectionLayout(focus));
-  const hasEvents = tests.some((one) => offerFor(one)?.declared.length);
-  if (test === undefined) return hasEvents || Object.keys(needs).length > 0 ? { needs } : undefined;
-  return { needs, electionTimeout: await electionTimeoutFor(subject, test, run) };
+  const hasEvents = tests.some((one) => offerIn(one)?.declared.length);
+  if (test === undefined)
+    return hasEvents || inferred || Object.keys(needs).length > 0 ? known : undefined;
+  return { ...known, electionTimeout: await electionTimeoutFor(subject, test, run) };
 }
 
 export type ElectionTimeout = ProtocolDepth['electionTimeout'];
@@ -73,7 +73,7 @@ export const measuredMs = (timeout: ElectionTimeout): number | undefined =>
  * With `canDefer`, the tests before the first election test do not wait for the measurement.
  */
 export async function planProtocol(
-  subject: HuntSubject,
+  subject: ProbedSubject,
   tests: readonly TestSpec[],
   run: HistoryOf,
   canDefer: boolean,
@@ -83,8 +83,9 @@ export async function planProtocol(
   const measure = () => protocolOf(subject, tests, run);
   if (!canDefer || isElectionLayout(tests[0]?.focus)) return { protocol: await measure() };
   let measured: ReturnType<typeof measure> | undefined;
+  const { electionTimeout: _, ...protocol } = unmeasured;
   return {
-    protocol: { needs: unmeasured.needs },
+    protocol,
     async deferredTimeout() {
       measured ??= measure();
       return (await measured)?.electionTimeout;

@@ -7,6 +7,7 @@ import { loadFaultFiles } from '../../run/spec/fault-files.ts';
 import { known } from '../../run/spec/known.ts';
 import { isExcluded, possibleKinds } from '../../run/spec/possible-faults.ts';
 import { isWorkloadFile, loadWorkloadFile } from '../../run/spec/workload-files.ts';
+import type { Inferred } from '../../system-kind/messages/inferred.ts';
 import { systems } from '../../systems/index.ts';
 
 /** The fields of a test request that set its load and its environment. */
@@ -75,6 +76,10 @@ export interface HuntSubject extends FixedParts {
 /** With the findings of the hunt's probe that callers cannot set. */
 export interface ProbedSubject extends HuntSubject {
   readonly hasCostlyStart?: boolean;
+  /** What each test gets as its `inferred`. */
+  readonly inferred?: Inferred | undefined;
+  /** Why no mapping could be inferred, and what to do about it. */
+  readonly whyUnmapped?: string;
   /** What the clients of a user's adapter serve without emulation. */
   readonly ownOperations?: readonly string[];
   /** The system did not return a string, and does not declare that it stores none. */

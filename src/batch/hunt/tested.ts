@@ -163,7 +163,7 @@ const testedIn = (claims: readonly Claim[], kind: Claim['kind']): Record<string,
 
 /** The counts of one seed, without its repro. A test that shows nothing covers nothing. */
 export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
-  const { seed, virtualSeconds, coverage, electionTimeout, replay } = attempt;
+  const { seed, virtualSeconds, coverage, electionTimeout, inferred, replay } = attempt;
   const { claims, isCutShort = false, outcomes, ...facts } = attempt.facts;
   const options = facts.options.filter((one) => space['options']?.includes(one));
   const line = { seed, ...verdictIn(attempt), ...facts, options };
@@ -178,6 +178,7 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
   const protocol = {
     ...(elections !== undefined && { elections: { [elections]: 1 } }),
     ...(electionTimeout && { electionTimeout }),
+    ...(inferred && { inferred }),
   };
   // A hunt in the step loop owes no sequences, so those of its few other tests are no coverage.
   const sequences = space['sequences']?.length === 0 ? [] : (line.sequences ?? []);

@@ -3,16 +3,27 @@
  * is a test, a hunt's subject or a repro, whose custom parts the worker loads.
  */
 
+import type { Inference } from '../../run/messages/infer/infer.ts';
 import { simulatedTrial, traceHashOf } from '../../run/programs/simulate-program.ts';
+import type { TestRequest } from '../../run/spec/build-spec.ts';
 import { loadParts } from '../../run/spec/parts.ts';
 import { registerSystemFile } from '../../run/spec/system-files.ts';
+import type { Captured } from '../../sim/runtime/net/capture.ts';
 import { failurePage } from '../hunt/repro/explain.ts';
 import { runStored } from '../hunt/repro/replay.ts';
 import { runAttempts } from '../hunt/run-attempts.ts';
 import { recordSimulated, reportSimulated, runSimulated } from '../hunt/run-simulated.ts';
 import { runCandidate, shrinkTest } from '../hunt/shrink/shrink-simulated.ts';
 
+/** Loaded on demand, because an adapter with a mapping never needs it. */
+const inferMapping = async (
+  request: TestRequest & { readonly systemFile: string | undefined },
+  trial: Captured | undefined,
+): Promise<Inference> =>
+  (await import('../../run/messages/infer/infer.ts')).inferMapping(request, trial);
+
 export const jobs = {
+  inferMapping,
   simulatedTrial,
   traceHashOf,
   runAttempts,

@@ -15,12 +15,12 @@ import type { Results } from '#reports/run/results';
 import type { RunEvent, RunEvents } from '#reports/run/types';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { messageReader } from '#reports/trace/message-events';
-import { systems } from '../../systems/index.ts';
 import { readTimedLines } from '../folder/log-lines.ts';
 import type { Recorded } from '../folder/recorded.ts';
 import { readRemoved } from '../folder/removed-directories.ts';
 import { runFiles } from '../folder/run-files.ts';
 import { nodesIn } from '../spec/spares.ts';
+import { offerIn } from '../triggers/offer.ts';
 import { mappedNames } from './mapped-names.ts';
 
 const textMax = 600;
@@ -79,8 +79,7 @@ export async function readRunEvents(
   const programEvents = join(folder, runFiles.events);
   const hasEventLog = existsSync(programEvents);
   if (hasEventLog) {
-    const { system, systemOptions, world } = recorded.spec;
-    const { mapped = [] } = systems.get(system)?.events?.(systemOptions, world) ?? {};
+    const { mapped = [] } = offerIn(recorded.spec) ?? {};
     const messagesOf = messageReader(mappedNames(mapped));
     await forEachLine(programEvents, ({ text, terminated }) => {
       if (!terminated) return;

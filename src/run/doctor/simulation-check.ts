@@ -4,17 +4,17 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessageSummary } from '#checkers/invariants/log-event';
 import { plain } from '#reports/kit/text';
-import { huntSpaceOf } from '../../adapter/hunt-space.ts';
-import { earlySnapshots } from '../../adapter/snapshot-options.ts';
-import type { Options } from '../../adapter/system.ts';
 import type { NodeEnd } from '../../sim/process.ts';
 import type { Mapped } from '../../system-kind/messages/mapping.ts';
 import type { SystemKind } from '../../system-kind/system.ts';
-import { adapterOf, programSimulatorOf } from '../../systems/index.ts';
+import { programSimulatorOf } from '../../systems/index.ts';
 import { findings } from '../analyze/findings.ts';
 import type { Verdict } from '../analyze/verdict.ts';
 import type { SimulatedRun } from '../execute/simulated-run.ts';
 import { unstampedLogs } from '../folder/node-logs.ts';
+import { formatOf } from '../messages/infer/infer.ts';
+import { duelsOf, failoverSpec, type PlanOf, refinedProposal } from '../messages/infer/runs.ts';
+import { proposalFor } from '../messages/propose/propose.ts';
 import { liveFormatOf } from '../programs/message-watch.ts';
 import { simulatedTrial } from '../programs/simulate-program.ts';
 import { evidenceIn } from '../rules/all.ts';
@@ -42,68 +42,6 @@ function faultsFor(kind: SystemKind, options: unknown, restarts: boolean, depose
     fault: { kind: 'pause' },
   };
   return { time: 3 + Math.ceil(forMs / 1000), schedule: [...schedule, pause] };
-}
-
-interface Plan {
-  /** In seconds. */
-  readonly time: number;
-  readonly schedule: NonNullable<TestRequest['schedule']>;
-}
-
-/**
- * Cuts off each node in turn, since the adapter may not tell who leads. So a follower falls behind,
- * and returns when its leader is cut off with uncommitted entries. The messages then include later
- * candidacies, rejections, a conflicting log and perhaps a snapshot.
- */
-function failoversOf(kind: SystemKind, options: unknown, nodes: number): Plan {
-  const forMs = Math.ceil(Math.max(1000, 4 * kind.electionTimeoutMs(options)));
-  const fault = ['partition', 'pause', 'kill'].find((name) => !isExcluded(name, [kind.name]));
-  if (fault === undefined) return { time: 3, schedule: [] };
-  const schedule = Array.from({ length: nodes }, (_, i) => ({
-    at: 1000 + i * forMs,
-    for: forMs,
-    target: `n${i + 1}`,
-    fault: { kind: fault },
-  }));
-  return { time: 1 + Math.ceil(((nodes + 0.25) * forMs) / 1000), schedule };
-}
-
-const duels = 4;
-
-/**
- * After the failovers, repeatedly delays all messages beyond the election timeout. Several nodes
- * then campaign in one round, and the acceptors show which of them wins a tie.
- */
-function duelsOf(kind: SystemKind, options: unknown, nodes: number): Plan {
-  const { time, schedule } = failoversOf(kind, options, nodes);
-  const timeoutMs = Math.ceil(kind.electionTimeoutMs(options));
-  const fault = {
-    kind: 'slow-link',
-    direction: 'out',
-    latencyMs: 2 * timeoutMs,
-    jitterMs: timeoutMs,
-  };
-  const periodMs = 8 * timeoutMs;
-  const delays = Array.from({ length: duels }, (_, i) => ({
-    at: 1000 * time + i * periodMs,
-    for: periodMs / 2,
-    target: 'all',
-    fault,
-  }));
-  return { time: time + Math.ceil((duels * periodMs) / 1000), schedule: [...schedule, ...delays] };
-}
-
-function failoverSpec(
-  kind: SystemKind,
-  base: TestRequest & { nodes: number },
-  options: Options,
-  planOf: typeof failoversOf,
-) {
-  const sim = { ...Object(base.sim), shortFinalPhase: true };
-  const adapter = adapterOf(kind.name);
-  const lowered = adapter && earlySnapshots(huntSpaceOf(adapter, options), options);
-  const systemOptions = { ...lowered, ...Object(base.systemOptions) };
-  return buildSpec({ ...base, sim, systemOptions, ...planOf(kind, options, base.nodes) }, 1);
 }
 
 /** `liveness` also passes a run that ended before its probes, as at the work budget. */
@@ -190,26 +128,14 @@ async function crashFindings(kind: SystemKind, run: SpecifiedRun): Promise<Findi
 async function proposedMappings(
   kind: SystemKind,
   run: SimulatedRun,
-  deposing: (planOf: typeof failoversOf) => Promise<SpecifiedRun>,
+  deposing: (planOf: PlanOf) => Promise<SpecifiedRun>,
 ): Promise<Findings> {
-  const { simulation, file } = kind;
+  const { simulation, file, name } = kind;
   if (file === undefined || simulation?.runs !== 'in-worker') return { checks: [] };
-  const { proposalFor } = await import('../messages/propose/propose.ts');
-  // An adapter in code may have a `proto` that cannot be loaded, and then gRPC stays undecoded.
-  const format = await liveFormatOf(simulation).catch(() => ({}));
-  const propose = ({ captured }: SimulatedRun) => proposalFor(captured?.writes ?? [], format);
-  const first = propose(run);
-  const sizeOf = ({ mappings }: typeof first): number => Object.keys(mappings).length;
-  if (sizeOf(first) === 0) return { checks: proposalChecks(first) };
-  const better = (earlier: typeof first, later: typeof first): typeof first =>
-    sizeOf(later) >= sizeOf(earlier) ? later : earlier;
-  const failovers = await deposing(failoversOf);
-  const second = better(first, propose(failovers));
-  // The duels begin with the same failovers, and would end in the same crash.
-  const dueling =
-    second.assumesTieOrder && !crashIn(failovers) ? await deposing(duelsOf) : undefined;
-  const best = dueling ? better(second, propose(dueling)) : second;
-  const found = await crashFindings(kind, dueling ?? failovers);
+  const format = await formatOf(name);
+  const first = proposalFor(run.captured?.writes ?? [], format);
+  const { best, last } = await refinedProposal(first, format, deposing);
+  const found = last ? await crashFindings(kind, last) : { checks: [] };
   return { ...found, checks: [...found.checks, ...proposalChecks(best)] };
 }
 
@@ -257,7 +183,7 @@ export async function checkSimulation(
   const offer = kind.events?.(options, 'sim');
   const deposes = Boolean(offer?.declared.length);
   const spec = buildSpec({ ...base, nodes, ...faultsFor(kind, options, restarts, deposes) }, 1);
-  const deposing = async (planOf: typeof failoversOf): Promise<SpecifiedRun> => {
+  const deposing = async (planOf: PlanOf): Promise<SpecifiedRun> => {
     const files = { folder: join(folder, planOf === duelsOf ? 'duels' : 'election') };
     mkdirSync(files.folder, { recursive: true });
     const failovers = failoverSpec(kind, { ...base, nodes }, Object(options), planOf);

@@ -41,6 +41,7 @@ export interface SimulateOptions extends InProcessOptions, BuiltinObservers {
   readonly coversLines?: boolean | undefined;
   /** Programs: as in `ProgramJob`. */
   readonly usesCheckpoints?: boolean | undefined;
+  readonly captures?: boolean | undefined;
   readonly endsEarly?: boolean | undefined;
   readonly skipsFinalPhase?: boolean | undefined;
   /** Programs: waits for a debugger on this port. */

@@ -18,7 +18,7 @@ import { ruleFindings } from '../analyze/rule-findings.ts';
 import { runFiles } from '../folder/run-files.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { finishedRun } from '../run-in-memory.ts';
-import { electsUnprompted, lacksLeader } from './missing-leader.ts';
+import { electsUnprompted, lacksLeader, withSentRoles } from './missing-leader.ts';
 import { splitsVotes } from './split-votes.ts';
 
 type RunJob = (job: ProgramJob) => Promise<ProgramRun>;
@@ -107,7 +107,7 @@ async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promi
 /**
  * Runs a job. If it has long steps and stalls, repeats it with short ones. Returns the first run,
  * unless short steps end its stall. Rejects with SeedFailure if no node reports a leader, and
- * neither faults nor a failure explain that.
+ * neither faults nor a failure explain that, and no mapping of their messages tells who leads.
  */
 export async function runConfirmingStalls(job: ProgramJob, run: RunJob): Promise<ProgramRun> {
   const { sim } = job.spec;
@@ -119,6 +119,9 @@ export async function runConfirmingStalls(job: ProgramJob, run: RunJob): Promise
     throw error;
   });
   if (first === undefined) return withShortStart();
+  const withRoles = withSentRoles(job, first);
+  if (withRoles && !(await isUnsafe(job, first)))
+    return runInstead(withRoles, (one) => runConfirmingStalls(one, run));
   const result = hasLongSteps ? await confirmed(job, first, run) : first;
   if (!lacksLeader(job, result) || (await isUnsafe(job, result))) return result;
   const hasCampaigned = result.matches?.has(roleEvents.candidate);

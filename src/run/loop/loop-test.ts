@@ -84,7 +84,7 @@ export class LoopTest {
     this.#job = job;
     this.#host = host;
     this.#control = new RunControl(host.signal);
-    this.#capture = job.files && new MessageCapture();
+    this.#capture = job.files || job.captures ? new MessageCapture() : undefined;
     this.#points = points || undefined;
     const isUp = (node: string): boolean => !this.#cluster.down().includes(node);
     const isOpen = (from: string, to: string): boolean => this.#cluster.isOpen(from, to);

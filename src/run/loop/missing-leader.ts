@@ -8,11 +8,13 @@ import { fieldOf } from '#packages/core/fields';
 import { noLeader } from '../../adapter/stepped/world.ts';
 import { defaultSimOptions } from '../../sim/test-options.ts';
 import { roleEvents } from '../../system-kind/events/recorder.ts';
+import { showsLeaders } from '../../system-kind/messages/mapping.ts';
 import { hasOwnIo } from '../../systems/index.ts';
 import type { CheckedFolder } from '../analyze/analyze.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { isLeaderless } from '../spec/build-spec.ts';
 import type { TestSpec } from '../spec/spec.ts';
+import { offerIn } from '../triggers/offer.ts';
 
 function leaderError({ seed, system, systemFile = system }: TestSpec): SeedFailure {
   const cause = noLeader(systemFile, seed, 'in a whole test');
@@ -25,6 +27,15 @@ export const lacksLeader = ({ spec }: ProgramJob, run: ProgramRun): boolean =>
   run.ended === 'exhausted' &&
   !isLeaderless(spec) &&
   run.history.some(({ process }) => process !== 'nemesis');
+
+/** Returns the job with roles from mapped messages, if its nodes have reported none at all. */
+export function withSentRoles(job: ProgramJob, run: ProgramRun): ProgramJob | undefined {
+  const { spec } = job;
+  const reportsRoles = Object.values(roleEvents).some((one) => run.matches?.has(one));
+  if (reportsRoles || spec.inferred?.roles || !lacksLeader(job, run)) return undefined;
+  if (!showsLeaders(offerIn({ ...spec, world: 'sim' })?.mapped ?? [])) return undefined;
+  return { ...job, spec: { ...spec, inferred: { ...spec.inferred, roles: true } } };
+}
 
 /**
  * Repeats a test that `lacksLeader`, without faults and with short steps. Rejects with SeedFailure

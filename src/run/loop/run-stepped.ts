@@ -48,7 +48,7 @@ async function searched(spec: TestSpec, episode: Episode) {
   };
 }
 
-/** A debugger gets a single run. */
+/** A debugger gets a single run, and so does the inference of a mapping. */
 export async function runStepped(
   job: ProgramJob,
   run: (job: ProgramJob) => Promise<ProgramRun>,
@@ -57,7 +57,7 @@ export async function runStepped(
   using _ = watchTest();
   const { spec = job.spec, explored } =
     episode?.search && !job.isTrial ? await searched(job.spec, episode) : {};
-  const ran = await (job.debug
+  const ran = await (job.debug || job.captures
     ? run({ ...job, spec })
     : runConfirmingStalls({ ...job, spec, hasSearched: explored !== undefined }, run));
   if (explored === undefined) return ran;

@@ -24,6 +24,8 @@ export interface ProgramJob {
   readonly skipsFinalPhase?: boolean | undefined;
   /** Keeps the event log. Has no effect on the run. */
   readonly logsEvents?: boolean;
+  /** Collects `captured` even without `files`. Has no effect on the run. */
+  readonly captures?: boolean | undefined;
   /** Collects `features`. Has no effect on the run. */
   readonly findsFeatures?: boolean | undefined;
   /** Collects `sightings`. Has no effect on the run. */

@@ -34,6 +34,7 @@ import { spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { simulatedDumps } from '../threads/simulated.ts';
 import { PointObserver } from '../triggers/observer.ts';
+import { offerIn } from '../triggers/offer.ts';
 import { type Activity, type Suspicion, SuspicionObserver } from '../triggers/suspicions.ts';
 import { PlanAmendments } from './branching/amendments.ts';
 import { AnomalyWatch } from './branching/anomaly-watch.ts';
@@ -120,7 +121,7 @@ export class ProgramTest {
     simulation.nodeEnv = job.spec.env;
     simulation.onUnsupportedCall = (process, call) => calls.record(this.#control, process, call);
     if (job.stopsAtCrash) simulation.onPanic = () => this.#onPanic();
-    this.#offer = systems.get(job.spec.system)?.events?.(job.spec.systemOptions, 'sim');
+    this.#offer = offerIn({ ...job.spec, world: 'sim' });
     this.features = job.findsFeatures ? new ProgramFeatures(this.#topology()) : undefined;
     this.lines = job.coversLines ? new LineCoverage(simulation) : undefined;
     this.points = job.findsPoints ? new PointObserver(job.spec) : undefined;
@@ -174,6 +175,7 @@ export class ProgramTest {
       signal: this.#control.signal,
       print: files && ((what, text) => this.#host.print(`${what}: ${plainLines(text)}\n`)),
       shortStepsFromNs: this.#job.shortStepsFromNs,
+      inferred: spec.inferred,
       followsEvents: spec.sim?.followsEvents === true,
       onEvent: (event) => this.#onProtocolEvent(event),
       onActivity: this.points && ((node, what) => this.#onActivity(node, what)),

@@ -28,6 +28,7 @@ import { loadParts } from '../spec/parts.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { registerSystemFile } from '../spec/system-files.ts';
 import { valueTypesOf } from '../spec/value-types.ts';
+import { offerIn } from '../triggers/offer.ts';
 import { startOptionsOf } from './branching/prefix.ts';
 import { hostInputsOf } from './host-inputs.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
@@ -61,7 +62,7 @@ async function loadTest(
     noted().add(text);
     print(`note: ${plainLines(text)}\n`);
   });
-  const { readsMessages } = systems.get(spec.system)?.events?.(spec.systemOptions, 'sim') ?? {};
+  const { readsMessages } = offerIn({ ...spec, world: 'sim' }) ?? {};
   const watchIn =
     readsMessages && simulator.hasSockets ? await loadMessageWatch(simulator) : undefined;
   const [cwd, env] = [process.cwd(), { ...process.env }];
@@ -185,7 +186,8 @@ async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCal
   const { run, test, system, simulation } = await host.runSimulation(
     options,
     async (simulation) => {
-      if (job.files && !job.spec.openLoop) simulation.network.capture = new MessageCapture();
+      if ((job.files || job.captures) && !job.spec.openLoop)
+        simulation.network.capture = new MessageCapture();
       const test = new ProgramTest(job, host, simulation, calls);
       const system = await test.start(startSystem).catch(failSeed);
       const cost = job.isTrial && { startCpuMs: outside(programsCpuMs) };

@@ -17,17 +17,18 @@ export async function simulateProgram(
   spec: TestSpec,
   options: SimulateOptions,
 ): Promise<SimulatedRun> {
-  const { core, files, isVerified, features, findsPoints } = options;
+  const { core, files, isVerified, features, findsPoints, captures } = options;
   const mayShare = options.usesCheckpoints && !isVerified && !files;
   const job = {
     spec: migrated(spec),
     stopsAtCrash: core === 'some',
     files,
     logsEvents: files !== undefined,
+    captures,
     findsFeatures: features,
     coversLines: options.coversLines,
     findsPoints,
-    usesCheckpoints: mayShare && !programSimulatorOf(spec.system)?.isCheap,
+    usesCheckpoints: mayShare && !captures && !programSimulatorOf(spec.system)?.isCheap,
     reusesProcess: mayShare,
     endsEarly: options.endsEarly,
     skipsFinalPhase: options.skipsFinalPhase,
@@ -70,7 +71,9 @@ export async function simulatedTrial(
   signal?: AbortSignal,
   needsRun = false,
 ): Promise<
-  Partial<Pick<ProgramRun, 'supported' | 'isNative' | 'host' | 'startSteps' | 'startCpuMs'>>
+  Partial<
+    Pick<ProgramRun, 'supported' | 'isNative' | 'host' | 'startSteps' | 'startCpuMs' | 'captured'>
+  >
 > {
   const [kind, abilities] = [systems.get(spec.system), programSimulatorOf(spec.system)?.abilities];
   if (kind && abilities && !needsRun) {
@@ -88,9 +91,11 @@ export async function simulatedTrial(
   }
   if (adapter === undefined || kind?.ownWorkloads || spec.workloadFile !== undefined)
     return runProgram(job, { signal });
-  return runProgram({ ...job, values: 'tried' }, { signal }).catch((error: unknown) => {
-    // A client that cannot send a string ends the simulation. Any other cause will recur.
-    if (!(error instanceof BadInput || error instanceof Undecided)) throw error;
-    return runProgram({ ...job, values: 'integers' }, { signal });
-  });
+  return runProgram({ ...job, values: 'tried', captures: true }, { signal }).catch(
+    (error: unknown) => {
+      // A client that cannot send a string ends the simulation. Any other cause will recur.
+      if (!(error instanceof BadInput || error instanceof Undecided)) throw error;
+      return runProgram({ ...job, values: 'integers', captures: true }, { signal });
+    },
+  );
 }

@@ -529,8 +529,9 @@ export const withOptions = (
   ...kind.running?.(options),
 });
 
-export function isLeaderless({ system, systemOptions, world }: TestSpec): boolean {
+export function isLeaderless({ system, systemOptions, world, inferred }: TestSpec): boolean {
   const kind = systems.get(system);
+  if (inferred?.roles) return false;
   return kind !== undefined && withOptions(kind, systemOptions, world).leaderless === true;
 }
 

@@ -16,6 +16,7 @@ import { runFiles } from '../folder/run-files.ts';
 import { LiveDecoder } from '../messages/live.ts';
 import { liveFormatOf } from '../programs/message-watch.ts';
 import { nodesIn } from '../spec/spares.ts';
+import { offerIn } from '../triggers/offer.ts';
 import { loggedState } from './logged.ts';
 import { Replication } from './replication.ts';
 import { StateWindow } from './window.ts';
@@ -40,7 +41,7 @@ async function readMessages(recorded: Recorded, add: Add): Promise<string[] | un
   const [system, file] = [systems.get(spec.system), join(folder, runFiles.events)];
   const simulator = system?.simulation;
   if (simulator?.runs !== 'in-worker' || !existsSync(file)) return undefined;
-  const { mapped = [] } = system?.events?.(spec.systemOptions, 'sim') ?? {};
+  const { mapped = [] } = offerIn({ ...spec, world: 'sim' }) ?? {};
   if (mapped.length === 0) return undefined;
   const nodes = nodesIn(recorded);
   const replication = new Replication(mapped, add);

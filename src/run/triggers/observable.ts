@@ -8,6 +8,7 @@ import { known } from '../spec/known.ts';
 import { lackHere, possibleKinds } from '../spec/possible-faults.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { worldKindOf } from '../spec/worlds.ts';
+import { offerIn } from './offer.ts';
 
 function whyUnobservableInSimulation(
   source: TriggerSource,
@@ -56,10 +57,8 @@ function whyUnobservable(
 }
 
 /** The protocol events of the test's system, built in or not. */
-export function eventNamesOf({ system, systemOptions, world }: TestSpec): readonly string[] {
-  const kind = systems.get(system);
-  return kind?.protocol?.eventNames() ?? kind?.events?.(systemOptions, world).names ?? [];
-}
+export const eventNamesOf = (spec: TestSpec): readonly string[] =>
+  systems.get(spec.system)?.protocol?.eventNames() ?? offerIn(spec)?.names ?? [];
 
 function whyUnknown({ event }: Trigger, spec: TestSpec): string | undefined {
   if (event === undefined) return undefined;

@@ -1,8 +1,7 @@
 /** The protocol events that a program's log can give, and how an adapter declares them. */
 
 import type { Captured } from '#checkers/invariants/log-event';
-import type { MessageMappings, TrafficSettings } from '../messages/mapping.ts';
-import type { MessagePreset } from '../messages/presets.ts';
+import type { DeclaredMessages, TrafficSettings } from '../messages/mapping.ts';
 
 type Patterns = string | RegExp | readonly (string | RegExp)[];
 
@@ -38,8 +37,11 @@ export type EventKey =
 export interface Events extends TrafficSettings, Partial<Readonly<Record<EventKey, EventPattern>>> {
   /** The patterns for a library's own log. The other fields add to them or replace them. */
   readonly preset?: PresetName;
-  /** Reads events from the messages between simulated nodes, or between Maelstrom nodes. */
-  readonly messages?: MessageMappings | MessagePreset;
+  /**
+   * Reads events from the messages between simulated nodes, or between Maelstrom nodes. If it is
+   * omitted, simulated hunts infer a mapping; `none` prevents that.
+   */
+  readonly messages?: DeclaredMessages;
   /** The keys of patterns that may match no line of a test, such as `vote` or `unique.NAME`. */
   readonly optional?: readonly string[];
   /** The names of protocol rules that the design does not follow, such as `commit-own-term`. */

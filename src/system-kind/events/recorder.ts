@@ -6,7 +6,7 @@ import type { Captured, DeclaredPattern, LogEvent, Matched } from '#checkers/inv
 import { precedes } from '#checkers/invariants/rank';
 import { memoizedByIdentity } from '#packages/core/memoized';
 import type { TraceWriter } from '#packages/core/trace-writer';
-import { type Mapped, showsLeaders, yieldOf } from '../messages/mapping.ts';
+import { type Mapped, showsLeaders, type TrafficSettings, yieldOf } from '../messages/mapping.ts';
 import type { MessageSink } from '../messages/message.ts';
 import { MessageReader } from '../messages/reader.ts';
 import type { PatternMatches } from '../protocol.ts';
@@ -32,7 +32,13 @@ export interface EventSources {
   /** The keys of the patterns whose events come through `report`, and not from lines. */
   readonly reported?: readonly string[];
   readonly mapped?: readonly Mapped[];
+  /** Only without `events.messages`: see `unmappedIn`. */
+  readonly unmapped?: TrafficSettings | undefined;
   readonly skipRules?: readonly string[] | undefined;
+  /** See `Inferred`. */
+  readonly contradicted?: readonly string[] | undefined;
+  /** Whether the events of messages neither trigger faults nor tell who leads. */
+  readonly onlyChecksMessages?: boolean;
   /** Where they are declared. */
   readonly file?: string | undefined;
   readonly toleratesMinority?: boolean;
@@ -138,7 +144,7 @@ export class EventRecorder {
 
   /** See `MessageReader`. */
   isCaughtUp(node: string): boolean {
-    return this.#reader?.isCaughtUp(node) === true;
+    return !this.#options.onlyChecksMessages && this.#reader?.isCaughtUp(node) === true;
   }
 
   hasStarted(node: string): boolean {
@@ -201,18 +207,17 @@ export class EventRecorder {
 
   /** Whether messages tell who leads. A leader without peers sends none. */
   get readsLeaders(): boolean {
-    const { mapped = [], parsesRoles } = this.#options;
-    return (
-      this.#reader !== undefined && this.#starts.size > 1 && !parsesRoles && showsLeaders(mapped)
-    );
+    const { mapped = [], parsesRoles, onlyChecksMessages } = this.#options;
+    if (parsesRoles || onlyChecksMessages) return false;
+    return this.#reader !== undefined && this.#starts.size > 1 && showsLeaders(mapped);
   }
 
   #sent(node: string, event: Matched): void {
     const { ev, ballot = '', group } = event;
-    const { parsesRoles } = this.#options;
+    const { parsesRoles, onlyChecksMessages } = this.#options;
     const trace = this.#traces.get(node);
     const isRole = ev === roleEvents.leader || ev === roleEvents.candidate;
-    if ((isRole && parsesRoles) || this.#ofPatterns.has(ev))
+    if (onlyChecksMessages || (isRole && parsesRoles) || this.#ofPatterns.has(ev))
       return trace?.event(Object.assign(event as Fields, { isSecondary: true }));
     if (this.logsLeaders || !this.readsLeaders) return trace?.event(event as Fields);
     if (ev === 'voteGranted' || ev === 'termReported') {

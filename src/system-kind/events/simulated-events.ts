@@ -2,6 +2,7 @@
 
 import type { LogEvent } from '#checkers/invariants/log-event';
 import { outside } from '../../sim/runtime/kernel/running.ts';
+import { sourcesWith } from '../messages/inferred.ts';
 import type { MessageSink } from '../messages/message.ts';
 import type { SimulatedContext } from '../simulated-system.ts';
 import { batchGapNsOf, persistMsOf } from './allowances.ts';
@@ -43,7 +44,12 @@ export class SimulatedEvents {
         incarnation,
         this.#votes?.sentBy(node, this.#stoppedNs.get(node) ?? 0),
       );
-    this.recorder = new EventRecorder({ ...options, persistMs, nowNs, openTrace });
+    this.recorder = new EventRecorder({
+      ...sourcesWith(options, context.inferred),
+      persistMs,
+      nowNs,
+      openTrace,
+    });
     this.sink = this.recorder.readMessages();
     this.#undecoded = this.sink && context.watchMessages?.(this.sink);
   }

@@ -146,6 +146,8 @@ export interface Mapped {
   readonly traffic: TrafficSettings;
   /** Each group decides one value. The model treats it as a slot, so `slot` repeats `group`. */
   readonly isSingleDecree: boolean;
+  /** A hunt has inferred it. */
+  readonly isInferred?: true;
 }
 
 /** Whether the mappings, which may be invalid, have values and groups but no slots. */
@@ -154,21 +156,31 @@ function decidesOncePerGroup(messages: MessageMappings): boolean {
   return all.some((one) => one?.group && one.value) && !all.some((one) => one?.slot ?? one?.commit);
 }
 
+/** `none` says that the messages are not those of Raft or Paxos. */
+export type DeclaredMessages = MessageMappings | MessagePreset | 'none';
+
+type Declared =
+  | string
+  | (TrafficSettings & {
+      readonly messages?: DeclaredMessages;
+      readonly optional?: readonly string[];
+    });
+
+/** The settings for a mapping that a hunt infers. Undefined if `events` has `messages`. */
+export function unmappedIn(events: Declared = {}): TrafficSettings | undefined {
+  const { messages, stateless, pairing } = typeof events === 'string' ? {} : events;
+  return messages === undefined ? { stateless, pairing } : undefined;
+}
+
 /** The later mappings of a list are for variants, which may be rare. */
-export function mappedIn(
-  events:
-    | string
-    | (TrafficSettings & {
-        readonly messages?: MessageMappings | MessagePreset;
-        readonly optional?: readonly string[];
-      }) = {},
-): Mapped[] {
+export function mappedIn(events: Declared = {}): Mapped[] {
   const {
     messages: given = {},
     optional = [],
     stateless,
     pairing,
   } = typeof events === 'string' ? {} : events;
+  if (given === 'none') return [];
   const messages = typeof given === 'string' ? messagePresets[given] : given;
   const isSingleDecree = decidesOncePerGroup(messages);
   return (Object.keys(messageKinds) as MessageKey[]).flatMap((kind) =>

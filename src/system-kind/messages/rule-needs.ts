@@ -51,6 +51,15 @@ export function unplacedRules(): Record<string, Miss> {
   return Object.fromEntries(blind.map(({ name }) => [name, miss]));
 }
 
+/** The rules that an inferred mapping violates without any fault. */
+export function contradictedRules(names: readonly string[] = []): Record<string, Miss> {
+  const miss = {
+    cause: 'the inferred mapping violates it even without faults, through a bug or a wrong guess',
+    remedy: 'review the mapping that `dissent adapter --save-mapping` saves',
+  };
+  return Object.fromEntries(names.map((name) => [name, miss]));
+}
+
 /** By rule. */
 export function uncheckedRules(
   all: readonly Mapped[],
@@ -60,8 +69,11 @@ export function uncheckedRules(
     if (skipped.includes(rule.name))
       return [[rule.name, { cause: 'events.skipRules lists it', remedy: 'remove it from there' }]];
     const fields = lacking(rule.needs, all).join(', ').replaceAll('|', ' or ');
-    const remedy = 'extend the mapping (docs/protocol-rules.md)';
-    return fields ? [[rule.name, { cause: `events.messages lacks ${fields}`, remedy }]] : [];
+    const [subject, action] = all[0]?.isInferred
+      ? ['the inferred mapping', 'run `dissent adapter --save-mapping`, and extend']
+      : ['events.messages', 'extend'];
+    const remedy = `${action} the mapping (docs/protocol-rules.md)`;
+    return fields ? [[rule.name, { cause: `${subject} lacks ${fields}`, remedy }]] : [];
   });
   return Object.fromEntries(misses);
 }

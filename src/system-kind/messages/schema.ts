@@ -166,7 +166,7 @@ export const pairingProblems = (given: unknown): Problem[] =>
 
 export function messageProblems(messages: unknown): Problem[] {
   const kinds = Object.keys(messageKinds);
-  const presets = Object.keys(messagePresets);
+  const presets = [...Object.keys(messagePresets), 'none'];
   if (presets.some((name) => name === messages)) return [];
   if (!isMapping(messages) || Object.keys(messages).length === 0)
     return unless(

@@ -4,6 +4,7 @@ import { applyOrder } from '#checkers/invariants/facts';
 import { LogInvariants } from '#checkers/invariants/log-invariants';
 import { EventList } from '../../../system-kind/events/event-list.ts';
 import { EventRecorder, type EventSources } from '../../../system-kind/events/recorder.ts';
+import { sourcesWith } from '../../../system-kind/messages/inferred.ts';
 import { NodeObserver } from '../observer.ts';
 import { episodePersistMs, Observing } from './observing.ts';
 import type { Setup } from './setup.ts';
@@ -18,7 +19,7 @@ export interface Rules {
 /** Returns a witness that calls `onViolation` with the name of each rule that is violated. */
 export function rulesWitness(
   { sources, continuesPast }: Rules,
-  { nodes, spares, electionTimeoutMs }: Setup,
+  { nodes, spares, electionTimeoutMs, inferred }: Setup,
   nowNs: () => number,
   onViolation: (name: string) => void,
 ): Witness {
@@ -38,7 +39,7 @@ export function rulesWitness(
     },
   });
   const recorder = new EventRecorder({
-    ...sources,
+    ...sourcesWith(sources, inferred),
     persistMs: episodePersistMs,
     nowNs,
     openTrace: (node, incarnation) => events.openTrace(node, incarnation),

@@ -11,7 +11,7 @@ import type { Setup } from './setup.ts';
 const partsOf = ({ source, flags }: RegExp): [string, string] => [source, flags];
 
 export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Named): Setup {
-  const { workload, workloadOptions, oddValues, clients, rate, sim } = spec;
+  const { workload, workloadOptions, oddValues, clients, rate, sim, inferred } = spec;
   const { options, timing } = stepped.settings(spec.systemOptions as Options);
   const { operations = usualOperations, fifo = false } = stepped.declared;
   const { actions: _actions, search: _search, ...episode } = spec.episode as Episode;
@@ -33,6 +33,8 @@ export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Na
     opTimeoutMs: spec.longOpTimeoutMs ?? spec.opTimeoutMs,
     operations,
     isLeaderless: stepped.system.leaderless === true,
+    inferred,
+    sentRoles: inferred?.roles && stepped.events,
     hasOneKey: ['register', 'consensus'].includes(workload) && keepsOneKey(workloadOptions),
     logs: { fatal: fatal.map(partsOf), ignore: ignore.map(partsOf) },
     schedule: goroutines ? { ...goroutines, fifo } : undefined,

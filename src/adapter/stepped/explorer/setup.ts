@@ -3,10 +3,11 @@
 import type { Episode } from '../../../system-kind/episode.ts';
 import type { TestSpec } from '../../../system-kind/spec.ts';
 import type { Schedule } from '../contract.ts';
+import type { DeclaredEvents } from '../sources.ts';
 
 type WorkloadFields = 'workload' | 'workloadOptions' | 'oddValues' | 'clients' | 'rate';
 
-export interface Setup extends Pick<TestSpec, WorkloadFields> {
+export interface Setup extends Pick<TestSpec, WorkloadFields | 'inferred'> {
   readonly episode: Episode;
   /** The initial members. */
   readonly nodes: readonly string[];
@@ -21,6 +22,8 @@ export interface Setup extends Pick<TestSpec, WorkloadFields> {
   /** As the adapter declares them. */
   readonly operations: readonly string[];
   readonly isLeaderless: boolean;
+  /** Only if the nodes report no roles: the adapter's events, which may map their messages. */
+  readonly sentRoles?: DeclaredEvents | undefined;
   /** Whether the nodes may have a single register, and ignore keys. */
   readonly hasOneKey: boolean;
   /** The sources and flags of the adapter's patterns. */

@@ -11,6 +11,8 @@ import { mix } from '../../../sim/mix.ts';
 import type { Action } from '../../../system-kind/episode.ts';
 import { commonStartMs, missedTimeoutsMax } from '../clock.ts';
 import { contractVersion, type Effect, type Input } from '../contract.ts';
+import { type RoleReader, roleReaderFor } from '../sent-roles.ts';
+import { sourcesOf } from '../sources.ts';
 import { Clients } from './clients.ts';
 import { canAffect, cutsOf, type Fault, unsyncedIn } from './faults.ts';
 import { Links } from './links.ts';
@@ -54,6 +56,7 @@ export class World {
   readonly #byName: ReadonlyMap<string, WorldNode>;
   readonly #witnesses: readonly Witness[];
   readonly #beatNs: number;
+  readonly #roleIn: RoleReader | undefined;
 
   constructor(setup: Setup, seed: number, workload: Workload, witnesses: readonly Witness[]) {
     this.setup = setup;
@@ -65,6 +68,7 @@ export class World {
     this.#byName = new Map(this.nodes.map((node) => [node.name, node]));
     this.#witnesses = witnesses;
     this.#beatNs = beatMsOf(setup) * 1e6;
+    this.#roleIn = setup.sentRoles && roleReaderFor(sourcesOf(setup.sentRoles), setup.inferred);
   }
 
   nodeOf(name: string): WorldNode | undefined {
@@ -355,6 +359,8 @@ export class World {
   #send(from: WorldNode, { to: name, body }: Extract<Effect, { type: 'send' }>, by: number): void {
     const to = this.#byName.get(name);
     if (to === undefined) return;
+    const role = this.#roleIn?.(from.name, from, body);
+    if (role) this.#release(from, role, by);
     const message = this.links.send(from, to, body, by);
     // Only a crash loses a message of a node to itself, so no action delivers it.
     if (to === from) return void from.queued.push(message);

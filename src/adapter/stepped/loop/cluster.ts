@@ -18,6 +18,7 @@ import type { Episode } from '../../../system-kind/episode.ts';
 import { batchGapNsOf, persistMsOf } from '../../../system-kind/events/allowances.ts';
 import { EventList } from '../../../system-kind/events/event-list.ts';
 import { EventRecorder, roleEvents } from '../../../system-kind/events/recorder.ts';
+import { sourcesWith } from '../../../system-kind/messages/inferred.ts';
 import type { PlayedEpisode } from '../../../system-kind/stage.ts';
 import type { LoopCluster, LoopContext } from '../../../system-kind/step-loop.ts';
 import { awaitsRequest } from '../../events.ts';
@@ -29,6 +30,7 @@ import { episodePersistMs } from '../explorer/observing.ts';
 import { messageTypesIn } from '../message-types.ts';
 import { NodeObserver } from '../observer.ts';
 import { ProgramOutput } from '../output.ts';
+import { roleReaderFor } from '../sent-roles.ts';
 import type { SteppedSystem } from '../system.ts';
 import {
   atOf,
@@ -112,7 +114,7 @@ export class StepLoopCluster implements LoopCluster {
       onEvent: (one) => this.#onEvent(one),
     });
     this.#recorder = new EventRecorder({
-      ...stepped.sources,
+      ...sourcesWith(stepped.sources, spec.inferred),
       persistMs: spec.episode ? episodePersistMs : persistMsOf(options, this.#electionTimeoutMs),
       nowNs,
       openTrace: (node, incarnation) => this.#events.openTrace(node, incarnation),
@@ -122,6 +124,7 @@ export class StepLoopCluster implements LoopCluster {
       ...context,
       recorder: this.#recorder,
       sink: this.#recorder.readMessages(),
+      roleIn: roleReaderFor(stepped.sources, spec.inferred),
       printsEvents: context.record !== undefined,
       electionTimeoutMs: this.#electionTimeoutMs,
       nowNs,

@@ -12,7 +12,7 @@ import {
 import { mergedSimOptions, warnOfIgnoredOptions } from '../../../run/spec/sim-options.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { adapterOf, algorithmOf, systems } from '../../../systems/index.ts';
-import { fixedPartsOf, type HuntSubject } from '../subject.ts';
+import { fixedPartsOf, type HuntSubject, type ProbedSubject } from '../subject.ts';
 import { declaredSpace } from './declared.ts';
 
 /** The user's `--time` may be too short for one fault of each kind that the seed has chosen. */
@@ -28,11 +28,11 @@ function withFittingKinds(request: TestRequest): TestRequest {
  * Fixed parts win. Options of the workload and the simulator are merged by name. Throws BadInput.
  */
 export function buildTest(
-  subject: HuntSubject,
+  subject: ProbedSubject,
   seed: number,
   generated: Omit<TestRequest, 'system'>,
 ): TestSpec {
-  const { system, workloadOptions, sim } = subject;
+  const { system, workloadOptions, sim, inferred } = subject;
   const request = {
     ...generated,
     ...(generated.opTimeoutMs !== undefined && {
@@ -47,7 +47,12 @@ export function buildTest(
   warnOfIgnoredOptions(sim, spec);
   // The faults and final checks are added later.
   const isProgram = algorithmOf(system) === undefined;
-  return { ...spec, independentDraws: true, ...(isProgram && { sentinel: true }) };
+  return {
+    ...spec,
+    independentDraws: true,
+    ...(isProgram && { sentinel: true }),
+    ...(inferred && { inferred }),
+  };
 }
 
 /**

@@ -5,7 +5,7 @@ import type { FaultSpec } from '#nemesis/schedule/schedule';
 import type { Trigger } from '#nemesis/schedule/trigger';
 import type { CutStyle } from '#nemesis/world/world';
 import { expendable } from '#packages/core/roles';
-import { nodesOf, withOptions } from '../../../run/spec/build-spec.ts';
+import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
 import { known } from '../../../run/spec/known.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -61,7 +61,6 @@ export function faultSpaceOf(
   const system = known(systems, 'system', spec.system);
   // Clock faults could add up to more than the drift that leases allow for.
   const isLeased = spec.systemOptions['reads'] === 'lease';
-  const { leaderless } = withOptions(system, spec.systemOptions, spec.world);
   const adapter = adapterOf(spec.system);
   return {
     faults: faultsOf(kinds).filter(
@@ -69,7 +68,7 @@ export function faultSpaceOf(
     ),
     nodes: nodesOf(spec),
     t,
-    isLeaderless: leaderless === true,
+    isLeaderless: isLeaderless(spec),
     triggers,
     spare: expendable(nodesOf(spec), rolesOf(spec)).length,
     cutStyle: system.cutStyle,

@@ -218,7 +218,7 @@ export function readSimulatedRepro(path: string): Repro {
  * pinned. Of an episode, only the faults and the operations remain.
  */
 export function realTestOf(repro: Pick<Repro, 'spec' | 'build'>): Repro['spec'] {
-  const { sim: _, episode, ...spec } = pinnedSpec(repro);
+  const { sim: _, inferred: __, episode, ...spec } = pinnedSpec(repro);
   // A schedule can name only the initial members.
   const spares = (episode && spareNames(repro.spec)) ?? [];
   const namesSpare = (entry: object): boolean =>

@@ -3,6 +3,7 @@
 import { valueSizeWithin } from '#workloads/value-size';
 import type { HuntSpace } from '../../../adapter/system.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import { offerIn } from '../../../run/triggers/offer.ts';
 import { eventKinds } from '../../../system-kind/events/events.ts';
 import { adapterOf, hasOwnIo, systems } from '../../../systems/index.ts';
 import { evenSize } from '../generate/build.ts';
@@ -113,10 +114,12 @@ export const operation =
         (systems.get(system)?.remedies?.operation ??
           'declare the operation in the client, if the server has it')));
 
-function shows({ subject: { system, systemOptions = {} }, world }: Setting, event: string) {
-  const kind = systems.get(system);
-  const options = kind?.options.safeParse(systemOptions).data;
-  return options !== undefined && kind?.events?.(options, world)?.names.includes(event) === true;
+function shows({ subject, world }: Setting, event: string): boolean {
+  const { data } =
+    systems.get(subject.system)?.options.safeParse(subject.systemOptions ?? {}) ?? {};
+  const offer =
+    data === undefined ? undefined : offerIn({ ...subject, systemOptions: data, world });
+  return offer?.names.includes(event) === true;
 }
 
 /** Needs several nodes that report when they become leader. */

@@ -51,15 +51,26 @@ export interface Proposal {
 
 type Guess = Pick<Proposal, 'mappings' | 'traffic' | 'notes' | 'assumesTieOrder'>;
 
-function tried(guess: Guess, recording: Recording): Proposal {
-  const { mappings, traffic } = guess;
+function read({ mappings, traffic }: Guess, recording: Recording) {
   const invariants = new LogInvariants([]);
   const mapped = mappedIn({ messages: mappings, ...traffic });
   const reader = new MessageReader(mapped, (node, event) =>
     invariants.observe({ ...event, node, incarnation: 1, seq: 0, timeNs: 0 }),
   );
   replay(recording.messages, reader);
-  const summary = reader.summary(recording.undecoded);
+  return { mapped, summary: reader.summary(recording.undecoded), conflicts: invariants.conflicts };
+}
+
+/** Returns the invariants and rules that other traffic violates under a proposal. */
+export const conflictsUnder = (
+  proposal: Proposal,
+  writes: readonly Write[],
+  format: LiveFormat,
+): string[] => read(proposal, recordingOf(writes, format)).conflicts.map(({ name }) => name);
+
+function tried(guess: Guess, recording: Recording): Proposal {
+  const { mappings } = guess;
+  const { mapped, summary, conflicts } = read(guess, recording);
   const invalid = messageProblems(mappings).map(([[, kind]]) => kind);
   const failed = mapped.find(({ kind, key }) => {
     const { count, problems = [] } = summary.mappings[key] ?? {};
@@ -68,7 +79,7 @@ function tried(guess: Guess, recording: Recording): Proposal {
     );
   });
   if (failed === undefined) {
-    const conflict = invariants.conflicts[0]?.explanation;
+    const conflict = conflicts[0]?.explanation;
     const unproven = () => unprovenRules(mapped, recording.messages);
     return { ...guess, summary, conflict, unproven };
   }

@@ -1,0 +1,64 @@
+/** Takes the roles of Raft nodes that report none from the messages that they send. */
+
+import { namedMessage } from '#reports/trace/message-text';
+import type { EventSources } from '../../system-kind/events/recorder.ts';
+import { type Inferred, sourcesWith } from '../../system-kind/messages/inferred.ts';
+import type { Mapped, MessageKey } from '../../system-kind/messages/mapping.ts';
+import { Matcher } from '../../system-kind/messages/matcher.ts';
+import { unbatched } from '../../system-kind/messages/message.ts';
+import { unwrapped } from '../../system-kind/messages/presets.ts';
+import { opened } from '../../system-kind/messages/values.ts';
+import type { Effect } from './contract.ts';
+import type { Payload } from './payload.ts';
+
+type RoleEffect = Extract<Effect, { type: 'role' }>;
+
+/** Returns the effect that the sender of a message would have reported, if its role has changed. */
+export type RoleReader = (
+  node: string,
+  known: { readonly role: string; readonly term: number },
+  body: Payload,
+) => RoleEffect | undefined;
+
+const senders: Partial<Record<MessageKey, RoleEffect['role']>> = {
+  requestVote: 'candidate',
+  appendEntries: 'leader',
+  installSnapshot: 'leader',
+  vote: 'follower',
+  appended: 'follower',
+  rejected: 'follower',
+};
+
+/** A thread may send a message after its node has changed its role. */
+const isNews = (known: Parameters<RoleReader>[1], { role, term }: RoleEffect): boolean =>
+  term === known.term
+    ? role !== known.role && role !== 'candidate' && known.role !== 'leader'
+    : term > known.term;
+
+function roleReaderOf(mapped: readonly Mapped[]): RoleReader {
+  const library = mapped[0]?.library;
+  const matchers = mapped.flatMap((one) => (one.mapping.type ? new Matcher(one) : []));
+  function effectOf(node: string, value: unknown): RoleEffect | undefined {
+    const named = namedMessage(value) ?? { label: 'message', fields: value };
+    const sent = { from: node, to: node, label: named.label, fields: named.fields };
+    const { label, fields } = library ? unwrapped(library, sent) : sent;
+    const matching = matchers.filter(
+      (one) => one.mapped.mapping.type === label && one.match(fields),
+    );
+    const [first] = matching;
+    if (!first || matching.some((one) => one.mapped.kind === 'preVote')) return undefined;
+    const [role, term] = [senders[first.mapped.kind], Number(first.match(fields)?.ballot)];
+    return role && Number.isSafeInteger(term) ? { type: 'role', node, role, term } : undefined;
+  }
+  return (node, known, body) =>
+    unbatched(opened(body.value))
+      .map((value) => effectOf(node, value))
+      .findLast((effect) => effect && isNews(known, effect));
+}
+
+/** Undefined unless a hunt has seen that the nodes report no roles. */
+export const roleReaderFor = (
+  sources: EventSources,
+  inferred: Inferred | undefined,
+): RoleReader | undefined =>
+  inferred?.roles && roleReaderOf(sourcesWith(sources, inferred).mapped ?? []);

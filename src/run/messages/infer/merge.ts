@@ -1,0 +1,78 @@
+/** Extends an inferred mapping by what a later run shows. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { withoutUndefined } from '#packages/core/fields';
+import type { Inferred } from '../../../system-kind/messages/inferred.ts';
+import type { MessageKey, MessageMapping } from '../../../system-kind/messages/mapping.ts';
+import { messageProblems } from '../../../system-kind/messages/schema.ts';
+import { descending } from '../../../system-kind/messages/values.ts';
+import type { Proposal } from '../propose/propose.ts';
+
+type Later = Pick<Proposal, 'mappings' | 'traffic' | 'assumesTieOrder'>;
+
+/** Without the marks for a field that may be omitted, and for the direction of a tie-breaker. */
+const bare = (paths: unknown): unknown[] =>
+  [paths]
+    .flat()
+    .map((one) =>
+      typeof one === 'string' ? one.replace(descending, '').replace(/\?$| \?\? .*/, '') : one,
+    );
+
+const mayBeOmitted = (paths: unknown): boolean => JSON.stringify(paths).includes('?');
+
+const agree = (known: MessageMapping, later: MessageMapping): boolean =>
+  known.type === later.type &&
+  isDeepStrictEqual(known.when, later.when) &&
+  Object.entries(later).every(
+    ([name, paths]) =>
+      !(name in known) || isDeepStrictEqual(bare(paths), bare(Object(known)[name])),
+  );
+
+function mergedFields(
+  known: MessageMapping,
+  later: MessageMapping,
+  learnsTie: boolean,
+): MessageMapping {
+  const taken = Object.entries(later).filter(([name, paths]) => {
+    if (!(name in known)) return true;
+    return /ballot$/i.test(name) ? learnsTie : mayBeOmitted(paths);
+  });
+  return { ...known, ...Object.fromEntries(taken) };
+}
+
+/**
+ * Returns the mapping with the messages and fields that it lacks, or undefined if it lacks none. A
+ * run with many faults may mislead the inference. So nothing is removed, and nothing is added if
+ * the two disagree about a type of message.
+ */
+export function extended(known: Inferred, later: Later): Inferred | undefined {
+  const learnsTie = known.assumesTieOrder === true && !later.assumesTieOrder;
+  const messages = { ...known.messages };
+  const all = Object.values(messages).flat() as MessageMapping[];
+  const isKnown = ({ type }: MessageMapping): boolean => all.some((one) => one.type === type);
+  if (!(Object.values(later.mappings).flat() as MessageMapping[]).some(isKnown)) return undefined;
+  for (const kind of Object.keys(later.mappings) as MessageKey[]) {
+    const own = [messages[kind] ?? []].flat();
+    for (const one of [later.mappings[kind] ?? []].flat()) {
+      const at = own.findIndex(({ type }) => type === one.type);
+      const same = own[at];
+      if (same && !agree(same, one)) return undefined;
+      if (same) own[at] = mergedFields(same, one, learnsTie);
+      else own.push(one);
+    }
+    messages[kind] = own.length === 1 ? own[0] : own;
+  }
+  const stateless = [...(known.stateless ?? []), ...(later.traffic.stateless ?? [])].filter(
+    (one, i, list) => list.findIndex((other) => isDeepStrictEqual(one, other)) === i,
+  );
+  const result = withoutUndefined({
+    ...known,
+    messages,
+    stateless: stateless.length > 0 ? stateless : undefined,
+    assumesTieOrder: learnsTie ? undefined : known.assumesTieOrder,
+  });
+  const isUsable =
+    isDeepStrictEqual(known.pairing, later.traffic.pairing) &&
+    messageProblems(messages).length === 0;
+  return isUsable && !isDeepStrictEqual(result, known) ? result : undefined;
+}

@@ -1,0 +1,86 @@
+/** Hunts of adapters that map no messages. */
+
+import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { useProjects } from './support.ts';
+
+const hunt = 'hunt --workers 1 --shrink-budget 0 --runs';
+const resultIn = (cwd: string) =>
+  JSON.parse(readFileSync(join(cwd, globSync('store/hunt/*/*/results.json', { cwd })[0]), 'utf8'));
+const isTested = ({ claims }, name: string): boolean =>
+  claims.some((one) => one.name === name && one.observation.kind === 'observed');
+
+describe('a hunt without a mapping', () => {
+  const create = useProjects();
+  function unmappedRaft() {
+    const project = create('typescript');
+    project.edit('dissent.yaml', /events:.*/s, '');
+    return project;
+  }
+
+  it('finds a violation of a rule, shows its assumption, and stores it in the repro', async () => {
+    const { cwd, edit, dissent } = create('single-decree');
+    edit('paxos.ts', ' || ballot !== proposal.ballot) return', ') return');
+    const output = await dissent(`${hunt} 100`, 1);
+    assert.match(output, /inferred: the mapping of Paxos's messages \(prepare, promise, accept/);
+    assert.match(
+      output,
+      /assumes an inferred mapping.*\n(?: +\w+: \{.*\n)* +(promise|accepted): \{ type: /,
+    );
+    const [repro] = globSync('store/hunt/*.repro.json', { cwd });
+    const { spec, failure } = JSON.parse(readFileSync(join(cwd, repro), 'utf8'));
+    assert.equal(spec.inferred.messages.promise.type, 'Promise');
+    assert.match(failure.signature, /-quorum/);
+    assert.match(await dissent(`replay ${repro}`, 1), /-quorum/);
+  });
+
+  it('takes the roles from the messages, if the nodes report none', async () => {
+    const { cwd, edit, dissent } = unmappedRaft();
+    edit('raft.ts', 'this.io.role(role, this.term);', '');
+    assert.match(await dissent(`${hunt} 2`), /inferred: who leads/);
+    const result = resultIn(cwd);
+    assert.ok(isTested(result, 'election-safety') && isTested(result, 'commit-quorum'));
+    assert.ok(Object.keys(result.protocol.elections).some((count) => Number(count) > 0));
+  });
+
+  it('takes them from a written mapping too, in a single test', async () => {
+    const { edit, dissent } = create('typescript');
+    edit('raft.ts', 'this.io.role(role, this.term);', '');
+    const test = 'test --seed 1 --nodes 3 --time 2 --nemesis none --sim-options {"stepLoop":{}}';
+    assert.match(await dissent(test), /election-safety +tested/);
+  });
+
+  it('extends the mapping by a message that only a restarted node sends', async () => {
+    const { cwd, edit, dissent } = create('single-decree');
+    edit('paxos.ts', 'this.io = io;', '$& this.announces = records.length > 0;');
+    edit(
+      'paxos.ts',
+      'this.broadcast({ type, key, ballot, value: proposal.value });',
+      "if (type === 'Decided' && !this.announces) return this.learn(key, proposal.value); $&",
+    );
+    await dissent(`${hunt} 12`);
+    assert.equal(resultIn(cwd).protocol.inferred.messages.decide.type, 'Decided');
+  });
+
+  it('skips a rule that is violated even without faults, and still finds a bug behind it', async () => {
+    const { cwd, edit, dissent } = unmappedRaft();
+    edit('raft.ts', ' || !this.isQuorum(this.votes.size)) return', ') return');
+    assert.doesNotMatch(await dissent(`${hunt} 20`, 1), /election-quorum/);
+    assert.deepEqual(resultIn(cwd).protocol.inferred.contradicted, ['election-quorum']);
+  });
+
+  it('passes a correct node that contradicts an invariant, and says why it has no rules', async () => {
+    const { edit, dissent } = unmappedRaft();
+    edit(
+      'raft.ts',
+      "this.io.send(from, { type: 'Vote', term, granted });",
+      "for (const to of this.peers) this.io.send(to, { type: 'Vote', term, granted, winner: from });",
+    );
+    edit('raft.ts', '&& m.granted)', '&& m.granted && m.winner === this.io.name)');
+    assert.match(
+      await dissent(`${hunt} 2`),
+      /rules of Raft or Paxos; an inferred mapping violates/,
+    );
+  });
+});
