@@ -35,12 +35,17 @@ export function electionTexts({ protocol, runs }: HuntSummary): string[] {
 
 /** What the hunt has inferred from the messages, in place of a declaration. */
 export function inferredTexts({ protocol }: HuntSummary): string[] {
-  const { messages = {}, roles } = protocol?.inferred ?? {};
+  const { messages = {}, contradicted, roles } = protocol?.inferred ?? {};
   const kinds = Object.keys(messages);
   const name = 'prepare' in messages || 'accept' in messages ? 'Paxos' : 'Raft';
   const mapping = `inferred: the mapping of ${name}'s messages (${kinds.join(', ')}); \`dissent adapter --save-mapping\` saves it`;
   return [
     ...(kinds.length > 0 ? [mapping] : []),
+    ...(contradicted
+      ? [
+          `  skipped, because a bug or a wrong guess violates them even without faults: ${contradicted.join(', ')}`,
+        ]
+      : []),
     ...(roles ? ['inferred: who leads, from the messages, since the nodes report no roles'] : []),
   ];
 }

@@ -44,7 +44,11 @@ export interface ProtocolRow {
     | undefined;
   /** What the hunt has inferred: a mapping by kind of message, and whether it gives the roles. */
   readonly inferred?:
-    | { readonly messages?: object | undefined; readonly roles?: true | undefined }
+    | {
+        readonly messages?: object | undefined;
+        readonly contradicted?: readonly string[] | undefined;
+        readonly roles?: true | undefined;
+      }
     | undefined;
   /** By invariant: what it needs in order to be checked. */
   readonly needs?: Readonly<Record<string, string>> | undefined;

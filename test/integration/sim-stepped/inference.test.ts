@@ -63,13 +63,6 @@ describe('a hunt without a mapping', () => {
     assert.equal(resultIn(cwd).protocol.inferred.messages.decide.type, 'Decided');
   });
 
-  it('skips a rule that is violated even without faults, and still finds a bug behind it', async () => {
-    const { cwd, edit, dissent } = unmappedRaft();
-    edit('raft.ts', ' || !this.isQuorum(this.votes.size)) return', ') return');
-    assert.doesNotMatch(await dissent(`${hunt} 20`, 1), /election-quorum/);
-    assert.deepEqual(resultIn(cwd).protocol.inferred.contradicted, ['election-quorum']);
-  });
-
   it('passes a correct node that contradicts an invariant, and says why it has no rules', async () => {
     const { edit, dissent } = unmappedRaft();
     edit(

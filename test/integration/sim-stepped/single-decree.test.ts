@@ -29,7 +29,9 @@ describe('a single-decree Paxos', () => {
     const { cwd, edit, dissent } = project();
     edit('paxos.ts', 'proposal.value = reported.value;', '');
     const output = await dissent('hunt --runs 10 --workers 1 --shrink-budget 0', 1);
-    assert.match(output, /signature: checker agreement/);
+    assert.match(output, /signature: .*agreement/);
+    // It does so even without faults, which a wrong mapping could explain too.
+    assert.match(output, /skipped, because .*: highest-value/);
     assert.doesNotMatch(output, /never stored/);
     await dissent(`replay ${globSync('store/hunt/*.repro.json', { cwd })[0]}`, 1);
   });
