@@ -3,6 +3,7 @@
 import { plain } from 'porcupine-ts/plain';
 import type { Anomaly } from '../checker.ts';
 import { protocolRules } from '../protocol/all.ts';
+import { withPlainValue } from './applied-line.ts';
 import type { Disturbance } from './disturbances.ts';
 import { applyOrder, type Rule } from './facts.ts';
 import type { Assumption, LogEvent } from './log-event.ts';
@@ -17,7 +18,7 @@ export const assumptionHeading =
 
 function textOf({ node, line, message }: LogEvent): string {
   if (message !== undefined) return `${node} sent to ${message.to}: ${line}`;
-  return line === undefined ? `${node} started` : `${node} logged: ${line}`;
+  return line === undefined ? `${node} started` : `${node} logged: ${withPlainValue(line)}`;
 }
 
 /** Returns the time and the text with which an explanation lists a line or a message. */

@@ -45,7 +45,7 @@ function missingPhasesNote({ systems, table }: Overview): string[] {
   return lacking.length === 0
     ? []
     : [
-        `No phases of downtime for ${listed(lacking)}: candidate and leader events are not declared, or --no-trace was given.`,
+        `No phases of downtime for ${listed(lacking)}: no candidate or no leader was reported, or --no-trace was given.`,
       ];
 }
 

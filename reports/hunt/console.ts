@@ -5,7 +5,7 @@ import { activeTestsNeeded, missingEvidence } from './coverage.ts';
 import { coverageLines, excusedLines, listed } from './coverage-lines.ts';
 import { inferredTexts } from './depth.ts';
 import { nearMatchLines, simplestFirst } from './entries.ts';
-import { failureLines } from './failure-lines.ts';
+import { failureLinesAfter } from './failure-lines.ts';
 import { sourceLines } from './source.ts';
 import type { HuntSummary } from './types.ts';
 
@@ -141,11 +141,8 @@ export const huntNotes = (result: HuntSummary): string[] => [
 
 /** `printed`: the `foundLines` above it, of which a single failure repeats only the first fact. */
 export function huntSummary(result: HuntSummary, printed: readonly string[] = []): string[] {
-  const blocks = simplestFirst(result.failures).map((one) => {
-    const lines = failureLines(one);
-    const newAt = lines.findIndex((line, i) => i > 1 && line !== printed[i]);
-    return result.failures.length > 1 ? lines : lines.toSpliced(2, newAt - 2);
-  });
+  const above = result.failures.length > 1 ? [] : printed;
+  const blocks = simplestFirst(result.failures).map((one) => failureLinesAfter(one, above));
   return [...blocks.flatMap((lines) => [...lines, '']), ...verdictLines(result)];
 }
 

@@ -1,5 +1,6 @@
 /** A log line without what every line repeats. */
 
+import { withPlainValue } from '#checkers/invariants/applied-line';
 import { shorten } from '../kit/text.ts';
 
 const textMax = 260;
@@ -15,6 +16,9 @@ const routineField = /"(?:ts|time|timestamp|caller|logger)":(?:"[^"]*"|[\d.]+),|
 
 export const logText = (text: string): string =>
   shorten(
-    text.replace(routineStart, '').replace(routineField, '').replace(dataDirectory, ''),
+    withPlainValue(text)
+      .replace(routineStart, '')
+      .replace(routineField, '')
+      .replace(dataDirectory, ''),
     textMax,
   );

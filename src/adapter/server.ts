@@ -123,11 +123,11 @@ export function driverVersion(name: string, file?: string): string | undefined {
   }
 }
 
-/** Throws HarnessFailure with the install command if a driver is missing. */
+/** Throws BadInput with the install command if a driver is missing. */
 export function requireDrivers(system: Pick<System, 'name' | 'drivers'>, file?: string): void {
   const missing = (system.drivers ?? []).filter((name) => driverVersion(name, file) === undefined);
   if (missing.length === 0) return;
-  throw new HarnessFailure(
+  throw new BadInput(
     `the driver for ${system.name} is not installed: ${missing.join(', ')}.\nnext: npm install ${missing.join(' ')}`,
   );
 }

@@ -13,21 +13,21 @@ import { exampleFile, withPages } from '../batch/example-file.ts';
 import { worldOf } from '../batch/world.ts';
 import type { NetworkKind } from '../cluster/network/network.ts';
 import { type AdapterCheck, checkAdapter } from '../run/doctor/adapter-check.ts';
+import { type FailedTest, isNode } from '../run/doctor/bug-check.ts';
 import { checkRealEvents } from '../run/doctor/event-check.ts';
 import { exceptionChecks } from '../run/doctor/log-check.ts';
 import { checkOperations } from '../run/doctor/operation-check.ts';
 import { saveMapping } from '../run/doctor/save-mapping.ts';
-import { checkSimulation, isNode } from '../run/doctor/simulation-check.ts';
+import { checkSimulation } from '../run/doctor/simulation-check.ts';
 import { checkWorkload } from '../run/doctor/workload-check.ts';
 import { createRunFolder } from '../run/folder/folder.ts';
 import { servesOf, startAlone, workloadsFor } from '../run/spec/abilities.ts';
 import type { TestRequest } from '../run/spec/build-spec.ts';
 import { isExcluded } from '../run/spec/possible-faults.ts';
-import type { TestSpec } from '../run/spec/spec.ts';
 import { systemNamed } from '../run/spec/system-files.ts';
 import { worldKindOf } from '../run/spec/worlds.ts';
 import { adapterOf, type RunningSystem, type SystemKind, systems } from '../systems/index.ts';
-import { nextStep, withNextStep } from './adapter-advice.ts';
+import { nextStep } from './adapter-advice.ts';
 import { reportBug } from './adapter-bug.ts';
 import { newCommand } from './command.ts';
 import { jsonObject, number } from './options.ts';
@@ -52,8 +52,7 @@ interface Flags {
 
 type Checked = Outcome & {
   readonly result: { readonly checks: readonly AdapterCheck[]; readonly [field: string]: unknown };
-  /** The test that has shown a bug of a node. */
-  readonly failed?: TestSpec | undefined;
+  readonly failed?: FailedTest | undefined;
 };
 
 async function linkProblem(system: RunningSystem): Promise<Undecided | undefined> {
@@ -141,6 +140,20 @@ async function startOrDiagnose(start: Start, { network }: Flags, shell: Shell): 
   }
 }
 
+/** A mapping that cannot be saved is an error only if there is no failure to report. */
+function savedMapping(
+  kind: SystemKind,
+  checks: readonly AdapterCheck[],
+  hasFailed: boolean,
+): string {
+  try {
+    return saveMapping(kind.file, checks);
+  } catch (error) {
+    if (hasFailed && error instanceof BadInput) return error.message.split('\n', 1).join();
+    throw error;
+  }
+}
+
 async function run(
   shell: Shell,
   given: string | undefined,
@@ -166,14 +179,14 @@ async function run(
   let keepsLogs = true;
   try {
     const { failed, ...outcome } = await check(shell, kind, { ...flags, nodes }, folder);
-    const next = failed ? undefined : nextStep(outcome.result.checks, !isNode(kind));
+    const { checks } = outcome.result;
+    const hasFailed = outcome.exitCode === exitCodes.violation;
+    const next = failed ? undefined : nextStep(checks, !isNode(kind));
     if (next !== undefined) shell.line(withPages(next));
-    keepsLogs = flags.out !== undefined || (outcome.exitCode === exitCodes.violation && !failed);
-    if (flags.saveMapping) shell.line(saveMapping(kind.file, outcome.result.checks));
+    keepsLogs = flags.out !== undefined || (hasFailed && failed?.suspect !== 'node');
+    if (flags.saveMapping) shell.line(savedMapping(kind, checks, hasFailed));
     if (failed) await reportBug(shell, failed, flags.out);
     return outcome;
-  } catch (error) {
-    throw withNextStep(error);
   } finally {
     const logs = join(folder, 'nodes');
     if (keepsLogs && existsSync(logs)) shell.line(`The logs of the first run are in ${logs}`);
@@ -182,9 +195,10 @@ async function run(
   }
 }
 
-function checkLine({ name, problem, isOpen, details = [], proposal }: AdapterCheck): string {
-  if (problem !== undefined) return [`✗ ${name}`, ...details, problem].join('\n    ');
-  const text = [`${isOpen ? '?' : '✓'} ${name}`, ...details].join('\n    ');
+function checkLine({ name, problem, isOpen, details = [], next, proposal }: AdapterCheck): string {
+  const mark = problem === undefined ? (isOpen ? '?' : '✓') : '✗';
+  const lines = [`${mark} ${name}`, ...details, problem, next && `next: ${next}`];
+  const text = lines.filter((line) => line !== undefined).join('\n    ');
   return proposal === undefined ? text : `${text}\n\n${proposal}`;
 }
 
@@ -220,12 +234,10 @@ async function checkSimulated(
     failed,
   } = await checkSimulation(kind, request, shell.signal, folder);
   for (const check of basic) shell.line(checkLine(check));
+  const inSim = { ...request, world: 'sim' } as const;
   const checks = [
     ...basic,
-    ...(await checkDeclaredOperations(shell, kind, flags, folder, basic, {
-      ...request,
-      world: 'sim',
-    })),
+    ...(await checkDeclaredOperations(shell, kind, flags, folder, basic, inSim)),
   ];
   const valid = checks.every(({ problem }) => problem === undefined);
   const more = isNode(kind) ? '' : ' --world real checks its client in more depth.';

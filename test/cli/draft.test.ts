@@ -5,11 +5,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
-import { BadInput } from '#packages/core/errors';
 import { buildToolAdvice } from '#src/adapter/build-tools';
 import { startAdvice } from '#src/adapter/start-advice';
 import { wordsOf } from '#src/adapter/template';
-import { nextStep, withNextStep } from '#src/cli/adapter-advice';
+import { nextStep } from '#src/cli/adapter-advice';
 import { inspectProject } from '#src/cli/draft/inspect';
 import { projectLines } from '#src/cli/draft/text';
 import { clientTemplate } from '#src/cli/init-client';
@@ -528,13 +527,11 @@ describe('a drafted adapter', () => {
 
 describe('a failed adapter check', () => {
   it('has exactly one next step', () => {
-    const step = (problem?: string, code?) =>
-      nextStep([{ name: 'a' }, { name: 'b', problem, code }]);
+    const step = (problem?: string, code?, next?: string) =>
+      nextStep([{ name: 'a' }, { name: 'b', problem, code, next }]);
     assert.match(step('any words', 'unserved-clients'), /leaderOnly/);
-    assert.match(step('wrong'), /^next: /);
-    assert.deepEqual([step(), step('wrong\nnext: this')], [undefined, undefined]);
-    for (const message of ['wrong', 'wrong\nnext: this'])
-      assert.match(withNextStep(new BadInput(message)).message, /^wrong\nnext: .*$/);
+    assert.match(step('the node responded {"next: ": 1}'), /^next: /);
+    assert.deepEqual([step(), step('wrong', undefined, 'this')], [undefined, undefined]);
   });
 
   it('names the remedy for what a node printed before it exited', () => {

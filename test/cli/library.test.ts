@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { dissentInProcess } from '#test/support/command';
 
 const crate = { 'Cargo.toml': '[package]\nname = "my-paxos"\n' };
-const spawns = 'fn acceptor() { std::thread::spawn(run); }';
+const spawns = 'fn acceptor() { std::thread::spawn(|| inbox.recv()); }';
 
 const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = [
   [
@@ -26,6 +26,14 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
       ...crate,
       'src/lib.rs': `// ${spawns}\n#[cfg(test)]\nmod tests {\n${spawns}`,
       'examples/five.rs': spawns,
+    },
+    /glue for a stepped node/,
+  ],
+  [
+    'no threads for one that a convenience function spawns',
+    {
+      ...crate,
+      'src/lib.rs': 'pub fn start(acceptor: Node) { thread::spawn(|| acceptor.run()); }',
     },
     /glue for a stepped node/,
   ],

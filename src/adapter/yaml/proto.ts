@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import type * as Protobuf from 'protobufjs';
-import { BadInput, HarnessFailure } from '#packages/core/errors';
+import { BadInput } from '#packages/core/errors';
 import type { DecodeGrpc } from '../../system-kind/message-format.ts';
 import { Mistake, messageOf } from '../mistakes.ts';
 import { checkMessage, type Decoded, decodeMessage, messageFor } from './proto-values.ts';
@@ -31,7 +31,7 @@ function driver(adapterFile: string): typeof Protobuf {
       if ((error as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw error;
     }
   }
-  throw new HarnessFailure(
+  throw new BadInput(
     'the driver for gRPC is not installed: protobufjs.\nnext: npm install protobufjs',
   );
 }

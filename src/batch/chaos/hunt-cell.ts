@@ -6,7 +6,7 @@
 import { join, relative } from 'node:path';
 import { GlueFailure, Undecided } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
-import { foundLine } from '#reports/hunt/failure-lines';
+import { foundLines } from '#reports/hunt/failure-lines';
 import { printableLines, shorten } from '#reports/kit/text';
 import { algorithmOf } from '../../systems/index.ts';
 import type { CampaignHunt } from '../formats/campaign.ts';
@@ -57,7 +57,9 @@ export async function huntCell(
     folder: join(out, system),
     signal,
     onTrouble: onLine,
-    onFailure: (failure) => onLine?.(foundLine(failure)),
+    onFailure(failure) {
+      for (const line of foundLines(failure)) onLine?.(line);
+    },
     onProgress: onHunt,
   };
   // The line of each seed stays in the hunt's own folder.

@@ -212,7 +212,9 @@ export const glues: readonly Glue[] = [
     language: 'rust',
     purpose: 'a node with threads and channels',
     page: asyncPage,
-    evidence: /\bthread::(?:spawn|sleep|scope|Builder)\b|\.recv(?:_timeout)?\(/,
+    // A thread that never blocks needs no scheduler, and `spawn` may be a mere convenience.
+    evidence:
+      /\bthread::(?:sleep|park\w*)\b|\.recv(?:_timeout|_deadline)?\(|\bCondvar\b|\bselect!|\.join\(\)/,
     draft: (tree, library) => ({
       program: threadsNode(),
       files: {

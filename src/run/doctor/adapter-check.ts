@@ -25,6 +25,8 @@ export interface AdapterCheck {
   /** A remark, which neither passes nor fails. */
   readonly isOpen?: true;
   readonly details?: readonly string[];
+  /** What to do about it. */
+  readonly next?: string;
 }
 
 /** The timeout of a request: a busy machine must not make an adapter look wrong. */

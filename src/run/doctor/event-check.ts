@@ -111,9 +111,7 @@ export function powerLossChecks({ name: system, file }: SystemKind): AdapterChec
   return [
     {
       name: 'the nodes write files, but power-loss is not declared, so hunts cannot find a missing fsync',
-      details: [
-        'next: add `hunt: { faults: [power-loss] }`, or `excludeFaults: [power-loss]` if writes need not survive one',
-      ],
+      next: 'add `hunt: { faults: [power-loss] }`, or `excludeFaults: [power-loss]` if writes need not survive one',
       isOpen: true,
     },
   ];

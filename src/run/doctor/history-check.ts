@@ -18,17 +18,11 @@ export function commonErrors(history: History): readonly string[] {
     .map(([text, { length }]) => `${text} (${plural(length, 'time')})`);
 }
 
-/**
- * Returns a remark if a checker found an anomaly. It is no failed check, because it may be a bug of
- * the system, which is for a hunt to report.
- */
+/** Returns a failed check if a checker found an anomaly. */
 export function anomalyChecks(verdict: Verdict): readonly AdapterCheck[] {
   if (verdict.kind !== 'failed' || verdict.by !== 'checker') return [];
-  const details = [
-    shorten(verdict.explanation.replace(/\n.*/s, ''), 300),
-    'Before you hunt, check that the nodes form one cluster, that `refused` and `missing` match',
-    'no other errors, and that the system is linearizable or declares its `consistencyModel`.',
-  ];
+  const problem =
+    'This is a bug if the nodes form one cluster, `refused` and `missing` match no other errors, and the system is meant to be linearizable; otherwise declare its `consistencyModel`.';
   const signature = plain(verdict.signature ?? verdict.name);
-  return [{ name: `even this short test shows an anomaly (${signature})`, isOpen: true, details }];
+  return [{ name: `even this short test shows an anomaly (${signature})`, problem }];
 }

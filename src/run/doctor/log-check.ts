@@ -31,6 +31,6 @@ export async function logChecks(
   }
   const seen = observationOf(checker, result, []);
   return seen.kind === 'missed' && !seen.isOptional
-    ? [{ name: seen.cause, problem: `next: ${seen.remedy}` }]
+    ? [{ name: 'the logs allow a verdict', problem: seen.cause, next: seen.remedy }]
     : [];
 }

@@ -28,7 +28,7 @@ function undecodedChecks(summary: MessageSummary): AdapterCheck[] {
   return [
     {
       name: `${miss.cause}, so no invariant is checked on it`,
-      details: [`next: ${miss.remedy}`],
+      next: miss.remedy,
       isOpen: true,
     },
   ];
@@ -58,7 +58,7 @@ export function mappingChecks(
         ...(example && { details: [plain(example)] }),
         ...(miss?.isOptional
           ? { isOpen: true }
-          : miss && { problem: `${miss.cause}; next: ${miss.remedy}` }),
+          : miss && { problem: miss.cause, next: miss.remedy }),
       };
     });
   const unchecked = uncheckedLines(summary.uncheckedRules).map(

@@ -91,7 +91,8 @@ function checkOf(
       reason,
       `if the request is right, the server may be wrong: see the logs in ${join(folder, 'nodes')}`,
     ],
-    problem: `next: ${adviceOn(reason, code, field)}; see docs/adapter-reference.md#operations`,
+    problem: adviceOn(reason, code, field),
+    next: 'see docs/adapter-reference.md#operations',
   };
 }
 

@@ -3,11 +3,9 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessageSummary } from '#checkers/invariants/log-event';
-import { plain } from '#reports/kit/text';
 import type { NodeEnd } from '../../sim/process.ts';
 import type { Mapped } from '../../system-kind/messages/mapping.ts';
 import type { SystemKind } from '../../system-kind/system.ts';
-import { programSimulatorOf } from '../../systems/index.ts';
 import { findings } from '../analyze/findings.ts';
 import type { Verdict } from '../analyze/verdict.ts';
 import type { SimulatedRun } from '../execute/simulated-run.ts';
@@ -24,6 +22,7 @@ import { buildSpec, type TestRequest, withOptions } from '../spec/build-spec.ts'
 import { isExcluded } from '../spec/possible-faults.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { AdapterCheck } from './adapter-check.ts';
+import { afterFailure, type Findings, failureIn } from './bug-check.ts';
 import { deposeTimeouts, eventChecks, invariantChecks, powerLossChecks } from './event-check.ts';
 import { anomalyChecks, commonErrors } from './history-check.ts';
 import { exceptionChecks, logChecks } from './log-check.ts';
@@ -91,37 +90,24 @@ function servingCheck(
   };
 }
 
-/** Whether Dissent supplies the clients and the transport, as for stepped and Maelstrom nodes. */
-export const isNode = ({ name, ownWorkloads }: SystemKind): boolean =>
-  ownWorkloads !== undefined || programSimulatorOf(name)?.loop !== undefined;
-
-/** Returns a failed check if a node failed the test. Its adapter has no requests to blame. */
-async function bugCheck(
-  kind: SystemKind,
-  spec: TestSpec,
-  finished: SimulatedRun,
-): Promise<AdapterCheck | undefined> {
-  if (!isNode(kind)) return undefined;
-  const { verdict } = await runInMemory(spec, { finished });
-  if (verdict.kind !== 'failed') return undefined;
-  return { name: 'the nodes pass a short test', problem: plain(verdict.signature ?? verdict.name) };
-}
-
 type SpecifiedRun = SimulatedRun & { readonly spec: TestSpec };
-type Findings = Omit<SimulationChecks, 'workloads'>;
 
 const crashIn = ({ ends }: SimulatedRun): NodeEnd | undefined =>
   ends.find(({ cause }) => cause === 'system');
 
-/** A crash ends a run for the proposal early, so the mapping may lack later messages. */
-async function crashFindings(kind: SystemKind, run: SpecifiedRun): Promise<Findings> {
+const hasEndedEarly = (run: SimulatedRun): boolean =>
+  crashIn(run) !== undefined || run.invariants?.valid === false;
+
+/** A failure ends a run for the proposal early, so the mapping may lack later messages. */
+async function earlyEndFindings(kind: SystemKind, run: SpecifiedRun): Promise<Findings> {
+  if (!hasEndedEarly(run)) return { checks: [] };
   const crash = crashIn(run);
-  if (crash === undefined) return { checks: [] };
-  const name = `${crash.node} crashed in the run with faults from which the mapping is proposed`;
-  const bug = await bugCheck(kind, run.spec, run);
-  if (bug) return { checks: [{ ...bug, name }], failed: run.spec };
-  const details = ['next: hunt for that crash; --out keeps the logs of this run'];
-  return { checks: [{ name, isOpen: true, details }] };
+  const name = `${crash ? `${crash.node} crashed` : 'an invariant was violated'} in the run with faults from which the mapping is proposed`;
+  const failed = await failureIn(kind, run.spec, run);
+  return {
+    checks: [failed ? { name, problem: failed.signature } : { name, isOpen: true }],
+    failed,
+  };
 }
 
 /** Only `deposing` is sure to have an election, and one in which the logs are not empty. */
@@ -135,7 +121,7 @@ async function proposedMappings(
   const format = await formatOf(name);
   const first = proposalFor(run.captured?.writes ?? [], format);
   const { best, last } = await refinedProposal(first, format, deposing);
-  const found = last ? await crashFindings(kind, last) : { checks: [] };
+  const found = last ? await earlyEndFindings(kind, last) : { checks: [] };
   return { ...found, checks: [...found.checks, ...proposalChecks(best)] };
 }
 
@@ -157,11 +143,8 @@ async function provenMappings(
 const writesData = ({ events = [] }: SimulatedRun): boolean =>
   events.some(({ kind, text }) => kind === 'disk' && /^write to [^/]/.test(text));
 
-interface SimulationChecks {
-  readonly checks: readonly AdapterCheck[];
+interface SimulationChecks extends Findings {
   readonly workloads: readonly string[];
-  /** The test, if it has shown a bug of a node. */
-  readonly failed?: TestSpec;
 }
 
 /**
@@ -200,13 +183,14 @@ export async function checkSimulation(
   });
   signal.throwIfAborted();
   const logs = unstampedLogs(folder);
-  const bug = await bugCheck(kind, spec, run);
+  const failed = await failureIn(kind, spec, run);
   const checks = [
     { name: `${nodes} nodes start in simulation${isNative ? ', as native programs' : ''}` },
     ...(await exceptionChecks(logs)),
     { name: 'two runs of a seed are identical' },
-    ...(bug
-      ? [bug]
+    // A node's adapter has no requests or patterns to blame.
+    ...(failed?.suspect === 'node'
+      ? [{ name: 'the nodes pass a short test', problem: failed.signature }]
       : [
           ...(await repeatChecks(spec, signal)),
           servingCheck(spec, run, verdict, { nodes, restarts }),
@@ -218,14 +202,11 @@ export async function checkSimulation(
         ]),
     ...(writesData(run) ? powerLossChecks(kind) : []),
   ];
-  const ofMapping = offer?.readsMessages
-    ? { checks: await provenMappings(kind, offer.mapped ?? [], run) }
-    : await proposedMappings(kind, run, deposing);
+  const ofMapping = await afterFailure(failed, 'the messages were not examined', async () =>
+    offer?.readsMessages
+      ? { checks: await provenMappings(kind, offer.mapped ?? [], run) }
+      : proposedMappings(kind, run, deposing),
+  );
   signal.throwIfAborted();
-  return {
-    ...ofMapping,
-    checks: [...checks, ...ofMapping.checks],
-    workloads,
-    ...(bug && { failed: spec }),
-  };
+  return { ...ofMapping, checks: [...checks, ...ofMapping.checks], workloads };
 }

@@ -22,6 +22,6 @@ export async function checkWorkload(
   options.signal?.throwIfAborted();
   const name = `${spec.nodes} nodes pass a short test of ${spec.workload}${restarts ? ' with a restart' : ''}`;
   if (run.results.valid === true) return { name };
-  const problem = `next: see ${join(run.folder, 'report.html')}`;
-  return { name, details: run.results.reasons, problem };
+  const next = `see ${join(run.folder, 'report.html')}`;
+  return { name, problem: run.results.reasons.join('; '), next };
 }

@@ -120,7 +120,10 @@ describe('a project', () => {
         await checkSimulation(kind, request, new AbortController().signal, mkdtempSync(at('run-'))),
       );
     };
-    assert.match(await checked('split.yaml', adapter), /shows an anomaly.*form one cluster/);
+    assert.match(
+      await checked('split.yaml', adapter),
+      /shows an anomaly[^"]*","problem":"[^"]*form one cluster.*"failed":/,
+    );
     assert.match(
       await checked('path.yaml', adapter.replace("PUT: '", "PUT: '/hang")),
       /"write: [^"]*time.* times\)/,

@@ -28,6 +28,19 @@ describe('the first steps with a stepped node', () => {
     });
   }
 
+  it('report a bug with its evidence and repro, although no mapping can be saved', async () => {
+    const { edit, dissent } = project('typescript');
+    edit('dissent.yaml', /^ *module: /m, '  source: false\n$&');
+    edit('raft.ts', /`.{2}term.*id.`/, 'JSON.stringify({ by: this.io.name })');
+    const output = await dissent('adapter --nodes 2 --save-mapping', 1, { msPerRun: 10_000 });
+    assert.match(
+      output,
+      /No mapping was saved.*new failure .*\n {2}\S.*replay: .*next: fix this bug/s,
+    );
+    assert.match(output, /logged: event: applied 1 \{"by":"n\d"\}$/m);
+    assert.doesNotMatch(output, /\\"/);
+  });
+
   for (const options of ['{}', '{"stepLoop":{}}']) {
     it(`need no leader before the first request, with the simulator options ${options}`, async () => {
       const { edit, dissent } = project('typescript');

@@ -59,10 +59,10 @@ describe('the installed server', () => {
     assert.match(driverVersion('zod'), /^4\./);
     assert.equal(driverVersion('@no/driver'), undefined);
     assert.equal(driverVersion('zod', join(folder, 'mine.ts')), undefined);
-    assert.throws(
-      () => requireDrivers({ name: 'db', drivers: ['no-driver'] }),
-      /next: npm install no-driver$/,
-    );
+    assert.throws(() => requireDrivers({ name: 'db', drivers: ['no-driver'] }), {
+      name: 'BadInput',
+      message: /next: npm install no-driver$/,
+    });
   });
 
   it('runs with a warning if it is older than supported, but usable', async () => {
