@@ -9,6 +9,7 @@ import { serverMutants, steppedMutants } from './bugs/mutants.ts';
 import { paxosBugs } from './bugs/paxos.ts';
 import { plantedServerBugs } from './bugs/planted-servers.ts';
 import { replicaBugs } from './bugs/replica.ts';
+import { serviceBugs } from './bugs/service.ts';
 import { singleDecreeBugs } from './bugs/single-decree.ts';
 import { smallRaftBugs } from './bugs/small-raft.ts';
 import { situationBugs } from './bugs/small-raft-situations.ts';
@@ -19,6 +20,7 @@ export const catalogue: readonly Bug[] = [
   ...smallRaftBugs,
   ...situationBugs,
   ...chunkedRaftBugs,
+  ...serviceBugs,
   ...paxosBugs,
   ...singleDecreeBugs,
   ...asyncGoBugs,

@@ -79,6 +79,7 @@ export interface EvidenceStep {
     | 'log'
     | 'protocol'
     | 'message'
+    | 'request'
     | 'liveness'
     | 'final-reads';
   /** Since the start of the run. */
@@ -91,6 +92,8 @@ export interface EvidenceStep {
   readonly line?: number;
   /** The receiver of the message that it quotes. */
   readonly to?: string;
+  /** The entry that holds a request. */
+  readonly index?: number;
   /** What the failing node received, logged or undid before it failed. */
   readonly isLeadUp?: true;
   /** It characterizes a stall, so even the shortest summary keeps it. */

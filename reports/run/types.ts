@@ -11,6 +11,7 @@ import type { TraceEvent } from '#packages/core/trace';
 import type { SourceEvidence } from '../source/types.ts';
 import type { NodeStates } from '../state/types.ts';
 import type { ThreadDump } from '../threads/types.ts';
+import type { ClientEventKind } from '../trace/event-log.ts';
 import type { Results } from './results.ts';
 
 export type { AnomalyCycle } from '#checkers/checker';
@@ -118,6 +119,14 @@ export interface RunEvent {
   readonly duplicateFrom?: string;
   /** When an operation completed or a message arrived, if it did. */
   readonly endMs?: number | undefined;
+  /** Only with a program's own clients: what has happened to the request with this `id`. */
+  readonly stage?: ClientEventKind | 'duplicate';
+  readonly request?: number | undefined;
+  /** Of the stage `request`. */
+  readonly key?: string;
+  readonly isRead?: boolean;
+  /** Of the stage `applied`. */
+  readonly index?: number;
   /** The line number in the node's log. */
   readonly line?: number;
   /** The `index` of an operation's invocation. */

@@ -102,9 +102,10 @@ function eventOf(step: EvidenceStep, events: readonly RunEvent[]): RunEvent | un
   const found = events.filter(
     (one) =>
       one.timeMs === timeMs &&
-      (one.kind === kind || kind === 'liveness') &&
+      (one.kind === kind || kind === 'liveness' || (kind === 'request' && one.stage)) &&
       one.node === node &&
-      (to === undefined || one.to === to),
+      (to === undefined || one.to === to) &&
+      (kind !== 'request' || (one.to === to && one.index === step.index)),
   );
   return (
     found.find((one) => one.isWitness) ??
@@ -113,7 +114,8 @@ function eventOf(step: EvidenceStep, events: readonly RunEvent[]): RunEvent | un
   );
 }
 
-function isShown({ kind, node, isWitness, isNotable, isPreliminary }: RunEvent): boolean {
+function isShown({ kind, node, stage, isWitness, isNotable, isPreliminary }: RunEvent): boolean {
+  if (stage !== undefined) return stage !== 'applied';
   if (kind === 'process') return node !== '';
   if (kind === 'fault') return !isPreliminary;
   if (kind === 'disk') return isNotable === true;
@@ -171,11 +173,13 @@ export function sequenceSteps({ events, evidence, witness }: SequenceInputs): St
   const ofMessage = messageSteps(events, keys);
   const untilMs = evidence && operations.size > 0 ? failureMs(evidence) : -Infinity;
   const earlier = events.filter(({ kind, timeMs }) => kind === 'operation' && timeMs <= untilMs);
+  // A program's own clients show their requests themselves.
+  const hasClients = events.some(({ stage }) => stage === 'request');
   const all = events
     .flatMap((event): Step[] => {
       if (isPeerMessage(event)) return ofMessage(event);
       const isKey = keys.includes(event);
-      if (!isKey && !isShown(event)) return [];
+      if ((!isKey && !isShown(event)) || (hasClients && event.kind === 'operation')) return [];
       const { timeMs, endMs } = event;
       const isFolded = !isKey && event.kind === 'operation' && earlier.length > operationsMax;
       const start = { timeMs, event, isEnd: false, isFolded, isKey };

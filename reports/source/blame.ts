@@ -3,6 +3,7 @@
 import type { LogEvent } from '#checkers/invariants/log-event';
 import type { ReportData } from '../run/types.ts';
 import { holdsLock, waitsForLock } from '../threads/groups.ts';
+import { requestMoments } from './request.ts';
 import type { SourceRecord, SourceStep } from './types.ts';
 
 /** Something that the ordinary evidence of a failure cites. */
@@ -16,6 +17,8 @@ export interface Moment {
   readonly index?: number | undefined;
   /** The cause is within this node, as for a deadlock. */
   readonly isLocal?: boolean;
+  /** Its effect gets a line, although it is not the last moment. */
+  readonly isShown?: boolean;
 }
 
 /** The time of a crash comes from the node's log, which rounds it down. */
@@ -45,6 +48,8 @@ export function momentsOf({
         effects: ['panic'],
       },
     ];
+  const followed = requestMoments(steps);
+  if (followed.length > 0) return followed;
   const cited = (anomalies[0]?.events ?? []).map(
     ({ node, timeNs, ev, index, message }: LogEvent) => ({
       node,

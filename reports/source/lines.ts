@@ -128,11 +128,14 @@ function factLines({ name, moments, steps }: TracedFailure, names: FileNames): S
   );
   const proximity: Proximity = (step) =>
     moments.at(-1)?.isLocal && step.node !== last.step.node ? 0 : nearness(step);
+  const shown = moments.flatMap((one) => (one.isShown && citedStep(steps, one)) || []);
   const effects = [...precedingSnapshot(steps, last, cited.at(-2)), last].flatMap((one) =>
     effectLines(one, names),
   );
   const changes = changeLines(steps, name, proximity, names).slice(0, factsShown - effects.length);
-  return [...changes, ...effects];
+  const others = shown.flatMap((one) => effectLines(one, names));
+  const byPlace = new Map([...others, ...effects].map((one) => [stackText(one.stack, names), one]));
+  return [...changes, ...(shown.length > 0 ? byPlace.values() : effects)];
 }
 
 /** A held lock explains a stall better than the messages that it leaves without a response. */

@@ -8,6 +8,21 @@ import { nodeCpuRemark } from '#packages/core/metrics/node-cpu';
 import { loadRemarks } from '#packages/core/metrics/open-loop';
 import { shorten, show } from '../kit/text.ts';
 
+/**
+ * The events of a program's own clients. A `call` is a message from or to one, and a `late-call`
+ * its arrival after its connection has broken. The text of a `request` is a JSON list of its
+ * operation, key and values, and that of `applied` the index of an entry.
+ */
+export type ClientEventKind =
+  | 'request'
+  | 'call'
+  | 'late-call'
+  | 'disconnect'
+  | 'applied'
+  | 'return'
+  | 'client-fault'
+  | 'client-crash';
+
 export interface LoggedEvent {
   /** Virtual time. The workload starts at 0. */
   readonly timeNs: number;
@@ -22,7 +37,8 @@ export interface LoggedEvent {
     | 'discarded'
     | 'process'
     | 'fault'
-    | 'operation';
+    | 'operation'
+    | ClientEventKind;
   /** The receiver of a message. */
   readonly to?: string;
   /** How long a message took. The simulator sets it on delivery, so a lost message has none. */
@@ -30,6 +46,8 @@ export interface LoggedEvent {
   readonly text: string;
   /** Until the log is written: the index of a message among the captured writes. */
   write?: number;
+  /** The `id` of the request to which an event of a program's own client belongs. */
+  request?: number;
   /** What a node wrote to another, in base64. */
   readonly bytes?: string;
   /** Numbers the TCP connections between nodes. */

@@ -49,7 +49,8 @@ function textOf({ label, fields, path }: DecodedMessage): string {
 }
 
 /** It has no arrow, since that of the original ends at its first arrival. */
-function duplicateEvent({ timeNs, node, to = '' }: LoggedEvent, message: DecodedMessage): RunEvent {
+function duplicateEvent(event: LoggedEvent, message: DecodedMessage): RunEvent {
+  const { timeNs, node, to = '', request } = event;
   return {
     timeMs: timeNs / 1e6,
     node: plain(to),
@@ -57,6 +58,7 @@ function duplicateEvent({ timeNs, node, to = '' }: LoggedEvent, message: Decoded
     label: printable(`${message.label} again`, labelMax),
     text: printable(`late duplicate from ${node}: ${textOf(message)}`, textMax),
     duplicateFrom: plain(node),
+    ...(request !== undefined && { stage: 'duplicate', request }),
   };
 }
 
@@ -81,6 +83,10 @@ export function messageReader(
       text: printable(words, textMax),
       endMs,
     });
+    if (event.kind === 'call') {
+      const message = undecoded(event);
+      return [{ ...shown(message.label, textOf(message)), stage: 'call', request: event.request }];
+    }
     // The operations already show the clients' traffic.
     if (isClient(node) || isClient(to))
       return [{ ...shown(messageLabel(text), condensed(text)), isRoutine: true }];

@@ -12,11 +12,14 @@ const stepsMax = 6;
 /** With those of the source. */
 const linesMax = 10;
 const lineMax = 200;
+/** The other steps beside those that follow a request. */
+const followedWith = 3;
 
 /** The steps that prove the failure come first, and then those that led to it. */
 const ranks: Readonly<Record<EvidenceStep['kind'], number>> = {
   protocol: 0,
   operation: 0,
+  request: 0,
   liveness: 0.2,
   network: 0,
   disk: 1,
@@ -80,7 +83,10 @@ export function briefEvidence({ results, anomalies, source }: ReportData): strin
   );
   const inSource = sourceText(source);
   const room = Math.min(stepsMax + 1, linesMax - inSource.length) - lines.length;
-  return [...lines, ...keySteps(others, lines.length > 1 ? 2 : room).map(stepText), ...inSource];
+  // A request's steps make sense only together.
+  const followed = others.filter(({ kind }) => kind === 'request').length;
+  const count = Math.max(lines.length > 1 ? 2 : room, followed && followed + followedWith);
+  return [...lines, ...keySteps(others, count).map(stepText), ...inSource];
 }
 
 /** How a correct system could have failed in this way. */

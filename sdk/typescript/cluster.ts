@@ -1,21 +1,22 @@
 /** Delivers inputs to the nodes of one cluster, which shares nothing with other clusters. */
 
 import { emit, IO } from './io.ts';
-import type { Node, Start } from './node.ts';
+import type { Client, Node, Start } from './node.ts';
 import type { Request } from './store.ts';
 import { decode } from './values.ts';
 
 /** Only the async glue sets timers, and so gets the input `wake`. */
-type WakingNode<Message> = Node<Message> & { wake?(): unknown };
+type WakingNode<Message> = Client<Message> & Partial<Node<Message>> & { wake?(): unknown };
 
 export type Input<Message, Stored> = {
   readonly node: string;
   readonly now: number;
   readonly cluster?: number;
 } & (
-  | (Start<Stored> & { readonly type: 'start'; readonly version: number })
+  | (Start<Stored> & { readonly type: 'start'; readonly version: number; readonly client?: true })
   | { readonly type: 'tick' | 'wake' | 'synced' | 'flush' }
   | { readonly type: 'message'; readonly from: string; readonly body: Message }
+  | { readonly type: 'disconnected'; readonly from: string }
   | { readonly type: 'request'; readonly body: Request }
 );
 
@@ -69,10 +70,12 @@ const needsWait = (result: unknown): boolean =>
 
 export class Cluster<Message, Stored> {
   readonly #start: Starter<Message, Stored>;
+  readonly #startClient: Starter<Message, Stored> | undefined;
   readonly #running = new Map<string, Incarnation<Message, Stored>>();
   readonly #effects: object[] = [];
 
-  constructor(start: Starter<Message, Stored>) {
+  constructor(start: Starter<Message, Stored>, startClient?: Starter<Message, Stored>) {
+    this.#startClient = startClient;
     this.#start = start;
   }
 
@@ -125,12 +128,18 @@ export class Cluster<Message, Stored> {
       this.#running.set(input.node, { io, node: undefined });
       if (cluster !== undefined) emit(io, { node: input.node, type: 'clusters' });
       if (input.version !== 1) throw new Error('this glue is for version 1 of the contract');
+      if (input.client) {
+        if (this.#startClient === undefined) throw new Error('`serve` has no second argument');
+        emit(io, { node: input.node, type: 'client' });
+        return this.#startClient(io, given);
+      }
       return this.#start(io, { ...given, records: decode(input.records) });
     }
     const running = this.#running.get(input.node);
     if (running?.node === undefined) return undefined;
     running.io.now = input.now;
     if (input.type === 'message') return running.node.receive(input.from, decode(input.body));
+    if (input.type === 'disconnected') return running.node.disconnected?.(input.from);
     if (input.type === 'request') return running.node.request(input.body);
     return running.node[input.type]?.();
   }

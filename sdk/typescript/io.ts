@@ -63,14 +63,19 @@ export class IO<Message = unknown, Stored = unknown> {
     emit(this, { node: this.name, type: 'refuse', id, leader });
   }
 
+  /** Only for a client: the request may or may not take effect. */
+  indeterminate(id: number, text?: string): void {
+    emit(this, { node: this.name, type: 'indeterminate', id, text });
+  }
+
   /** May be called whether or not the role has changed. */
   role(role: 'leader' | 'candidate' | 'follower', term: number): void {
     emit(this, { node: this.name, type: 'role', role, term });
   }
 
-  /** All nodes must report the same value for an index. */
-  applied(index: number, value: string): void {
-    emit(this, { node: this.name, type: 'apply', index, value });
+  /** All nodes must report the same value for an index. `request` is the `id` in the entry. */
+  applied(index: number, value: string, request?: number): void {
+    emit(this, { node: this.name, type: 'apply', index, value, request });
   }
 
   installedSnapshot(index: number): void {

@@ -18,6 +18,17 @@ export interface Node<Message> {
   flush?(): unknown;
 }
 
+/** One of the program's own clients; see docs/own-clients.md. */
+export interface Client<Message> {
+  /** Gets one operation at a time, which `respond`, `refuse` or `indeterminate` must end. */
+  request(request: Request): unknown;
+  receive(from: string, body: Message): unknown;
+  /** The connection to this node has broken, or could not be made. */
+  disconnected?(node: string): unknown;
+  tick?(): unknown;
+  flush?(): unknown;
+}
+
 export interface Start<Stored> {
   /** The initial members; empty for a node that joins. */
   readonly nodes: readonly string[];
@@ -30,9 +41,16 @@ export interface Start<Stored> {
 /** Maps the inputs of one cluster to its effects. */
 type Step<Message, Stored, Effects> = (inputs: readonly Input<Message, Stored>[]) => Effects;
 
-/** Returns the module's default export. It calls `start` for each node, and after every crash. */
+/**
+ * Returns the module's default export. It calls `start` for each node and after every crash, and
+ * `client` for each of the program's own clients.
+ */
 export function serve<Message, Stored>(
   start: (io: IO<Message, Stored>, start: Start<Stored>) => Node<Message> | Promise<Node<Message>>,
+  client?: (
+    io: IO<Message, Stored>,
+    start: Start<Stored>,
+  ) => Client<Message> | Promise<Client<Message>>,
 ): Step<Message, Stored, Promise<object[]>> & {
   /** For Dissent: the same function, but it returns a promise only if the node has used one. */
   sync?: Step<Message, Stored, object[] | Promise<object[]>>;
@@ -42,7 +60,7 @@ export function serve<Message, Stored>(
     const number = inputs[0]?.cluster ?? 0;
     const known = clusters.get(number);
     if (known !== undefined) return known;
-    const cluster = new Cluster(start);
+    const cluster = new Cluster(start, client);
     clusters.set(number, cluster);
     return cluster;
   }

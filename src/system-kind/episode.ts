@@ -8,6 +8,10 @@ import { faultSpecSchema } from '#nemesis/schedule/schedule';
 
 const node = z.string().regex(/^n\d+$/);
 
+/** One of the program's own clients. */
+const client = z.string().regex(/^c\d+$/);
+const participant = z.string().regex(/^[cn]\d+$/);
+
 const common = {
   /** Later actions refer to it, so it does not change when others are removed. */
   id: z.int().min(1),
@@ -25,21 +29,31 @@ const actionSchema = z.discriminatedUnion('do', [
   z.strictObject({
     ...common,
     do: z.literal('deliver'),
-    node,
-    from: node,
+    node: participant,
+    from: participant,
     by: z.int().min(0),
     nth: z.int().min(0),
     /** If that message was not sent, the latest one of this shape arrives instead. */
     shape: z.int(),
     queued,
   }),
-  /** A client invokes an operation of the workload. */
+  /** A client invokes an operation at a node, or the program's own client is given one. */
   z.strictObject({
     ...common,
     do: z.literal('invoke'),
-    node,
+    node: participant,
     op: z.strictObject({ f: z.string(), key: z.string(), value: z.unknown() }),
     queued,
+  }),
+  /** The client's connection to a node breaks, and the client is told. */
+  z.strictObject({ ...common, do: z.literal('disconnect'), client, from: node }),
+  /** The client crashes for good, is paused for `ms`, or has its clock moved ahead by `ms`. */
+  z.strictObject({
+    ...common,
+    do: z.literal('disturb'),
+    client,
+    by: z.enum(['crash', 'pause', 'clock']),
+    ms: z.number().positive().optional(),
   }),
   /** The operator sends a request about the node `subject`. */
   z.strictObject({

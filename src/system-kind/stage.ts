@@ -65,6 +65,7 @@ export interface Stage {
     | 'loggedProgress'
     | 'appliedIndices'
     | 'isCaughtUp'
+    | 'openCalls'
     | 'replicaEvidence'
     | 'startClients'
     | 'clientStartupMs'

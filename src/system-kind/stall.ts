@@ -29,6 +29,7 @@ export const livenessRules = [
   'majority-serves',
   'returning-node-recovers',
   'leases-expire',
+  'calls-return',
 ] as const;
 
 /** A violated rule, and the interval in which the nodes were observed. */

@@ -27,6 +27,10 @@ export const hasMinimalFinalPhase = ({ sim, finalChecks = [] }: TestSpec): boole
   sim?.shortFinalPhase === true &&
   finalChecks.every((check) => check === 'survivors' || check === 'idle');
 
+/** The guarantees between a program's own client and a node, the strongest first. */
+export const clientNetworks = ['rpc', 'stream', 'datagram'] as const;
+export type ClientNetwork = (typeof clientNetworks)[number];
+
 /** A test with the names of its nodes. */
 export interface Named {
   readonly spec: TestSpec;
@@ -119,6 +123,8 @@ export interface StepLoop {
   readonly needsFifo: boolean;
   /** Whether the glue preempts goroutines, as the simulator option `goroutines` asks. */
   readonly canStall: boolean;
+  /** Defined if the program has its own clients. */
+  readonly clientNetwork: ClientNetwork | undefined;
   /** The workloads that an episode can run on these nodes. */
   readonly workloads: readonly string[];
   /** As the adapter declares them. */

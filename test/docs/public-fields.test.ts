@@ -21,6 +21,7 @@ const documented: Readonly<Record<string, string>> = {
   episode: 'formats.md',
   explored: 'stepped-nodes.md',
   independentFaults: 'formats.md',
+  indeterminate: 'sdk-typescript.md',
   inferred: 'formats.md',
   replayed: 'nightly.md',
   stableLeader: 'liveness.md',

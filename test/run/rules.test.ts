@@ -281,6 +281,13 @@ const table = [
     ),
   ],
   [
+    'calls-return',
+    'by an open call',
+    ...[[], [{ client: 'c1', f: 'read', key: 'k0' }]].map((open) =>
+      probed({ kind: 'calls', open, fromNs: 0, untilNs: 1 }),
+    ),
+  ],
+  [
     'requests-are-answered',
     'by an open request',
     probed(commits),

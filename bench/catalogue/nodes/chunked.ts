@@ -15,7 +15,7 @@ type Peer = Record<'next' | 'match' | 'round' | 'retried' | 'heard', number> & {
 
 const timeoutTicks = 10;
 
-class Raft {
+export class Raft {
   role: 'follower' | 'candidate' | 'leader' = 'follower';
   leader = '';
   commit: number;

@@ -12,8 +12,8 @@ import { commandOf, type NodeCall, refusedByNode, resultOf, usualOperations } fr
 export interface Access {
   readonly open: (address: Address, node: string) => Transport;
   status(at: At): Promise<Status>;
-  /** The highest `id` of a request that was sent in another way. */
-  readonly earlierId?: () => number;
+  /** Returns a new `id`, if requests are also sent in another way. */
+  readonly nextId?: () => number;
 }
 
 /** The caller's own timeout is shorter, and closes the connection. */
@@ -25,7 +25,7 @@ interface Connection {
 }
 
 /** Client numbers are reused, which bounds the table in which a node finds duplicates. */
-function connector({ open, earlierId }: Access): (address: Address, at: At) => Connection {
+function connector({ open, nextId }: Access): (address: Address, at: At) => Connection {
   const free: number[] = [];
   let [clients, lastId] = [0, 0];
   return (address, { node }) => {
@@ -35,7 +35,7 @@ function connector({ open, earlierId }: Access): (address: Address, at: At) => C
     return {
       request: (command, timeoutMs = requestTimeoutMs) =>
         new Promise((resolve, reject) => {
-          lastId = Math.max(lastId, earlierId?.() ?? 0) + 1;
+          lastId = nextId?.() ?? lastId + 1;
           const body = { session, sequence: lastId, command: command as Command };
           line.ask({ kind: 'command', ...body }, timeoutMs, (reply) => {
             if (reply.kind === 'not-sent') return reject(refused(reply.error));

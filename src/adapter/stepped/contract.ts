@@ -3,6 +3,7 @@
 import { show } from '#reports/kit/text';
 import { isRecord, parseJson } from '#reports/trace/message-text';
 import type { Goroutines } from '../../sim/options.ts';
+import { isClientName, misplaced } from './clients/contract.ts';
 import { ContractError, problemField } from './contract-error.ts';
 import type { StackCounts } from './go/stacks.ts';
 import { Payload, payloadTexts, textOf } from './payload.ts';
@@ -38,9 +39,12 @@ export type Input = { readonly node: string; readonly now: number } & (
       readonly seed: number;
       /** Whether the node may return `timer` effects. */
       readonly timers?: boolean;
+      /** Whether it is one of the program's own clients. */
+      readonly client?: true;
     }
   | { readonly type: 'tick' | 'wake' | 'synced' }
   | { readonly type: 'message'; readonly from: string; readonly body: unknown }
+  | { readonly type: 'disconnected'; readonly from: string }
   | { readonly type: 'request'; readonly body: Request }
   | { readonly type: 'schedule'; readonly body: Schedule }
 );
@@ -58,12 +62,16 @@ export type Effect = { readonly node: string } & (
     }
   | { readonly type: 'respond'; readonly id: number; readonly value?: unknown }
   | { readonly type: 'refuse'; readonly id: number; readonly leader?: unknown }
+  | { readonly type: 'indeterminate'; readonly id: number; readonly text?: string | null }
+  | { readonly type: 'client' }
   | { readonly type: 'role'; readonly role: (typeof roles)[number]; readonly term: number }
   | {
       readonly type: 'apply';
       readonly index: number;
       readonly value: string;
       readonly expected?: number;
+      /** The `id` of the request that the entry holds. */
+      readonly request?: number | null;
     }
   | { readonly type: 'snapshot'; readonly index: number; readonly foreign?: boolean }
   | { readonly type: 'members'; readonly members: readonly string[] }
@@ -86,6 +94,10 @@ const nodeName: Check = [
   'the name of a node, such as "n1"',
   (value, nodes) => nodes.includes(value),
 ];
+const optional = ([what, holds]: Check): Check => [
+  what,
+  (value, nodes) => value === undefined || value === null || holds(value, nodes),
+];
 const flag: Check = ['true or false', (value) => typeof (value ?? false) === 'boolean'];
 
 /** Not zod: this is on the path of every message. */
@@ -95,11 +107,14 @@ const fieldsByType = new Map(
     write: { record: json, replace: flag, async: flag },
     respond: { id: count },
     refuse: { id: count },
+    indeterminate: { id: count, text: optional(text) },
+    client: {},
     role: { role: [roles.join(', '), (value) => roles.some((one) => one === value)], term: count },
     apply: {
       index: count,
       value: text,
-      expected: [count[0], (value, nodes) => count[1](value ?? 0, nodes)],
+      expected: optional(count),
+      request: optional(count),
     },
     snapshot: { index: count, foreign: flag },
     members: {
@@ -132,14 +147,19 @@ const fieldsByType = new Map(
   }).map(([type, fields]) => [type, Object.entries(fields)]),
 );
 
-function problemOf(effect: Record<string, unknown>, nodes: readonly string[]): string | undefined {
+function problemOf(
+  effect: Record<string, unknown>,
+  nodes: readonly string[],
+  hasClients: boolean,
+): string | undefined {
   const fields = fieldsByType.get(effect['type'] as string);
   if (fields === undefined) return `\`type\` must be one of ${[...fieldsByType.keys()].join(', ')}`;
   for (const [name, [what, holds]] of fields) {
     if (holds(effect[name], nodes)) continue;
+    if (hasClients && (name === 'to' || name === 'node') && isClientName(effect[name])) continue;
     return `${name === 'to' ? 'the recipient is unknown: ' : ''}\`${name}\` must be ${what}`;
   }
-  return undefined;
+  return hasClients || effect['type'] === 'indeterminate' ? misplaced(effect) : undefined;
 }
 
 /** Returns the error for a line on stdout that holds no effects. */
@@ -167,13 +187,14 @@ function malformed(line: string): ContractError {
 export function effectsIn(
   line: string,
   nodes: readonly string[],
+  hasClients = false,
 ): readonly (Effect | TraceEffect)[] {
   const effects = parseJson(line);
   const { [problemField]: reported } = Object(effects);
   if (Array.isArray(reported)) throw new ContractError(String(reported[0]), String(reported[1]));
   if (!Array.isArray(effects)) throw malformed(line);
   for (const effect of effects) {
-    const problem = problemOf(Object(effect), nodes);
+    const problem = problemOf(Object(effect), nodes, hasClients);
     if (problem) throw new ContractError(`returned the effect ${show(effect)}, but ${problem}`);
     // Before any effect is performed, because a panic in this line may be its consequence.
     if (effect.type === 'unsupported') throw new UnsupportedUse(effect);
@@ -193,13 +214,15 @@ export function inputText(input: Input, cluster?: number): string {
   switch (input.type) {
     case 'message':
       return `${head},"from":"${input.from}","body":${textOf(input.body)}}`;
+    case 'disconnected':
+      return `${head},"from":"${input.from}"}`;
     case 'request':
     case 'schedule':
       return `${head},"body":${JSON.stringify(input.body)}}`;
     case 'start': {
-      const { version, nodes, records, options, seed, timers } = input;
+      const { version, nodes, records, options, seed, timers, client } = input;
       const stored = `"records":[${records.map(textOf).join()}]`;
-      return `${head},"version":${version},"nodes":${JSON.stringify(nodes)},${stored},"options":${JSON.stringify(options)},"seed":${seed}${timers ? ',"timers":true' : ''}}`;
+      return `${head},"version":${version},"nodes":${JSON.stringify(nodes)},${stored},"options":${JSON.stringify(options)},"seed":${seed}${timers ? ',"timers":true' : ''}${client ? ',"client":true' : ''}}`;
     }
     case 'synced':
     case 'tick':

@@ -4,6 +4,7 @@
  */
 
 import { show } from '#reports/kit/text';
+import { checkClientStarts } from './clients/contract.ts';
 import {
   type Effect,
   effectsIn,
@@ -25,6 +26,8 @@ export interface Receiver {
 export interface ExchangeParts {
   /** Includes those that may join. */
   readonly nodes: readonly string[];
+  /** Whether the program has its own clients. */
+  readonly hasClients?: boolean;
   /** Has `flush` called later, so that more inputs can collect. */
   schedule(): void;
   write(line: string): void;
@@ -108,8 +111,9 @@ export class Exchange {
       if (end < 0) return;
       from = end + 1;
       if (this.#sent === undefined) throw strayOutput(line);
-      const all = effectsIn(line, this.#parts.nodes);
+      const all = effectsIn(line, this.#parts.nodes, this.#parts.hasClients);
       const effects = all.filter((effect) => !isTraceEffect(effect));
+      if (this.#parts.hasClients) checkClientStarts(this.#sent.inputs, effects);
       this.#parts.onTrace?.(all, this.#sent.inputs);
       this.#parts.onEffects?.(effects, this.#sent.inputs);
       this.#dispatch(effects);

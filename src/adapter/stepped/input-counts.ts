@@ -9,6 +9,7 @@ const words: Readonly<Record<Input['type'], string>> = {
   wake: 'timer',
   synced: 'synced write',
   message: 'message',
+  disconnected: 'broken connection',
   request: 'request',
   schedule: 'schedule',
 };

@@ -16,6 +16,7 @@ import { SimLog } from '../../sim/runtime/node-log.ts';
 import type { EventRecorder } from '../../system-kind/events/recorder.ts';
 import { type MessageSink, type Receipt, unbatched } from '../../system-kind/messages/message.ts';
 import { opened } from '../../system-kind/messages/values.ts';
+import { ClientTrail } from './clients/trail.ts';
 import { type EventEffect, eventLine, recordEffect, rejectedIn } from './events.ts';
 import { type StackCounts, threadsOf } from './go/stacks.ts';
 import { wireBytesOf } from './message-cost.ts';
@@ -35,6 +36,8 @@ export interface ObserverParts {
   readonly roleIn?: ReplicaParts['roleIn'];
   readonly record: RecordEvent | undefined;
   readonly capture: MessageCapture | undefined;
+  /** Whether the program has its own clients. */
+  readonly hasClients?: boolean;
   /** Whether the nodes' logs have a line for each event. */
   readonly printsEvents: boolean;
   readonly electionTimeoutMs: number;
@@ -49,6 +52,8 @@ export class NodeObserver {
   readonly writers = new Set<string>();
   /** The stalls of the algorithm's goroutines so far. */
   stalls = 0;
+  /** Defined if a program has its own clients, and people will read the run. */
+  readonly trail: ClientTrail | undefined;
   readonly #parts: ObserverParts;
   readonly #logs = new Map<string, SimLog>();
   readonly #applied = new Map<string, number>();
@@ -58,6 +63,7 @@ export class NodeObserver {
 
   constructor(parts: ObserverParts) {
     this.#parts = parts;
+    this.trail = parts.hasClients && parts.record ? new ClientTrail(parts.record) : undefined;
     this.#detector = new StepDetector({
       ...parts,
       emit: (node, text) => parts.onNodeEvent({ node, source: 'event', text }),
@@ -86,7 +92,9 @@ export class NodeObserver {
   /** Returns what the new incarnation reports to. */
   started(
     node: string,
-  ): Required<Omit<ReplicaParts, 'exchange' | 'wake' | 'wakeAfter' | 'hasTimers' | 'stalls'>> {
+  ): Required<
+    Omit<ReplicaParts, 'exchange' | 'wake' | 'wakeAfter' | 'hasTimers' | 'stalls' | 'reply'>
+  > {
     const { recorder, printsEvents, onNodeEvent, onActivity } = this.#parts;
     this.logOf(node).startProcess();
     recorder.started(node);
@@ -106,6 +114,7 @@ export class NodeObserver {
         onActivity?.(node, `the effect "${effect.type === 'role' ? effect.role : effect.type}"`);
         if (!rejectedIn(effect)) this.#noteProgress(effect);
         recordEffect(recorder, effect, line);
+        if (effect.type === 'apply') this.trail?.applied(effect);
         this.#detector.reported(effect);
       },
       onReplace: () => onActivity?.(node, 'the effect "write" with `replace`'),

@@ -6,6 +6,7 @@
 import { type Assertion, type AssertionLog, keepFirst } from '#checkers/assertions';
 import { SimLog } from '../../sim/runtime/node-log.ts';
 import { steppedMachine } from '../../system-kind/simulated-system.ts';
+import { isClientName } from './clients/contract.ts';
 import type { Printed } from './output-marks.ts';
 
 const keptCharacters = 1_000_000;
@@ -46,9 +47,13 @@ export class ProgramOutput {
     keepFirst(assertions, { assertion, node: node ?? steppedMachine, atMs: nowNs() / 1e6 });
   }
 
-  /** Printed lines give no events or triggers, so that printing does not change a run. */
-  log({ node, text }: Printed): void {
+  /**
+   * Printed lines give no events or triggers, so that printing does not change a run. Clients share
+   * the program's log.
+   */
+  log({ node: source, text }: Printed): void {
     const { logOf, nowNs } = this.#parts;
+    const node = isClientName(source) ? undefined : source;
     if (node === undefined) this.sharedLog ??= new SimLog(() => ({ timeNs: 0, text: '' }));
     const log = node === undefined ? this.sharedLog : logOf(node);
     log?.append(text.endsWith('\n') ? text : `${text}\n`, nowNs());

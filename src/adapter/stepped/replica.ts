@@ -14,6 +14,7 @@ import type {
   ReplicaSetup,
 } from '../../builtin/consensus/replica.ts';
 import type { Goroutines } from '../../sim/options.ts';
+import { isClientName } from './clients/contract.ts';
 import { missedTimeoutsMax } from './clock.ts';
 import { contractVersion, type Effect, type Request } from './contract.ts';
 import type { EventEffect } from './events.ts';
@@ -49,6 +50,8 @@ export interface ReplicaParts {
   /** Before the write is durable, because a crash may keep it all the same. */
   onReplace?(): void;
   onStacks?(stacks: StackCounts): void;
+  /** Only for a program with its own clients: takes a message to one. */
+  readonly reply?: ((client: string, body: Payload) => void) | undefined;
   /** The result is called whenever the message arrives. */
   onSend?(to: string, body: Payload): Envelope['onArrival'];
 }
@@ -129,6 +132,13 @@ export class SteppedReplica implements Replica, Receiver {
 
   wake(): void {
     if (this.#received.length > 0) this.#parts.wake();
+  }
+
+  /** Takes a message of one of the program's own clients. The node must not be paused. */
+  receiveFromClient(from: string, body: Payload, nowMs: number): void {
+    this.#now = Math.floor(nowMs);
+    this.#tick(nowMs);
+    this.#parts.exchange.submit({ type: 'message', node: this.#node, now: this.#now, from, body });
   }
 
   status(): Status {
@@ -257,7 +267,7 @@ export class SteppedReplica implements Replica, Receiver {
     else if (output.type === 'refuse') {
       const hint = typeof output.leader === 'string' && { detail: output.leader };
       this.#respond(output.id, { kind: 'error', code: 'no-leader', ...hint }, effects);
-    } else this.#onEvent(output);
+    } else if (output.type !== 'client' && output.type !== 'indeterminate') this.#onEvent(output);
   }
 
   #send(to: string, body: Payload, effects: ReplicaEffect[]): void {
@@ -265,6 +275,7 @@ export class SteppedReplica implements Replica, Receiver {
       this.#parts.exchange.submit({ type: 'message', node: to, now: this.#now, from: to, body });
       return;
     }
+    if (this.#parts.reply && isClientName(to)) return this.#parts.reply(to, body);
     const role = this.#parts.roleIn?.(this.#node, this.#status, body);
     if (role) this.#onEvent(role);
     const onArrival = this.#parts.onSend?.(to, body);

@@ -1,16 +1,20 @@
 /** Stepped nodes on the driver, network and write-ahead log of the built-in algorithms. */
 
+import { BadInput } from '#packages/core/errors';
 import type { ReplicaSetup } from '../../builtin/consensus/replica.ts';
 import { fatalMarks } from '../../builtin/node/error-message.ts';
 import { PortableCluster } from '../../builtin/sim/cluster.ts';
 import { nodeParts } from '../../builtin/sim/node-parts.ts';
 import type { SimEvent } from '../../sim/events.ts';
+import { mixName } from '../../sim/mix.ts';
 import type { NodeEnd } from '../../sim/process.ts';
 import type { SimOptions } from '../../sim/test-options.ts';
 import { SimulatedEvents } from '../../system-kind/events/simulated-events.ts';
 import type { SimulatedContext, SimulatedNode } from '../../system-kind/simulated-system.ts';
 import { shortStepMs } from '../../system-kind/step-loop.ts';
 import type { Options } from '../system.ts';
+import { ClientPool } from './clients/pool.ts';
+import { serverOf } from './clients/server.ts';
 import { type ClockSetup, clockSetupOf } from './clock.ts';
 import { messageTypesIn } from './message-types.ts';
 import { NodeObserver } from './observer.ts';
@@ -34,6 +38,12 @@ export class SteppedCluster {
   readonly events: SimulatedEvents;
   readonly observer: NodeObserver;
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
+  /** Defined if the program has its own clients. */
+  readonly pool: ClientPool | undefined;
+  /** Of the latest request. */
+  lastId = 0;
+  /** By node: that of its latest process. */
+  readonly #replicas = new Map<string, SteppedReplica>();
   readonly #context: SimulatedContext;
   readonly #clocks: ClockSetup;
   readonly #stalls: ReplicaParts['stalls'];
@@ -63,6 +73,7 @@ export class SteppedCluster {
       roleIn: roleReaderFor(stepped.sources, context.inferred),
       record: simulation.record,
       capture: simulation.network.capture,
+      hasClients: stepped.clientNetwork !== undefined,
       printsEvents: true,
       electionTimeoutMs: program.timing.electionTimeoutMs,
       nowNs: () => simulation.timeline.nowNs(),
@@ -93,6 +104,7 @@ export class SteppedCluster {
       },
     );
     this.nodes = new Map(all.map((id) => [id, this.#viewOf(id)]));
+    this.pool = this.#createPool(stepped, all, options);
   }
 
   node(name: string): SimulatedNode {
@@ -111,10 +123,44 @@ export class SteppedCluster {
     const flush = { fire: () => this.program.exchange.flush() };
     return new SimulatedProgram(stepped, simulation, {
       nodes,
+      hasClients: stepped.clientNetwork !== undefined,
       output: this.output,
       onTrace: this.trace?.record,
       schedule: () => timeline.push(nextStepNs(timeline.nowNs()), flush),
       onError: (error) => simulation.abort(testErrorOf(stepped.file, error)),
+    });
+  }
+
+  #createPool(stepped: SteppedSystem, nodes: string[], sim: SimOptions): ClientPool | undefined {
+    if (stepped.clientNetwork === undefined) return undefined;
+    const { simulation, seed, options } = this.#context;
+    const [{ timeline }, { exchange }] = [simulation, this.program];
+    const { portOf, isCut } = PortableCluster.accessTo(this.cluster);
+    const servers = nodes.map((id) => {
+      const node = this.cluster.node(id);
+      return serverOf(id, {
+        replica: () => (node.isListening ? this.#replicas.get(id) : undefined),
+        isPaused: () => node.isPaused,
+        port: portOf(id),
+        isPartitioned: () => nodes.some((one) => one !== id && (isCut(id, one) || isCut(one, id))),
+        nowMs: () => node.clock.nowMs(timeline.nowNs()),
+      });
+    });
+    return new ClientPool({
+      stepped,
+      network: stepped.clientNetwork,
+      options: options as Options,
+      seed: mixName(seed, 'clients'),
+      timeline,
+      latencyMs: sim.network.clientLatencyMs,
+      servers,
+      output: this.output,
+      attach: () => exchange,
+      detach: (client) => exchange.detach(client),
+      nextId: () => ++this.lastId,
+      note: (event) => this.observer.trail?.note(event),
+      onEnd: (end) => simulation.harness.at(0, () => this.#context.onEnd(end)),
+      onMistake: (problem) => simulation.abort(new BadInput(`${stepped.file}: ${problem}`)),
     });
   }
 
@@ -149,7 +195,7 @@ export class SteppedCluster {
     simulation.logs.set(id, log);
     const reports = this.observer.started(id);
     const config = { ...setup.config, members: nodes.includes(id) ? nodes : [] };
-    return new SteppedReplica(
+    const replica = new SteppedReplica(
       { ...setup, config },
       {
         ...reports,
@@ -157,6 +203,7 @@ export class SteppedCluster {
         wake,
         hasTimers: this.#clocks.hasTimers,
         stalls: this.#stalls,
+        reply: this.pool?.reply.bind(this.pool, id),
         wakeAfter: (ms) => {
           const delayNs = Math.ceil((ms * 1e6) / this.cluster.node(id).clock.rate) + 1;
           simulation.timeline.push(simulation.timeline.nowNs() + delayNs, { fire: wake });
@@ -168,6 +215,8 @@ export class SteppedCluster {
         },
       },
     );
+    this.#replicas.set(id, replica);
+    return replica;
   }
 
   #onEvent(event: SimEvent): void {

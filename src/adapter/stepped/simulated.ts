@@ -27,7 +27,8 @@ import {
 /** In election timeouts. */
 const poll = 0.1;
 
-const accessTo = ({ cluster }: SteppedCluster): Access => ({
+const accessTo = (stepped: SteppedCluster, { cluster } = stepped): Access => ({
+  nextId: () => ++stepped.lastId,
   open: (_, node) => touching(PortableCluster.accessTo(cluster).openLine(node), cluster.timeline),
   async status({ node }) {
     const status = cluster.node(node).status();
@@ -115,6 +116,7 @@ export async function startStepped(
   });
   return {
     ...session,
+    ...stepped.pool?.session,
     world,
     nodes: [...stepped.nodes.values()],
     hasLog: false,

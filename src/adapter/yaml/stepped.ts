@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { allowed, fieldsOf } from '#packages/core/shape';
 import { logPatternFields } from '../../system-kind/events/log-rules.ts';
+import { type ClientNetwork, clientNetworks } from '../../system-kind/step-loop.ts';
 import { huntData, systemData } from '../problems.ts';
 import type { System } from '../system.ts';
 
@@ -27,6 +28,7 @@ export interface Stepped {
   readonly tickMs?: number;
   readonly fifo?: boolean;
   readonly source?: boolean;
+  readonly client?: boolean | { readonly network?: ClientNetwork };
   readonly fixedLearners?: number;
   readonly operations?: readonly (typeof operations)[number][];
 }
@@ -75,6 +77,10 @@ export const steppedSchema = fieldsOf(
       tickMs: allowed(z.number().min(10).max(60_000), 'a number from 10 to 60000'),
       fifo: allowed(z.boolean(), 'true or false'),
       source: allowed(z.boolean(), 'true or false'),
+      client: allowed(
+        z.union([z.boolean(), z.strictObject({ network: z.enum(clientNetworks).optional() })]),
+        `true, false, or a \`network\` out of ${clientNetworks.join(', ')}`,
+      ),
       fixedLearners: allowed(z.int().min(0).max(10), 'an integer from 0 to 10'),
       operations: allowed(z.array(z.enum(operations)), `a list out of ${operations.join(', ')}`),
     })

@@ -29,6 +29,8 @@ export interface ClientPortParts {
 /** All client connections to one node, and their partition state. */
 export class ClientPort {
   readonly node: Server;
+  /** Those that a program's own clients have sent to the node. They bypass its lines. */
+  messages = 0;
   readonly #parts: ClientPortParts;
   readonly #lines = new Set<SimLine>();
   /** Pending requests, by the node's request id. */
@@ -41,9 +43,10 @@ export class ClientPort {
     this.#parts = parts;
   }
 
-  /** The connections of clients so far. */
-  get opened(): number {
-    return this.#opened;
+  /** What its clients have done so far, as evidence for a fault. */
+  get reading(): Readonly<Record<string, number>> {
+    const sent = this.messages > 0 && { 'messages sent': this.messages };
+    return { 'connection attempts': this.#opened, ...sent };
   }
 
   get cut(): CutStyle | undefined {

@@ -162,11 +162,15 @@ export class PortableCluster {
     readonly members: MembersInForce;
     readonly damaged: DamagedNodes;
     readonly openLine: (node: Node) => Transport;
+    readonly portOf: (node: Node) => ClientPort;
+    readonly isCut: (from: Node, to: Node) => boolean;
   } {
     return {
       members: cluster.#members,
       damaged: cluster.#damaged,
       openLine: (node) => cluster.#openLine(node),
+      portOf: (node) => portOf(cluster.#ports, node),
+      isCut: (from, to) => cluster.#network.link(from, to).isCut,
     };
   }
 
@@ -328,8 +332,7 @@ export class PortableCluster {
           links.map(({ from, to }) => ({
             'messages sent': this.#network.link(from, to).sentMessages,
           })),
-        clients: async (nodes) =>
-          nodes.map((node) => ({ 'connection attempts': portOf(this.#ports, node).opened })),
+        clients: async (nodes) => nodes.map((node) => portOf(this.#ports, node).reading),
         disk: async (node) => nodeOf(node).disk.reading,
       },
       lies: lying && liesOf({ ...lying, nodeOf }),

@@ -25,6 +25,7 @@ import { verdictOf } from '#reports/verdict/verdict';
 import { hasOwnIo, systems } from '../../systems/index.ts';
 import { membersAt } from '../execute/member-marks.ts';
 import type { Recorded } from '../folder/recorded.ts';
+import { clientEvidence } from '../loop/client-evidence.ts';
 import { wasNeverWritable } from '../rules/activity.ts';
 import { oldDataSurvives } from '../rules/old-data.ts';
 import { recordsOf } from '../rules/probes.ts';
@@ -167,6 +168,10 @@ function withoutOwnLines(list: RunEvents['list'], spec: Recorded['spec']): RunEv
   return list.filter(({ kind, text }) => kind !== 'log' || !ignore.some((one) => one.test(text)));
 }
 
+/** Messages would distract from the steps that follow a request. */
+const isOfNodes = ({ kind, stage }: RunEvents['list'][number]): boolean =>
+  kind !== 'message' && stage === undefined;
+
 /** Reads the events of a run and, if it failed, adds the evidence for that to its results. */
 export async function explainRun(
   recorded: Recorded,
@@ -203,12 +208,16 @@ export async function explainRun(
     stall?.kind === 'standstill'
       ? readThreads(recorded.folder, 'workload', stall.duringNs)
       : stall && readThreads(recorded.folder, 'recovery');
+  const own = clientEvidence(recorded, results, harm, list);
   const observed = [
+    ...(own?.steps ?? []),
     ...stepsOf(harm, {
       faults: results.faults,
       leaderships,
       era,
-      events: { ...events, list },
+      events: own?.steps.length
+        ? { ...events, list: list.filter(isOfNodes), hasEveryMessage: false }
+        : { ...events, list },
       endMs,
       outliers: stall?.rule === 'nodes-end-alike' ? outliersIn(recorded) : [],
     }),
@@ -218,7 +227,7 @@ export async function explainRun(
   ].sort((a, b) => a.timeMs - b.timeMs);
   const steps = withBackgroundFaults(observed, spec, list);
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
-  const advice = neverStoredAdvice(recorded, harm.betweenMs?.[1]);
+  const advice = neverStoredAdvice(recorded, harm.betweenMs?.[1]) ?? own?.advice;
   const evidence = { headline, harm, steps, ...withoutUndefined({ advice, liveness }) };
   return {
     results: { ...results, evidence },

@@ -13,6 +13,7 @@ import { EventWindow, type Focus } from '#reports/run/event-window';
 import { eventsInHistory } from '#reports/run/history-events';
 import type { Results } from '#reports/run/results';
 import type { RunEvent, RunEvents } from '#reports/run/types';
+import { clientEvent } from '#reports/trace/client-events';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { messageReader } from '#reports/trace/message-events';
 import { readTimedLines } from '../folder/log-lines.ts';
@@ -32,7 +33,8 @@ const printable = (text: string): string =>
   );
 
 /** Operations and faults come from the history, as for any other run. */
-function eventsOfProgram({ timeNs, node, kind, text }: LoggedEvent): RunEvent[] {
+function eventsOfProgram(event: LoggedEvent): RunEvent[] {
+  const { timeNs, node, kind, text } = event;
   const at = { timeMs: timeNs / 1e6, node: plain(node) };
   switch (kind) {
     case 'stdout':
@@ -49,9 +51,12 @@ function eventsOfProgram({ timeNs, node, kind, text }: LoggedEvent): RunEvent[] 
       return [{ ...at, kind, text: printable(text) }];
     case 'message':
     case 'duplicate':
+    case 'call':
     case 'fault':
     case 'operation':
       return [];
+    default:
+      return [clientEvent({ ...event, kind })];
   }
 }
 
@@ -84,7 +89,9 @@ export async function readRunEvents(
     await forEachLine(programEvents, ({ text, terminated }) => {
       if (!terminated) return;
       const logged = JSON.parse(text) as LoggedEvent;
-      const read = ['message', 'duplicate'].includes(logged.kind) ? messagesOf : eventsOfProgram;
+      const read = ['message', 'duplicate', 'call'].includes(logged.kind)
+        ? messagesOf
+        : eventsOfProgram;
       for (const event of read(logged)) window.add(event);
     });
   }

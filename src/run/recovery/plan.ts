@@ -16,6 +16,7 @@ import { isWriteOnce, newDecision, withNewKeys } from './requests/write-once.ts'
 export type StepName =
   | 'one-write'
   | 'service'
+  | 'calls'
   | 'failed-joins'
   | 'unread-keys'
   | 'workload-write'
@@ -132,18 +133,20 @@ const when = (condition: boolean, ...steps: StepName[]): StepName[] => (conditio
 
 function stepsOf({ spec, stage }: Test, extent: Extent, probes: Probes): StepName[] {
   const voters = when(stage.system.appliedIndices !== undefined, 'voters');
+  const hasOwnClients = stage.system.openCalls !== undefined;
+  const recovered: StepName[] = [...when(hasOwnClients, 'calls'), 'failed-joins', 'unread-keys'];
   // One write suffices, because the final reads have shown that every node's clients are served.
   if (extent === 'minimal')
-    return ['one-write', 'failed-joins', 'unread-keys', 'members', ...voters, 'final-checks'];
+    return ['one-write', ...recovered, 'members', ...voters, 'final-checks'];
   const repeatsWorkload = appliesTo(failedOperationsRecover, spec);
   // A system with a key for probes has two requests: a write and a read.
   const hasProbeKey = probes.isWriteOnce || probes.requests.length >= 2;
   return [
     'service',
-    'failed-joins',
-    'unread-keys',
+    ...recovered,
     ...when(repeatsWorkload && !hasProbeKey, 'workload-write'),
-    ...when(appliesTo(followersServe, spec), 'refusing-nodes'),
+    // A program's own client chooses its node.
+    ...when(appliesTo(followersServe, spec) && !hasOwnClients, 'refusing-nodes'),
     ...when(repeatsWorkload, 'failed-operations'),
     'service-again',
     ...when(appliesTo(writesAreVisible, spec), 'read-back'),

@@ -1,6 +1,7 @@
 /** The functions behind the steps of a final plan. */
 
 import type { UnreadKeys } from '../interpreter/sweep-keys.ts';
+import { probeCalls } from './calls.ts';
 import { probeIdleLeader } from './calm.ts';
 import { runFinalChecks } from './final-checks.ts';
 import { longestOutageMs, withRecoveryLimit } from './limit.ts';
@@ -63,6 +64,7 @@ export function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): read
   const byName: Record<StepName, Step | Step[]> = {
     'one-write': () => probeWrite(recovery, 'healed', core.nodes[0] ?? ''),
     service: probeService,
+    calls: afterFaults(probeCalls),
     'failed-joins': noteFailedJoins,
     'unread-keys': () => probeUnreadKeys(recovery, unread),
     'workload-write': probeWorkloadWrite,

@@ -17,7 +17,13 @@ import { dataIsReadable, finalReadsInTime, replicasServeReads } from './final-re
 import { leasesExpire } from './leases.ts';
 import { inspectedRules, trafficIsBounded } from './monitored.ts';
 import { oldDataIsRead, oldDataSurvives } from './old-data.ts';
-import { followersApply, newNodesJoin, nodesEndAlike, requestsAreAnswered } from './replication.ts';
+import {
+  callsReturn,
+  followersApply,
+  newNodesJoin,
+  nodesEndAlike,
+  requestsAreAnswered,
+} from './replication.ts';
 import type { Evidence, Rule } from './rule.ts';
 import {
   failedOperationsRecover,
@@ -35,6 +41,7 @@ export const rules: readonly Rule[] = [
   dataIsReadable,
   nodesEndAlike,
   requestsAreAnswered,
+  callsReturn,
   calmLeaderStays,
   majorityServes,
   returningNodeRecovers,

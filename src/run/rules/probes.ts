@@ -136,6 +136,12 @@ export const probeSchema = z.discriminatedUnion('kind', [
     isUnderLoad: z.boolean().optional(),
     ...interval,
   }),
+  /** The calls of a program's own clients that had not returned when the wait for them ended. */
+  z.object({
+    kind: z.literal('calls'),
+    open: z.array(z.object({ client: z.string(), f: z.string(), key: z.string() })).readonly(),
+    ...interval,
+  }),
   /** A new node that exited, with its last log line. */
   z.object({ kind: z.literal('failed-join'), node: z.string(), line: z.string() }),
   /** A final check begins. The records until the next one are its own. */

@@ -88,6 +88,19 @@ export const requestsAreAnswered: Rule = {
     }),
 };
 
+export const callsReturn: Rule = {
+  name: 'calls-return',
+  requires: "Every call of a program's [own client](own-clients.md) returns, while others write.",
+  assumes: 'A client repeats a request, or gives up, if its node never responds.',
+  otherwise: 'liveness failure',
+  check: ({ probes }) =>
+    recordsOf(probes, 'calls').flatMap(({ open, fromNs, untilNs }) => {
+      const calls = open.map(({ client, f, key }) => `${client} from its ${f} of ${key}`);
+      const explanation = `a client did not return: ${calls.join(', ')}`;
+      return open.length === 0 ? [] : { explanation, fromNs, untilNs };
+    }),
+};
+
 export const newNodesJoin: Rule = {
   name: 'new-nodes-join',
   requires: 'A new node that could not join during the faults can start after them.',

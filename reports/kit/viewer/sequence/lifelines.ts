@@ -9,6 +9,15 @@ import { type Child, h } from '../dom.ts';
 /** Such as Maelstrom's services. A node can send to any number of names. */
 const othersMax = 4;
 
+const ownClientsMax = 4;
+
+/** Those of the evidence come first. */
+function ownClientsIn(steps: readonly Step[]): string[] {
+  const all = steps.flatMap(({ event }) => (event.stage === 'request' ? event.node : []));
+  const cited = steps.flatMap(({ event, isKey }) => (isKey && event.stage ? event.node : []));
+  return [...new Set([...cited.filter((name) => all.includes(name)), ...all])];
+}
+
 export class Lifelines {
   /** The clients come first. */
   readonly names: readonly string[];
@@ -20,8 +29,14 @@ export class Lifelines {
     steps: readonly Step[],
   ) {
     const receivers = steps.flatMap(({ event }) => event.to ?? []);
-    const names = [...new Set([...test.nodes, ...receivers])];
-    this.names = ['clients', ...names.slice(0, test.nodes.length + othersMax)];
+    const own = ownClientsIn(steps);
+    const others = receivers.filter((name) => !own.includes(name));
+    const names = [...new Set([...test.nodes, ...others])].slice(0, test.nodes.length + othersMax);
+    const first = own.length === 0 ? 'clients' : own.length > ownClientsMax ? 'other clients' : '';
+    const shown = own
+      .slice(0, ownClientsMax)
+      .sort((a, b) => a.length - b.length || a.localeCompare(b));
+    this.names = [first, ...shown, ...names];
     const outages = outagesIn(events).flatMap((one) =>
       one.state === 'isolated' ? [] : { ...one, look: one.state },
     );

@@ -11,11 +11,12 @@ import type { EventRecorder } from '../../../system-kind/events/recorder.ts';
 import type { PlayedEpisode } from '../../../system-kind/stage.ts';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
 import { Mistake } from '../../mistakes.ts';
+import type { ClientEvent } from '../clients/trail.ts';
 import type { Effect, Input } from '../contract.ts';
 import type { Exchange } from '../exchange.ts';
 import { Adversary } from '../explorer/adversary.ts';
 import { EpisodeRun } from '../explorer/episode.ts';
-import type { WorldNode } from '../explorer/node.ts';
+import { WorldClient, type WorldNode } from '../explorer/node.ts';
 import { Observing } from '../explorer/observing.ts';
 import { absentIn } from '../explorer/outage.ts';
 import { replayOf } from '../explorer/policy.ts';
@@ -51,12 +52,15 @@ class Processes implements Witness {
   /** In the order of the nodes, whether or not they share a process. */
   readonly #effects: Effect[][] = [];
   readonly #exchanges = new Map<string, Exchange>();
+  readonly #nodes: number;
+  #clients = 0;
 
-  constructor(roundTrips: RoundTrips) {
+  constructor(roundTrips: RoundTrips, nodes: number) {
+    this.#nodes = nodes;
     this.#roundTrips = roundTrips;
   }
 
-  started({ name, index }: WorldNode): void {
+  started({ name, index }: Pick<WorldNode, 'name' | 'index'>): void {
     const [exchange, effects] = [this.#roundTrips.attach(name), [] as Effect[]];
     exchange.attach(name, { receive: (effect) => effects.push(effect), wake: () => undefined });
     this.#exchanges.set(name, exchange);
@@ -65,6 +69,17 @@ class Processes implements Witness {
 
   crashed({ name }: WorldNode): void {
     this.#roundTrips.detach(name);
+  }
+
+  /** The effects of clients follow those of all nodes. */
+  client({ kind, client: name }: ClientEvent): void {
+    if (kind === 'started') this.started({ name, index: this.#nodes + this.#clients++ });
+    else if (kind === 'crashed') this.#roundTrips.detach(name);
+  }
+
+  effect(node: WorldNode, effect: Effect): void {
+    if (node instanceof WorldClient && (effect.type === 'log' || effect.type === 'panic'))
+      this.#roundTrips.output.log(effect);
   }
 
   async step(inputs: readonly Input[]): Promise<Effect[]> {
@@ -80,7 +95,8 @@ export async function playEpisode(parts: PlayParts, episode: Episode): Promise<P
   const { stepped, context, roundTrips, observer, recorder } = parts;
   const { seed, profile = seed, actions } = episode;
   const setup = setupOf(stepped, context);
-  const [processes, observing] = [new Processes(roundTrips), new Observing(observer, recorder)];
+  const processes = new Processes(roundTrips, setup.nodes.length + setup.spares.length);
+  const observing = new Observing(observer, recorder);
   const witnesses: Witness[] = [
     { timed: (ns) => context.timeline.jumpTo(ns) },
     processes,

@@ -8,10 +8,11 @@ import { mixName } from '../../../sim/mix.ts';
 import type { NodeEnd } from '../../../sim/process.ts';
 import type { PlayedEpisode } from '../../../system-kind/stage.ts';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
+import type { ClientEvent } from '../clients/trail.ts';
 import type { Effect } from '../contract.ts';
 import type { ClientOperation } from '../explorer/clients.ts';
 import type { Fault } from '../explorer/faults.ts';
-import type { Message, WorldNode } from '../explorer/node.ts';
+import { type Message, WorldClient, type WorldNode } from '../explorer/node.ts';
 import type { OperatorAction, Witness } from '../explorer/witness.ts';
 import type { World } from '../explorer/world.ts';
 import type { NodeObserver } from '../observer.ts';
@@ -36,6 +37,8 @@ export class Recording implements Witness {
   /** By fault in effect: ends its record. */
   readonly #healers = new Map<Fault, () => void>();
   readonly #faults: Logged[] = [];
+  /** By request of a program's own client: its place in the history, which lacks its node. */
+  readonly #invocations = new Map<number, number>();
   readonly #writes = new Map<WorldNode, number>();
 
   constructor(world: World, observer: NodeObserver, hash: LoopContext['hash']) {
@@ -95,7 +98,14 @@ export class Recording implements Witness {
     if (deliveries > 1) this.#observer.redelivered(from.name, to.name, textOf(body));
   }
 
-  invoked({ process, node, op }: ClientOperation): void {
+  client(event: ClientEvent): void {
+    if (event.kind === 'sent')
+      this.#hash.number(crc32(textOf(event.body), this.#world.nowNs >>> 0));
+    this.#observer.trail?.note(event);
+  }
+
+  invoked({ id, process, node, op }: ClientOperation): void {
+    if (node instanceof WorldClient) this.#invocations.set(id, this.#history.length);
     this.#history.push({
       time: this.#world.nowNs,
       type: 'invoke',
@@ -105,9 +115,13 @@ export class Recording implements Witness {
     });
   }
 
-  completed({ process, node, op }: ClientOperation, completion: Completion): void {
+  completed(operation: ClientOperation, completion: Completion, server?: WorldNode): void {
+    const { id, process, op } = operation;
+    const at = this.#invocations.get(id);
+    const { name: node } = at === undefined ? operation.node : (server ?? this.#someServer);
+    if (at !== undefined) this.#history[at] = { ...(this.#history[at] as Entry), node };
     this.#hash.json(completion);
-    this.#history.push({ time: this.#world.nowNs, process, ...op, ...completion, node: node.name });
+    this.#history.push({ time: this.#world.nowNs, process, ...op, ...completion, node });
   }
 
   requested(action: OperatorAction): void {
@@ -155,6 +169,11 @@ export class Recording implements Witness {
       ({ timeNs: time, ...event }): Entry => ({ time, process: 'nemesis', ...event }),
     );
     return { faults, history: [...this.#history, ...entries].sort((a, b) => a.time - b.time) };
+  }
+
+  /** For an operation whose client has heard from no node. */
+  get #someServer(): WorldNode {
+    return this.#world.latestLeader ?? (this.#world.nodes[0] as WorldNode);
   }
 
   get #leader(): string | undefined {

@@ -19,6 +19,7 @@ import type { Policy } from './policy.ts';
 import { blackout, type Probe } from './probes.ts';
 import type { Profile } from './profile.ts';
 import { backlogPerBeat, Requests, readOf } from './requests.ts';
+import { Retries } from './retries.ts';
 import { beatsPerTimeout } from './setup.ts';
 import { signatureOf } from './signature.ts';
 import type { World } from './world.ts';
@@ -54,6 +55,7 @@ export class Adversary implements Policy {
   readonly #plan: Plan;
   readonly #mail: Mail;
   readonly #means: Means;
+  readonly #retries: Retries | undefined;
   /** By signature: how often it has occurred. */
   readonly #counts = new Map<number, number>();
   readonly #syncing = new Set<WorldNode>();
@@ -84,6 +86,7 @@ export class Adversary implements Policy {
     this.#plan = new Plan(world, this.#dice);
     this.#mail = new Mail(world, profile, this.#dice);
     this.#means = { plan: this.#plan, mail: this.#mail, requests: new Requests(world, this.#dice) };
+    this.#retries = world.own && new Retries(this.#means, world.own);
     this.#lengthMs = lengthMs;
     this.#deposeAtMs = 4 * world.setup.electionTimeoutMs;
   }
@@ -101,6 +104,7 @@ export class Adversary implements Policy {
 
   react(action: Action, effects: readonly Effect[]): void {
     if (this.#mail.isEased || this.#isEnding || this.#plan.length > limits.planned) return;
+    if (this.#retries?.isAtClient(action)) return;
     const only = 'node' in action ? this.#world.nodeOf(action.node) : undefined;
     if (only) this.#reactAt(only, action, effects);
     else for (const node of this.#world.nodes) this.#reactAt(node, action, effects);
@@ -112,6 +116,7 @@ export class Adversary implements Policy {
     const mail = this.#mail;
     for (const message of world.outbox) mail.post(message);
     world.outbox.length = 0;
+    this.#retries?.follow(action, !mail.isEased && !this.#isEnding);
     if (action?.do === 'heal') mail.flush();
     if (action?.do === 'time') mail.release();
     if (this.#profile.scalesDown && world.membership.hasRequests) this.#decommission();
@@ -140,8 +145,9 @@ export class Adversary implements Policy {
   }
 
   #planDelivery(): boolean {
+    if (this.#retries && this.#dice.chance(0.3) && this.#retries.planNext()) return true;
     const item = ++this.#deliveries < limits.deliveriesPerStride ? this.#mail.take() : undefined;
-    if (item === undefined) return false;
+    if (item === undefined) return this.#retries?.planNext() ?? false;
     if (item instanceof WorldNode) {
       this.#syncing.delete(item);
       this.#plan.act('sync', item);
@@ -175,7 +181,7 @@ export class Adversary implements Policy {
     this.#followUps = 0;
     plan.pass(beats);
     plan.healDue(world.elapsedMs + beats * plan.beatMs);
-    if (!this.#mail.isEased && !this.#isEnding) this.#planMoves(beats);
+    if (!this.#mail.isEased && !this.#isEnding && !this.#retries?.needsCalm) this.#planMoves(beats);
     if (!this.#isIdle) this.#planRequests(beats);
     return true;
   }

@@ -1,11 +1,12 @@
 /**
  * The end of an episode in a search: a quick guess at whether the final phase of a test would find
- * a stall or a lost write. The faults end, an update must succeed, every key must be read, and
- * every voter must catch up.
+ * a stall or a lost write. The faults end, an update must succeed, every key must be read, every
+ * call must return, and every voter must catch up.
  */
 
 import type { Action } from '../../../system-kind/episode.ts';
 import { rolesWithLearners } from '../learners.ts';
+import { ClientMail } from './client-mail.ts';
 import { Dice } from './dice.ts';
 import type { WorldNode } from './node.ts';
 import { Plan } from './plan.ts';
@@ -21,6 +22,7 @@ export class Calm implements Policy {
   hasStalled = false;
   readonly #world: World;
   readonly #plan: Plan;
+  readonly #clientMail: ClientMail | undefined;
   readonly #steps: Generator<void, void>;
   readonly #untilMs: number;
   readonly #lastAction: number;
@@ -29,6 +31,8 @@ export class Calm implements Policy {
   constructor(world: World, absent: readonly string[]) {
     this.#world = world;
     this.#plan = new Plan(world, new Dice(0));
+    this.#clientMail = world.own && new ClientMail(this.#plan, world.own);
+    this.#clientMail?.postInFlight();
     this.#untilMs = world.elapsedMs + limits.timeouts * world.setup.electionTimeoutMs;
     this.#lastAction = world.trace.length + limits.actions;
     this.#steps = this.#phase(world.nodes.filter(({ name }) => absent.includes(name)));
@@ -39,7 +43,8 @@ export class Calm implements Policy {
     const plan = this.#plan;
     this.hasStalled = world.elapsedMs > this.#untilMs || world.trace.length > this.#lastAction;
     if (this.hasStalled) return undefined;
-    while (plan.length === 0) if (this.#steps.next().done) return undefined;
+    while (plan.length === 0 && !this.#clientMail?.planNext())
+      if (this.#steps.next().done) return undefined;
     return plan.take();
   }
 
@@ -48,6 +53,7 @@ export class Calm implements Policy {
     const plan = this.#plan;
     for (const message of world.outbox) plan.deliver(message);
     world.outbox.length = 0;
+    for (const message of world.own?.outbox.splice(0) ?? []) this.#clientMail?.post(message);
     if (plan.length > 0) return;
     for (const node of world.nodes) {
       if (node.isRunning && node.awaitsSync) plan.act('sync', node);
@@ -73,6 +79,7 @@ export class Calm implements Policy {
       for (const id of world.faults.keys()) plan.heal(id);
       yield;
     }
+    yield* this.#endCalls();
     const goal = world.highestApplied;
     yield* this.#readKeys(keys);
     while (this.#lags(goal)) {
@@ -112,6 +119,15 @@ export class Calm implements Policy {
       this.#plan.invoke(this.#server(n), spareUpdate(this.#world, n));
       yield;
       yield* this.#wait(beatsPerTimeout, () => clients.updates > before);
+    }
+  }
+
+  /** A program's own clients must return, although that may take later entries. */
+  *#endCalls(): Generator<void, void> {
+    const haveReturned = (): boolean => !this.#world.own?.all.some(({ call }) => call);
+    while (!haveReturned()) {
+      yield* this.#wait(beatsPerTimeout, haveReturned);
+      if (!haveReturned()) yield* this.#update();
     }
   }
 

@@ -1,9 +1,11 @@
-/** The clients of an episode. Each has at most one pending operation, and never resends it. */
+/** The operations of an episode. Each thread has at most one pending, and never resends it. */
 
 import { clientTimeout, type Outcome } from '#packages/core/client/connection';
 import type { Invocation } from '#packages/core/history/operation';
 import type { Workload } from '#workloads/workload';
 import { checkedResult } from '../../kv/results.ts';
+import type { Return } from '../clients/contract.ts';
+import { failureOf } from '../clients/outcome.ts';
 import { commandOf, type NodeCall, refusedByNode, resultOf } from '../commands.ts';
 import type { Effect, Request } from '../contract.ts';
 import type { WorldNode } from './node.ts';
@@ -18,6 +20,11 @@ export interface ClientOperation {
   readonly call: NodeCall;
   readonly sinceMs: number;
 }
+
+const successOf = ({ call: { f } }: ClientOperation, value: unknown): Outcome => ({
+  kind: 'ok',
+  result: checkedResult(f, resultOf(f, value ?? null)),
+});
 
 export class Clients {
   /** The ID of the latest request. */
@@ -53,13 +60,16 @@ export class Clients {
     return this.#pending.values().some((one) => one.node === node);
   }
 
-  /** If all clients are busy, the one that has waited longest gives up first. */
-  invoke(node: WorldNode, op: ClientOperation['op'], sinceMs: number): Request {
+  /**
+   * If all threads are busy, the one that has waited longest gives up first. A program's own client
+   * is the `node`, and has a thread of its own.
+   */
+  invoke(node: WorldNode, op: ClientOperation['op'], sinceMs: number, own?: number): Request {
     const isFull = this.#pending.size === this.processes.length;
     const oldest = isFull ? this.#pending.values().next().value : undefined;
     if (oldest) this.#complete(oldest, { kind: 'unknown', error: clientTimeout });
     const id = ++this.lastId;
-    const thread = this.#isBusy.indexOf(false);
+    const thread = own ?? this.#isBusy.indexOf(false);
     const call = this.#workload.call(op) as NodeCall;
     const operation = { id, thread, process: this.processes[thread] ?? 0, node, op, call, sinceMs };
     this.#isBusy[thread] = true;
@@ -87,10 +97,20 @@ export class Clients {
     } else if (operation.node === node) {
       if (effect.type === 'refuse')
         return this.#complete(operation, { kind: 'fail', error: refusedByNode });
-      const { call } = operation;
-      const result = checkedResult(call.f, resultOf(call.f, effect.value ?? null));
-      this.#complete(operation, { kind: 'ok', result });
+      this.#complete(operation, successOf(operation, effect.value));
     }
+  }
+
+  /** The same for a program's own client, which has heard last from `server`. */
+  receiveOwn(effect: Return, server: WorldNode | undefined): void {
+    const operation = this.#pending.get(effect.id);
+    if (operation === undefined) return;
+    const isOk = effect.type === 'respond';
+    this.#complete(
+      operation,
+      isOk ? successOf(operation, effect.value) : failureOf(effect),
+      server,
+    );
   }
 
   /** Ends the pending operations that `isLost` selects, without a response. */
@@ -99,7 +119,7 @@ export class Clients {
       if (isLost(operation)) this.#complete(operation, { kind: 'unknown', error });
   }
 
-  #complete(operation: ClientOperation, outcome: Outcome): void {
+  #complete(operation: ClientOperation, outcome: Outcome, server?: WorldNode): void {
     const { id, thread, op } = operation;
     const completion = this.#workload.completion(op, outcome);
     this.#pending.delete(id);
@@ -112,6 +132,6 @@ export class Clients {
       if (op.f === 'read') this.reads += 1;
       else if (op.f !== 'delete') [this.updates, this.updatedKey] = [this.updates + 1, op.key];
     }
-    for (const witness of this.#witnesses) witness.completed?.(operation, completion);
+    for (const witness of this.#witnesses) witness.completed?.(operation, completion, server);
   }
 }

@@ -30,6 +30,7 @@ export async function runInLanes(
   width: number,
 ): Promise<Result[]> {
   const nodes = [...shared.setup.nodes, ...shared.setup.spares];
+  const hasClients = shared.setup.clientNetwork !== undefined;
   const results: Result[] = [];
   let started = Math.min(width, tasks.length);
   let lanes = tasks.slice(0, width).map(
@@ -66,7 +67,7 @@ export async function runInLanes(
       const responses = await session.exchange(lines);
       session.counts.responded();
       for (const [i, { episode }] of lanes.entries())
-        episode.take(effectsIn(responses[i] ?? '', nodes) as readonly Effect[]);
+        episode.take(effectsIn(responses[i] ?? '', nodes, hasClients) as readonly Effect[]);
     } catch (error) {
       if (!(error instanceof ProcessLost || error instanceof ContractError)) throw error;
       session.discard();

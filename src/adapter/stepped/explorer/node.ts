@@ -91,3 +91,18 @@ export class WorldNode {
     this.timerMs = Infinity;
   }
 }
+
+/** One of the program's own clients. It has no disk and no role. */
+export class WorldClient extends WorldNode {
+  /** The request that it has yet to return from, and when it got that. */
+  call: { readonly request: Request; readonly sinceMs: number } | undefined;
+  /** The node from which it has heard last. */
+  server: WorldNode | undefined;
+  resumesAtMs = 0;
+  /** The `now` of its latest input. */
+  lastNow = 0;
+
+  get hasCrashed(): boolean {
+    return this.starts > 0 && !this.isUp;
+  }
+}

@@ -32,7 +32,8 @@ export class Observing implements Witness {
   }
 
   effect(node: WorldNode, effect: Effect): void {
-    const reports = this.reports.get(node) as Reports;
+    const reports = this.reports.get(node);
+    if (reports === undefined) return;
     const { type } = effect;
     if (type === 'role' || type === 'apply' || type === 'snapshot' || type === 'members')
       reports.onEvent(effect);

@@ -74,6 +74,15 @@ export class Plan {
     this.#actions.push({ do: 'operate', id: this.world.nextId(), node, f, subject: subject.name });
   }
 
+  disconnect({ name: client }: WorldNode, { name: from }: WorldNode): void {
+    this.#actions.push({ do: 'disconnect', id: this.world.nextId(), client, from });
+  }
+
+  disturb({ name: client }: WorldNode, by: 'crash' | 'pause' | 'clock', ms: number): void {
+    const id = this.world.nextId();
+    this.#actions.push({ do: 'disturb', id, client, by, ...(by !== 'crash' && { ms }) });
+  }
+
   /** With 0 beats, it is healed at once. */
   inject(fault: FaultSpec, targets: readonly WorldNode[], beats = Infinity): void {
     const id = this.world.nextId();

@@ -32,6 +32,7 @@ export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Na
     tickMs: timing.heartbeatMs,
     opTimeoutMs: spec.longOpTimeoutMs ?? spec.opTimeoutMs,
     operations,
+    clientNetwork: stepped.clientNetwork,
     isLeaderless: stepped.system.leaderless === true,
     inferred,
     sentRoles: inferred?.roles && stepped.events,

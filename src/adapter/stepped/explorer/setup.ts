@@ -2,6 +2,7 @@
 
 import type { Episode } from '../../../system-kind/episode.ts';
 import type { TestSpec } from '../../../system-kind/spec.ts';
+import type { ClientNetwork } from '../../../system-kind/step-loop.ts';
 import type { Schedule } from '../contract.ts';
 import type { DeclaredEvents } from '../sources.ts';
 
@@ -21,6 +22,8 @@ export interface Setup extends Pick<TestSpec, WorkloadFields | 'inferred'> {
   readonly opTimeoutMs: number;
   /** As the adapter declares them. */
   readonly operations: readonly string[];
+  /** Defined if the program has its own clients. */
+  readonly clientNetwork?: ClientNetwork | undefined;
   readonly isLeaderless: boolean;
   /** Only if the nodes report no roles: the adapter's events, which may map their messages. */
   readonly sentRoles?: DeclaredEvents | undefined;

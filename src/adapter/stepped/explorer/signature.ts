@@ -24,6 +24,8 @@ function partOf(effect: Effect, node: WorldNode, { clients }: World): number {
     case 'members':
     case 'stall':
       return hashOf(effect.type);
+    case 'client':
+    case 'indeterminate':
     case 'log':
     case 'panic':
     case 'stacks':

@@ -3,6 +3,7 @@
 import type { Unsynced } from '#nemesis/world/world';
 import type { Completion } from '#packages/core/history/operation';
 import type { Action } from '../../../system-kind/episode.ts';
+import type { ClientEvent } from '../clients/trail.ts';
 import type { Effect } from '../contract.ts';
 import type { ClientOperation } from './clients.ts';
 import type { Fault } from './faults.ts';
@@ -23,7 +24,10 @@ export interface Witness {
   sent?(message: Message): void;
   delivered?(message: Message): void;
   invoked?(operation: ClientOperation): void;
-  completed?(operation: ClientOperation, completion: Completion): void;
+  /** `server`: the node from which a program's own client has heard last. */
+  completed?(operation: ClientOperation, completion: Completion, server?: WorldNode): void;
+  /** Of a program's own clients, only `effect` gets anything else: their logs and panics. */
+  client?(event: ClientEvent): void;
   /** The operator has sent a request, and a node has refused one. */
   requested?(action: OperatorAction): void;
   refused?(action: OperatorAction): void;

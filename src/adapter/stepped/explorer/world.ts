@@ -17,7 +17,8 @@ import { Clients } from './clients.ts';
 import { canAffect, cutsOf, type Fault, unsyncedIn } from './faults.ts';
 import { Links } from './links.ts';
 import { Membership } from './membership.ts';
-import { isMessage, type Message, WorldNode, type Write } from './node.ts';
+import { isMessage, type Message, WorldClient, WorldNode, type Write } from './node.ts';
+import { OwnClients } from './own-clients.ts';
 import { beatMsOf, type Setup } from './setup.ts';
 import type { OperatorAction, Witness } from './witness.ts';
 
@@ -34,6 +35,8 @@ export class World {
   readonly nodes: readonly WorldNode[];
   readonly links: Links;
   readonly clients: Clients;
+  /** Defined if the program has its own clients, which then get all operations. */
+  readonly own: OwnClients | undefined;
   readonly membership: Membership;
   readonly faults = new Map<number, Fault>();
   /** The actions that were not skipped. */
@@ -68,6 +71,14 @@ export class World {
     this.#byName = new Map(this.nodes.map((node) => [node.name, node]));
     this.#witnesses = witnesses;
     this.#beatNs = beatMsOf(setup) * 1e6;
+    const stepping = {
+      seed,
+      add: (input: Input) => this.#step.push(input),
+      run: (participant: WorldNode) => this.#run(participant),
+      isCutFromClients: (node: WorldNode) => this.#isCutFromClients(node),
+    };
+    this.own =
+      setup.clientNetwork && new OwnClients(this, setup.clientNetwork, stepping, witnesses);
     this.#roleIn = setup.sentRoles && roleReaderFor(sourcesOf(setup.sentRoles), setup.inferred);
   }
 
@@ -97,7 +108,7 @@ export class World {
     const isInBeat = beforeNs < this.elapsedMs * 1e6 + this.#beatNs;
     this.#setTime(beforeNs + (isInBeat ? Math.ceil(this.#beatNs / actionsPerBeat) : 1000));
     this.#lastId = Math.max(this.#lastId, action.id);
-    const taken = this.#execute(action);
+    const taken = this.own?.execute(action) ?? this.#execute(action);
     if (taken === false) this.#setTime(beforeNs);
     else this.trace.push(taken === true ? action : taken);
     return this.#takeStep();
@@ -108,7 +119,7 @@ export class World {
     const { holds } = this.trace.at(-1) ?? {};
     let writes = 0;
     for (const effect of effects) {
-      const node = this.#byName.get(effect.node);
+      const node = this.#byName.get(effect.node) ?? this.own?.named(effect.node);
       if (!node?.isUp) continue;
       if (effect.type === 'write')
         this.#write(node, effect, holds?.[0] === node.name && ++writes === holds[1]);
@@ -116,6 +127,8 @@ export class World {
       else if (effect.type === 'panic') this.#panic(node, effect);
       else if (effect.type === 'log' || effect.type === 'stacks' || effect.type === 'stall')
         this.#report(node, effect);
+      else if (node instanceof WorldClient)
+        this.own?.perform(node, effect, this.trace.at(-1)?.id ?? 0);
       else if (node.held) node.held.push(effect);
       else this.#release(node, effect, this.trace.at(-1)?.id ?? 0);
     }
@@ -138,6 +151,7 @@ export class World {
     if (action.do === 'time') return this.#passTime(action.ms);
     if (action.do === 'inject') return this.#inject(action);
     if (action.do === 'heal') return this.#heal(action.of);
+    if (action.do === 'disconnect' || action.do === 'disturb') return false;
     const node = this.#byName.get(action.node);
     if (!node?.isUp) return false;
     switch (action.do) {
@@ -162,7 +176,8 @@ export class World {
     this.elapsedMs += ms;
     this.#setTime(Math.max(this.nowNs, Math.ceil(this.elapsedMs * 1e6)));
     const expiredMs = this.elapsedMs - this.setup.opTimeoutMs;
-    this.clients.abandon(({ sinceMs }) => sinceMs < expiredMs);
+    if (this.own) this.own.passTime();
+    else this.clients.abandon(({ sinceMs }) => sinceMs < expiredMs);
     for (const node of this.nodes) this.#run(node);
     return true;
   }
@@ -310,6 +325,7 @@ export class World {
   #crash(node: WorldNode, unsynced: Parameters<WorldNode['crash']>[0], bits = 0): void {
     for (const witness of this.#witnesses) witness.crashed?.(node, unsynced);
     node.crash(unsynced, bits);
+    this.own?.links.crashed(node);
     this.clients.abandon((one) => one.node === node, `${node.name}: connection closed`);
   }
 
@@ -356,9 +372,10 @@ export class World {
     this.#report(node, effect);
   }
 
-  #send(from: WorldNode, { to: name, body }: Extract<Effect, { type: 'send' }>, by: number): void {
-    const to = this.#byName.get(name);
-    if (to === undefined) return;
+  #send(from: WorldNode, effect: Extract<Effect, { type: 'send' }>, by: number): void {
+    const { body } = effect;
+    const to = this.#byName.get(effect.to);
+    if (to === undefined) return this.own?.send(from, effect, by);
     const role = this.#roleIn?.(from.name, from, body);
     if (role) this.#release(from, role, by);
     const message = this.links.send(from, to, body, by);

@@ -25,11 +25,15 @@ import { awaitsRequest } from '../../events.ts';
 import { keyValueAbilities } from '../../kv/invoker.ts';
 import type { Client, Options, System } from '../../system.ts';
 import type { Access } from '../client.ts';
+import { ClientPool } from '../clients/pool.ts';
+import { serverOf } from '../clients/server.ts';
+import { takeOverClients } from '../clients/take-over.ts';
 import { playEpisode } from '../episode/play.ts';
 import { episodePersistMs } from '../explorer/observing.ts';
 import { messageTypesIn } from '../message-types.ts';
 import { NodeObserver } from '../observer.ts';
 import { ProgramOutput } from '../output.ts';
+import { type Payload, textOf } from '../payload.ts';
 import { roleReaderFor } from '../sent-roles.ts';
 import type { SteppedSystem } from '../system.ts';
 import {
@@ -69,8 +73,7 @@ const redialMs = { min: 1, max: 40 };
 const metersOf = (network: Network<PeerMessage>, nodeOf: (name: string) => LoopNode): Meters => ({
   links: async (links) =>
     links.map(({ from, to }) => ({ 'messages sent': network.link(from, to).sentMessages })),
-  clients: async (nodes) =>
-    nodes.map((node) => ({ 'connection attempts': nodeOf(node).port.opened })),
+  clients: async (nodes) => nodes.map((node) => nodeOf(node).port.reading),
   disk: async (node) => nodeOf(node).disk.reading,
 });
 
@@ -89,6 +92,8 @@ export class StepLoopCluster implements LoopCluster {
   readonly #recorder: EventRecorder;
   readonly #observer: NodeObserver;
   readonly #clients: LoopClients;
+  /** Takes their place if the program has its own clients. */
+  readonly #pool: ClientPool | undefined;
   readonly #hasLeader: boolean;
   readonly #roundTrips: RoundTrips;
   readonly #pace: Pace;
@@ -96,8 +101,8 @@ export class StepLoopCluster implements LoopCluster {
   /** Goroutines may stall until this time. */
   #stallsUntilNs = 0;
   #isPlaying = false;
-  /** Of the episode's last request. */
-  #earlierId = 0;
+  /** Of the latest request. */
+  #lastId = 0;
 
   constructor(stepped: SteppedSystem, context: LoopContext) {
     const { spec, nodes, spares = [], timeline } = context;
@@ -124,6 +129,7 @@ export class StepLoopCluster implements LoopCluster {
       ...context,
       recorder: this.#recorder,
       sink: this.#recorder.readMessages(),
+      hasClients: stepped.clientNetwork !== undefined,
       roleIn: roleReaderFor(stepped.sources, spec.inferred),
       printsEvents: context.record !== undefined,
       electionTimeoutMs: this.#electionTimeoutMs,
@@ -145,7 +151,8 @@ export class StepLoopCluster implements LoopCluster {
     const stalls = stepped.stalls?.(() =>
       nowNs() < this.#stallsUntilNs && !pace.isConfirmingStall ? options.goroutines : undefined,
     );
-    const shared = { program, context, options, network: this.#network, roundTrips, stalls };
+    const reply = stepped.clientNetwork && this.#reply.bind(this);
+    const shared = { program, context, options, network: this.#network, roundTrips, stalls, reply };
     this.#nodes = all.map((id, index) => {
       const key = mixName(spec.seed, `node/${id}`);
       return new LoopNode({ ...shared, id, index, key, observer: this.#observer, conditions });
@@ -157,6 +164,7 @@ export class StepLoopCluster implements LoopCluster {
       system.connect?.(noAddress, atOf(node, spec.systemOptions)) as Client;
     const world = this.#createWorld(system);
     this.#clients = this.#createClients(open, world);
+    this.#pool = this.#createPool();
     this.system = this.#createSystem(world, open(nodes[0] ?? ''));
   }
 
@@ -197,10 +205,11 @@ export class StepLoopCluster implements LoopCluster {
     this.#isPlaying = true;
     const played = await playEpisode(parts, episode);
     this.#isPlaying = false;
-    this.#earlierId = played.world.clients.lastId;
+    this.#lastId = played.world.clients.lastId;
     this.#enter('fault-free');
     const { world } = this.system;
     const heal = await takeOver(played, { nodes: this.#nodes, world, members: this.#members });
+    if (played.world.own && this.#pool) takeOverClients(played.world.own, this.#pool);
     if (played.recording.end) context.onEnd(played.recording.end);
     this.#startSteps();
     return { ...played.records, heal };
@@ -310,7 +319,7 @@ export class StepLoopCluster implements LoopCluster {
     const { timeline } = this.#context;
     return {
       open: (_, node) => touching(this.#node(node).port.open(), timeline),
-      earlierId: () => this.#earlierId,
+      nextId: () => ++this.#lastId,
       status: async ({ node }) => {
         const status = this.#node(node).replica?.status();
         if (status === undefined) throw new Error(`${node} is not running`);
@@ -381,6 +390,45 @@ export class StepLoopCluster implements LoopCluster {
     });
   }
 
+  #reply(node: string, client: string, body: Payload): void {
+    this.#pool?.reply(node, client, body);
+  }
+
+  #createPool(): ClientPool | undefined {
+    const [stepped, roundTrips] = [this.#stepped, this.#roundTrips];
+    const { spec, timeline, hash, onBadInput } = this.#context;
+    if (stepped.clientNetwork === undefined) return undefined;
+    const servers = this.#nodes.map((node) =>
+      serverOf(node.id, {
+        replica: () => node.replica,
+        isPaused: () => node.isListening && !node.isResponsive,
+        port: node.port,
+        isPartitioned: () =>
+          this.#nodes.some(({ id }) => !this.isOpen(node.id, id) || !this.isOpen(id, node.id)),
+        nowMs: () => node.clock.nowMs(timeline.nowNs()),
+      }),
+    );
+    return new ClientPool({
+      stepped,
+      network: stepped.clientNetwork,
+      options: spec.systemOptions as Options,
+      seed: mixName(spec.seed, 'clients'),
+      timeline,
+      latencyMs: this.#options.network.clientLatencyMs,
+      servers,
+      output: roundTrips.output,
+      attach: (client) => roundTrips.attach(client),
+      detach: (client) => roundTrips.detach(client),
+      nextId: () => ++this.#lastId,
+      note: (event) => {
+        if (event.kind === 'sent') hash.number(crc32(textOf(event.body), timeline.nowNs() >>> 0));
+        this.#observer.trail?.note(event);
+      },
+      onEnd: (end) => this.#context.onEnd(end),
+      onMistake: (problem) => onBadInput(new BadInput(`${stepped.file}: ${problem}`)),
+    });
+  }
+
   #createSystem(world: World, first: Client): LoopCluster['system'] {
     const [recorder, { output }] = [this.#recorder, this.#roundTrips];
     void first.close?.();
@@ -388,6 +436,7 @@ export class StepLoopCluster implements LoopCluster {
       ...keyValueAbilities(first),
       world,
       connect: (node) => this.#clients.connect(node),
+      ...this.#pool?.session,
       hasLog: false,
       statuses: async () =>
         this.#nodes.flatMap(({ id: node, replica, isResponsive }) => {

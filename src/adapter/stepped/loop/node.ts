@@ -19,7 +19,7 @@ import type { WorldNode } from '../explorer/node.ts';
 import type { Reports } from '../explorer/observing.ts';
 import type { NodeObserver } from '../observer.ts';
 import { summaryOf } from '../panic.ts';
-import { textOf } from '../payload.ts';
+import { type Payload, textOf } from '../payload.ts';
 import { Panic, type ReplicaParts, type Running, SteppedReplica } from '../replica.ts';
 import { LoopDisk } from './disk.ts';
 import { LateDuplicates, type Occasion } from './late-duplicates.ts';
@@ -38,6 +38,8 @@ export interface NodeParts {
   /** The options that hold at present. */
   readonly conditions: () => SimOptions;
   readonly stalls: ReplicaParts['stalls'];
+  /** Only for a program with its own clients: takes a message to one. */
+  readonly reply: ((node: string, client: string, body: Payload) => void) | undefined;
 }
 
 interface Delivery {
@@ -120,7 +122,7 @@ export class LoopNode implements SimProcess {
   }
 
   #connect(reports: Reports, running?: Running): void {
-    const { id, key, index, context, network, roundTrips } = this.#parts;
+    const { id, key, index, context, network, roundTrips, reply } = this.#parts;
     const { timing, options } = this.program;
     const { startMs, hasTimers } = clockSetupOf(this.#parts.options);
     // Nodes that start in one step get different times, because a library may use that as its seed.
@@ -143,6 +145,7 @@ export class LoopNode implements SimProcess {
         wake: () => undefined,
         hasTimers,
         stalls: this.#parts.stalls,
+        reply: reply && ((client, body) => reply(id, client, body)),
       },
       running,
     );

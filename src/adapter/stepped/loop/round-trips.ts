@@ -33,6 +33,7 @@ export class RoundTrips {
     this.#hooks = {
       onTrace: this.trace?.record,
       nodes: [...context.nodes, ...(context.spares ?? [])],
+      hasClients: stepped.clientNetwork !== undefined,
       output: this.output,
       schedule: () => undefined,
       onResponse: () => this.#inHarness(() => this.#onResponse()),

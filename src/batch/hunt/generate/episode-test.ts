@@ -48,6 +48,13 @@ const stepsPerTimeout = 25;
 /** With repetitions as weights. Reads of the others show a request that was applied twice. */
 const workloads = ['register', 'register', 'register', 'register', 'counter', 'set-full'];
 
+/** A program's own clients repeat requests, so most of its tests must show a duplicate. */
+const ownClients = {
+  workloads: ['register', 'counter', 'set-full', 'set-full'],
+  /** With a few, each has a long session. */
+  counts: [2, 3, 3, 4, 6],
+};
+
 /** These have an episode of full length, because only a test shows which situations it reached. */
 const recordedOneIn = 7;
 
@@ -63,7 +70,8 @@ function nodeCountOf(subject: HuntSubject, sizes: readonly number[], seed: numbe
 
 function workloadOf(subject: HuntSubject, loop: StepLoop, seed: number, random: Random) {
   const possible = exploredWorkloads(subject, loop);
-  const weighted = [...workloads, 'consensus'].filter((name) => possible.includes(name));
+  const usual = loop.clientNetwork ? ownClients.workloads : workloads;
+  const weighted = [...usual, 'consensus'].filter((name) => possible.includes(name));
   const workload = deal(weighted, seed, 'workload');
   const { maxValueSize = Infinity } = systems.get(subject.system) ?? {};
   const isText =
@@ -159,7 +167,7 @@ export function episodeTest(
     consistencyModels: subject.consistencyModels,
     schedule: [],
     nodes,
-    clients: 4 * nodes,
+    clients: loop.clientNetwork ? deal(ownClients.counts, seed, 'clients') : 4 * nodes,
     rate: (1000 * between(random, requestsPerTimeout.fewest, requestsPerTimeout.most)) / t,
     time: (isRecorded ? ms : Math.min(ms, timeouts.own * t)) / 1000,
     opTimeoutMs: defaultsOf(subject)?.opTimeoutMs ?? Math.ceil(timeouts.request * t),

@@ -10,14 +10,16 @@ export type RecordEvent = (
   text: string,
   to?: string,
   write?: number,
+  request?: number,
 ) => () => void;
 
 export const eventLogger =
   (timeline: SimTimeline, onEvent: (event: LoggedEvent) => void): RecordEvent =>
-  (node, kind, text, to, write) => {
+  (node, kind, text, to, write, request) => {
     const timeNs = timeline.nowNs();
     const event: LoggedEvent = { timeNs, node, kind, text, ...(to && { to }) };
     if (write !== undefined) event.write = write;
+    if (request !== undefined) event.request = request;
     onEvent(event);
     return () => {
       event.latencyNs = timeline.nowNs() - timeNs;

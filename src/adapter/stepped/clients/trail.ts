@@ -1,0 +1,121 @@
+/**
+ * Writes what a program's own clients do into the event log, where each event names its request.
+ * The protocol rules get none of it.
+ */
+
+import { shorten } from '#reports/kit/text';
+import type { RecordEvent } from '../../../sim/runtime/kernel/event-logger.ts';
+import type { Effect, Request } from '../contract.ts';
+import type { Payload } from '../payload.ts';
+
+/** A message between a client and a node. Each has a body of its own. */
+export interface Letter {
+  readonly client: string;
+  readonly node: string;
+  readonly isReply: boolean;
+  readonly body: Payload;
+}
+
+/** `late`: after its connection has broken. `duplicate`: it has arrived before. */
+export type Arrival = 'ordinary' | 'late' | 'duplicate';
+
+export type ClientEvent =
+  | { readonly kind: 'started' | 'crashed'; readonly client: string }
+  | { readonly kind: 'disturbed'; readonly client: string; readonly text: string }
+  | { readonly kind: 'requested'; readonly client: string; readonly request: Request }
+  | { readonly kind: 'returned'; readonly client: string; readonly text: string }
+  | { readonly kind: 'disconnected'; readonly client: string; readonly node: string }
+  | ({ readonly kind: 'sent' } & Letter)
+  | ({ readonly kind: 'arrived'; readonly arrival: Arrival } & Letter);
+
+const loggedCharacters = 2000;
+
+/** Whether the text has the word, and not only as a part of a longer key or number. */
+const hasWord = (text: string, word: string): boolean =>
+  new RegExp(`(?<![\\w.])${RegExp.escape(word)}(?![\\w.])`).test(text);
+
+export class ClientTrail {
+  readonly #record: RecordEvent;
+  /** By client: its latest request. */
+  readonly #latest = new Map<string, Request>();
+  /** By client and node: the request of the last message that the node has received. */
+  readonly #heard = new Map<string, number | undefined>();
+  readonly #updates = new Map<string, Request[]>();
+  readonly #sent = new WeakMap<Payload, { request: number | undefined; arrive: () => void }>();
+
+  constructor(record: RecordEvent) {
+    this.#record = record;
+  }
+
+  note(event: ClientEvent): void {
+    const { client } = event;
+    const request = this.#latest.get(client)?.id;
+    switch (event.kind) {
+      case 'started':
+        return;
+      case 'crashed':
+        return this.#write(client, 'client-crash', '', undefined, request);
+      case 'disturbed':
+        return this.#write(client, 'client-fault', event.text, undefined, request);
+      case 'requested':
+        return this.#requested(client, event.request);
+      case 'returned':
+        return this.#write(client, 'return', event.text, undefined, request);
+      case 'disconnected':
+        return this.#write(client, 'disconnect', '', event.node, request);
+      case 'sent':
+        return this.#send(event, request);
+      case 'arrived':
+        return this.#arrive(event, event.arrival);
+    }
+  }
+
+  /** Without `request`, an entry belongs to the only update whose key and value it contains. */
+  applied({ node, index, value, request }: Extract<Effect, { type: 'apply' }>): void {
+    const [only, other] = typeof request === 'number' ? [{ id: request }] : this.#updatesIn(value);
+    if (only && !other) this.#write(node, 'applied', `${index}`, undefined, only.id);
+  }
+
+  #updatesIn(entry: string): Request[] {
+    return [...this.#updates]
+      .flatMap(([key, updates]) => (entry.includes(key) && hasWord(entry, key) ? updates : []))
+      .filter(({ value }) => hasWord(entry, String(value)));
+  }
+
+  #requested(client: string, request: Request): void {
+    const { id, f, key, from, value } = request;
+    this.#latest.set(client, request);
+    if (value) this.#updates.set(`${key}`, [...(this.#updates.get(`${key}`) ?? []), request]);
+    const words = [f, key, from, value].flatMap((word) => (word === undefined ? [] : `${word}`));
+    const text = JSON.stringify(words.map((word) => shorten(word, 60)));
+    this.#write(client, 'request', text, undefined, id);
+  }
+
+  #send({ client, node, isReply, body }: Letter, latest: number | undefined): void {
+    const request = isReply ? this.#heard.get(`${client} ${node}`) : latest;
+    const [from, to] = isReply ? [node, client] : [client, node];
+    const text = shorten(body.text, loggedCharacters);
+    const arrive = this.#record(from, 'call', text, to, undefined, request);
+    this.#sent.set(body, { request, arrive });
+  }
+
+  #arrive({ client, node, isReply, body }: Letter, arrival: Arrival): void {
+    const { request, arrive } = this.#sent.get(body) ?? {};
+    const [from, to] = isReply ? [node, client] : [client, node];
+    if (!isReply) this.#heard.set(`${client} ${node}`, request);
+    if (arrival !== 'duplicate') arrive?.();
+    const text = shorten(body.text, loggedCharacters);
+    if (arrival !== 'ordinary')
+      this.#write(from, arrival === 'late' ? 'late-call' : 'duplicate', text, to, request);
+  }
+
+  #write(
+    node: string,
+    kind: Parameters<RecordEvent>[1],
+    text: string,
+    to: string | undefined,
+    request: number | undefined,
+  ): void {
+    this.#record(node, kind, text, to, undefined, request);
+  }
+}

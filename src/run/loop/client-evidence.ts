@@ -1,0 +1,67 @@
+/** The evidence for a failure of a program with its own client: its request, layer and network. */
+
+import type { EvidenceStep, Harm, Results } from '#reports/run/results';
+import type { RunEvent } from '#reports/run/types';
+import { requestSteps } from '#reports/verdict/request-steps';
+import { programSimulatorOf } from '../../systems/index.ts';
+import type { Recorded } from '../folder/recorded.ts';
+import { offerIn } from '../triggers/offer.ts';
+
+export interface ClientEvidence {
+  /** Empty unless clients have seen the failure. */
+  readonly steps: readonly EvidenceStep[];
+  readonly advice: string;
+}
+
+/** Without a mapping, only the roles and the applied entries are checked. */
+function layerOf({ spec }: Recorded, { checkers }: Results, list: readonly RunEvent[]): string {
+  const { valid, anomalies: [violation] = [] } = checkers['invariants'] ?? {};
+  if (valid === false)
+    return `Layer: the consensus algorithm has violated the rule ${violation?.name}, so fix that before the service or its client.`;
+  const { mapped = [] } = offerIn(spec) ?? {};
+  if (mapped.length > 0 && valid === true)
+    return 'Layer: no rule of the consensus algorithm was violated, so look at the service and its client first.';
+  const hasEntries = list.some(({ stage }) => stage === 'applied');
+  const checked = valid === true && hasEntries ? 'the nodes agree on their entries, but ' : '';
+  return `Layer: unknown; ${checked}the rules of the consensus algorithm need a mapping (\`dissent adapter --save-mapping\`).`;
+}
+
+/** Shrinking removes the late requests and the duplicates that a failure does not need. */
+function networkOf(network: string, list: readonly RunEvent[]): string {
+  const has = (stage: RunEvent['stage']): boolean => list.some((one) => one.stage === stage);
+  if (has('duplicate'))
+    return 'Network: a message of a client or its reply arrived twice, which only `network: datagram` allows.';
+  if (network === 'datagram')
+    return 'Network: nothing arrived twice, but `network: datagram` also reorders messages, and reports no loss.';
+  return has('late-call')
+    ? 'Network: a request arrived after its call had failed, as it can over TCP; `network: rpc` excludes that.'
+    : 'Network: no request arrived twice or after its call had failed, so even `network: rpc` allows this.';
+}
+
+/** Undefined for any other system. `events` are in order of time. */
+export function clientEvidence(
+  recorded: Recorded,
+  results: Results,
+  harm: Harm,
+  events: readonly RunEvent[],
+): ClientEvidence | undefined {
+  const network = programSimulatorOf(recorded.spec.system)?.loop?.clientNetwork;
+  if (network === undefined) return undefined;
+  const { failure, checkers } = results;
+  const operations = Object.values(checkers).find(({ valid }) => valid === false)?.anomalies?.[0]
+    ?.operations;
+  const atMs = harm.betweenMs?.[1] ?? events.at(-1)?.timeMs ?? 0;
+  const list = events.filter(({ timeMs }) => timeMs <= atMs);
+  const isStuck = failure?.name === 'calls-return';
+  const key = recorded.history[harm.observed?.index ?? -1]?.key;
+  const suspicion = {
+    atMs,
+    isStuck,
+    key: key === undefined ? undefined : String(key),
+    startsMs: (operations ?? []).map(({ time }) => time / 1e6),
+  };
+  return {
+    steps: isStuck || failure?.by === 'checker' ? requestSteps(list, suspicion) : [],
+    advice: `${layerOf(recorded, results, list)} ${networkOf(network, list)}`,
+  };
+}
