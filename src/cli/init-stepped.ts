@@ -8,6 +8,7 @@ import { pickFields } from '#packages/core/fields';
 import { printLine } from '#packages/core/invocation';
 import { readUserYaml } from '#packages/core/user-files/yaml';
 import { plain } from '#reports/kit/text';
+import { describedSystem } from '../adapter/described.ts';
 import { nodeFolder } from '../adapter/sdk/files.ts';
 import { copiesInAny, copiesOfAdapter } from '../adapter/sdk/find.ts';
 import { steppedSystem } from '../adapter/stepped/system.ts';
@@ -18,8 +19,9 @@ import { maelstromAdapter } from '../systems/maelstrom/adapter.ts';
 import type { MaelstromDraft } from './draft/glues.ts';
 import { type Glue, glues, languages, threadsNode } from './draft/glues.ts';
 import { nameOfFolder, treeAt } from './draft/inspect.ts';
-import { chooseGlue, pythonThreadsIn } from './draft/library.ts';
+import { chooseGlue, needsNamespaces, pythonThreadsIn } from './draft/library.ts';
 import { maelstromText, steppedText } from './draft/node-text.ts';
+import { socketsText } from './draft/sockets-text.ts';
 import { fields } from './draft/text.ts';
 import type { Tree } from './draft/toolchain.ts';
 import { checkAdapterFile, checkCommand, refuseToReplace, writeAdapter } from './init-files.ts';
@@ -27,7 +29,7 @@ import { updateGlue } from './init-update.ts';
 import { projectFile, projectFiles } from './project.ts';
 
 function notesOn(glue: Glue, reason: string, tree: Tree): readonly string[] {
-  const threads = glue.language === 'python' && pythonThreadsIn(tree);
+  const threads = glue.language === 'python' && !glue.isServer && pythonThreadsIn(tree);
   const others = glues.filter((one) => one !== glue && one.language === glue.language);
   return [
     `chose the glue for ${glue.purpose}, because ${reason}`,
@@ -40,6 +42,11 @@ function notesOn(glue: Glue, reason: string, tree: Tree): readonly string[] {
   ];
 }
 
+const nodeKinds = {
+  stepped: { schema: steppedSchema, validate: steppedSystem },
+  maelstrom: { schema: maelstromSchema, validate: maelstromAdapter },
+};
+
 /** Throws BadInput, before it writes anything, for a name that is invalid or a file that exists. */
 function writeNode(
   file: string,
@@ -48,24 +55,28 @@ function writeNode(
 ): void {
   checkAdapterFile(file);
   const value = parse(adapter);
-  const [kind, schema, validate] =
-    'stepped' in value
-      ? (['stepped', steppedSchema, steppedSystem] as const)
-      : (['maelstrom', maelstromSchema, maelstromAdapter] as const);
-  validate(value, file, file);
+  const kind = (['stepped', 'maelstrom'] as const).find((one) => one in value);
+  if (kind === undefined) describedSystem(value, file);
+  else nodeKinds[kind].validate(value, file, file);
   for (const [path] of sources) refuseToReplace(path, 'edit it, or remove it');
   for (const [path, text] of sources) {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text);
     printLine(`wrote ${path}`);
   }
-  writeAdapter(file, adapter, adapterJsonSchema(schema), `dissent-${kind}.schema.json`);
+  const schema = adapterJsonSchema(kind && nodeKinds[kind].schema);
+  writeAdapter(file, adapter, schema, kind && `dissent-${kind}.schema.json`);
 }
 
 /** `wanted` is a value of `--stepped`. Throws BadInput. */
-export function writeStepped(file: string, wanted: string, name: string): void {
+export function writeStepped(
+  file: string,
+  wanted: string,
+  name: string,
+  mayBeServer = false,
+): void {
   const tree = treeAt(dirname(file));
-  const { glue, reason, folder } = chooseGlue(wanted, tree);
+  const { glue, reason, folder } = chooseGlue(wanted, tree, mayBeServer);
   const draft = glue.draft(tree, folder);
   const { program, files } = draft;
   const sources = Object.entries(files).map(
@@ -74,17 +85,22 @@ export function writeStepped(file: string, wanted: string, name: string): void {
   checkAdapterFile(file);
   if (folder !== '.') printLine(plain(`found the algorithm in ${folder}`));
   for (const note of reason ? notesOn(glue, reason, tree) : []) printLine(plain(note));
-  const isStepped = typeof program === 'string';
-  if (!isStepped)
+  if (typeof program === 'string') {
+    writeNode(file, steppedText(glue, name, program, draft), sources);
+  } else if ('words' in program) {
+    const settings = {
+      name,
+      build: draft.build,
+      needsNamespaces: needsNamespaces(tree, glue.language),
+    };
+    writeNode(file, socketsText(program, settings), sources);
+  } else {
     printLine('note: threads cannot be stepped, so it is a Maelstrom node, whose hunts are slower');
-  writeNode(
-    file,
-    isStepped ? steppedText(glue, name, program, draft) : maelstromText(name, program),
-    sources,
-  );
+    writeNode(file, maelstromText(name, program), sources);
+  }
   const [node, source] = sources.at(-1) ?? [];
   const edit = source?.includes('TODO')
-    ? `edit the lines marked TODO in ${node}, then `
+    ? `edit the lines marked TODO in ${node}${glue.isServer ? ` and ${file}` : ''}, then `
     : `check electionTimeoutMs in ${file}, then `;
   const isReady = glue.hasTicks && !source?.includes('TODO');
   printLine(`next: ${isReady ? '' : edit}run: ${checkCommand(file)} --save-mapping`);

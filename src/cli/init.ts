@@ -325,13 +325,16 @@ function writeIfNode(project: Project, name = project.name): boolean {
     printLine(
       `note: for much faster tests of the algorithm alone, use \`init node.yaml --stepped ${language}\``,
     );
+    printLine(
+      `note: if no program serves key-value requests, use \`init node.yaml --stepped ${language}-sockets\``,
+    );
     return false;
   }
   printLine(
     plain(`found ${project.manifest} and no server; if there is one, use \`init ${projectFile}\``),
   );
   printObjection(project);
-  writeStepped(projectFile, language, name);
+  writeStepped(projectFile, language, name, true);
   return true;
 }
 

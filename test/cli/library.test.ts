@@ -57,12 +57,22 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
   [
     'a server if the program listens',
     { ...crate, 'src/main.rs': `${spawns} TcpListener env::args()` },
-    /--stepped rust`\nfound Cargo.toml and the server/,
+    /--stepped rust`\n.*--stepped rust-sockets`\nfound Cargo.toml and the server/,
   ],
   [
     'glue if the only program is an example without clients',
     { ...crate, 'src/lib.rs': `${spawns} UdpSocket`, 'examples/server.rs': 'fn main() {}' },
-    /threads and channels, because/,
+    /its own sockets, because src.lib.rs:1 has `UdpSocket`/,
+  ],
+  [
+    'own sockets in Go',
+    { 'go.mod': 'module raft', 'raft.go': 'go run()\nnet.Listen("tcp", at)' },
+    /its own sockets, because raft.go:2/,
+  ],
+  [
+    'own sockets in Python, with no warning for threads',
+    { 'setup.py': '', 'raft/core.py': 'threading.Timer(1, vote)\nsocket.socket()' },
+    /^(?!.*Maelstrom).*its own sockets, because/s,
   ],
   [
     'a server if an example takes arguments and serves clients',
@@ -146,6 +156,35 @@ describe('init in a library', () => {
     await dissent('init --stepped rust-sync', { ...crate, 'src/lib.rs': spawns });
     assert.match(read('dissent-node/Cargo.toml'), /^"my-paxos" = \{ path = ".." \}/m);
     assert.match(read('dissent.yaml'), /^repros: repros$/m);
+  });
+
+  it('gives a language its stepped glue, even if the library has sockets', async () => {
+    const files = { ...crate, 'src/lib.rs': `${spawns} TcpListener` };
+    assert.match(await dissent('init --stepped rust', files), /threads and channels, because/);
+  });
+
+  for (const [source, hasNamespaces] of [
+    ['TcpListener; id: u64', false],
+    ['TcpListener; id: SocketAddr', true],
+    ['UdpSocket; id: u64', true],
+  ] as const)
+    it(`declares ${hasNamespaces ? '' : 'no '}namespaces for ${source}`, async () => {
+      await dissent('init', { ...crate, 'src/lib.rs': source });
+      assert.equal(/^network: namespaces/m.test(read('dissent.yaml')), hasNamespaces);
+    });
+
+  it('gives the server around a program its modules and dependencies', async () => {
+    await dissent('init --stepped rust-sockets', {
+      'Cargo.toml': '[workspace.dependencies]\nserde = "1"\nwire = { path = "wire" }',
+      'node/Cargo.toml': `${crate['Cargo.toml']}[dependencies]\nwire.workspace = true\nserde = { workspace = true, features = ["derive"] }`,
+      'node/src/main.rs': 'mod raft;\nfn main() {}',
+      'node/src/raft/mod.rs': 'fn request_vote() { voted_for }',
+    });
+    assert.match(
+      read('dissent-node/src/main.rs'),
+      /"..\/..\/node\/src\/raft\/mod.rs"\]\nmod raft;/,
+    );
+    assert.match(read('dissent-node/Cargo.toml'), /path = "..\/wire".*version = "1".*"derive"/s);
   });
 
   it('lets the crate with the algorithm decide, and depends on it', async () => {

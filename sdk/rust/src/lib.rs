@@ -12,6 +12,7 @@ pub mod dissent;
 mod dissent_calls;
 #[cfg(feature = "tokio")]
 mod dissent_libc;
+pub mod dissent_server;
 #[cfg(feature = "threads")]
 pub mod dissent_threads;
 #[cfg(feature = "tokio")]

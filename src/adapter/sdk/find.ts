@@ -37,7 +37,7 @@ function foldersBelow(folder: string, depth: number): readonly string[] {
 
 /**
  * Looks where the adapter's build and command point, and failing that below its folder. Empty for
- * the adapter of a server. Throws BadInput for a file that is not YAML.
+ * a server outside the node's folder. Throws BadInput for a file that is not YAML.
  */
 export function copiesOfAdapter(file: string): readonly Copy[] {
   return copiesUsedBy(readAdapterYaml(file), dirname(resolve(file)));
@@ -48,9 +48,10 @@ export const hasStallingGlue = (adapter: unknown, root: string): boolean =>
   copiesUsedBy(adapter, root).some(({ path }) => basename(path) === 'dissent_stalls.go');
 
 function copiesUsedBy(adapter: unknown, root: string): readonly Copy[] {
-  const { stepped, maelstrom, build } = Object(adapter);
+  const { stepped, maelstrom, build, command } = Object(adapter);
   const node = stepped ?? maelstrom;
-  if (!node) return [];
+  if (!node)
+    return String(command).includes(nodeFolder) ? copiesInAny([join(root, nodeFolder)]) : [];
   const words = [build, node.command, node.module]
     .flat()
     .join(' ')

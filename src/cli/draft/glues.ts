@@ -2,8 +2,10 @@
 
 import { join } from 'node:path';
 import { parse } from 'smol-toml';
-import { copyOf, nodeFolder as folder, packageText, withNeeded } from '../../adapter/sdk/files.ts';
+import { nodeFolder as folder } from '../../adapter/sdk/files.ts';
 import { labMain, tinyKvMain, tinyKvParts } from './courses.ts';
+import { type ServerDraft, socketGlues } from './sockets.ts';
+import { copies, example } from './starter-files.ts';
 import { fields, lineOf } from './text.ts';
 import { has, type Tree, tableAt, tableIn } from './toolchain.ts';
 
@@ -27,8 +29,8 @@ export interface MaelstromDraft {
 
 export interface Draft {
   readonly build?: string;
-  /** The field of `stepped` that names the program, or a Maelstrom node. */
-  readonly program: string | MaelstromDraft;
+  /** The field of `stepped` that names the program, a Maelstrom node or a server. */
+  readonly program: string | MaelstromDraft | ServerDraft;
   /** Their contents, by their path within the folder. The last is the node to fill in. */
   readonly files: Readonly<Record<string, string>>;
   /** The adapter's lines from `operations` on, if the node does not serve just the glue's Store. */
@@ -45,6 +47,8 @@ export interface Glue {
   readonly purpose: string;
   /** Its page in docs. */
   readonly page: string;
+  /** Whether the library keeps its sockets. The name of a language alone does not select it. */
+  readonly isServer?: true;
   /** Selects it, if a line of the library's code matches. Omitted for the language's default. */
   readonly evidence?: RegExp;
   /** Matches a use of the real clock, which this glue controls. Any `evidence` takes precedence. */
@@ -56,11 +60,6 @@ export interface Glue {
   /** `library` is the folder of the package that has the algorithm. */
   draft(tree: Tree, library: string): Draft;
 }
-
-const example = (path: string): string => packageText(`examples/libraries/${path}`);
-
-const copies = (glue: string, prefix = ''): Draft['files'] =>
-  Object.fromEntries(withNeeded(glue).map((name) => [prefix + name, copyOf(name)]));
 
 const goDraft = (glue: string, main: string): Draft => ({
   build: `go build -o ${folder}/node ${folder}/*.go`,
@@ -148,6 +147,7 @@ export const glues: readonly Glue[] = [
     hasTicks: true,
     draft: tinyKvDraft,
   },
+  ...socketGlues,
   {
     name: 'go-async',
     language: 'go',

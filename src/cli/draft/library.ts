@@ -58,17 +58,35 @@ export const pythonThreadsIn = (tree: Tree): string | undefined =>
     /\bthreading\.(?:Thread|Timer)\b|\bfrom threading import .*\b(?:Thread|Timer)\b/,
   );
 
+/**
+ * Proxies give a node another address at each of its peers, and carry only TCP. So they suit only
+ * a library whose nodes have numbers.
+ */
+export function needsNamespaces(tree: Tree, language: Language): boolean {
+  const library = withoutAuxiliaries(tree);
+  const numberedNodes =
+    /(?:\b|_)(?:id|I[dD]|me):? +(?:[iu](?:8|16|32|64|size)|u?int\d*|number)\b|Id = u\d/;
+  const datagrams =
+    /UdpSocket|ListenUDP|ListenPacket|SOCK_DGRAM|datagram_endpoint|\bdgram\b|quic(?!k)/;
+  return !search(library, language, numberedNodes) || !!search(library, language, datagrams);
+}
+
 export const glueNames = [...Object.keys(languages), ...glues.map(({ name }) => name)].join(', ');
 
 /**
  * `wanted` is a language, or the name of a glue, which needs no reason. Only the package with the
- * algorithm decides, and `folder` is its folder. Throws BadInput.
+ * algorithm decides, and `folder` is its folder. `mayBeServer`: the user has not asked for a
+ * stepped node. Throws BadInput.
  */
 export function chooseGlue(
   wanted: string,
   tree: Tree,
+  mayBeServer = false,
 ): { readonly glue: Glue; readonly folder: string; readonly reason?: string } {
-  const candidates = glues.filter(({ name, language }) => wanted === name || wanted === language);
+  const candidates = glues.filter(
+    ({ name, language, isServer }) =>
+      wanted === name || (wanted === language && (mayBeServer || !isServer)),
+  );
   const last = candidates.at(-1);
   if (!last) throw new BadInput(`--stepped ${wanted} is not known; allowed: ${glueNames}`);
   const [all, language] = [withoutAuxiliaries(tree), languages[last.language]];

@@ -79,6 +79,23 @@ describe('the manual', () => {
     assert.match(await follow('docs/safety-suite.md'), /pass 2\n/);
   });
 
+  it('connects a Raft, fixes its bug, and runs its suite, campaign and comparison', async () => {
+    const small = '--nodes 3 --rate 20 --time 3 --workers 1';
+    const printed = await follow('docs/guide-raft.md', (markdown) =>
+      shortened(markdown)
+        .replace('--runs 200', `$& --nemesis power-loss ${small}`)
+        .replace("'replay'", `'replay ${smaller.replay}'`)
+        .replace('--runs 8', `--runs 2 --nemesis kill ${small}`)
+        .replace('--minutes 10', '--minutes 0.05 --groups processes --workers 1')
+        // The matrix compares this library on real processes.
+        .replace(
+          /real( --nodes 3 .*) --time 12 --rounds 3/,
+          'sim$1 --rate 20 --time 6 --rounds 1 --seed 1',
+        ),
+    );
+    assert.match(printed, /fault: power-loss.*1 passed.*pass 2\n.*linearizable in both runs/s);
+  });
+
   it('writes a node, finds its bug and fixes it', async () => {
     assert.match(await follow('docs/guide-node.md'), /signature: checker .*1 failed.*1 passed/s);
   });

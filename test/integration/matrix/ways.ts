@@ -3,6 +3,8 @@
  * of this folder run every cell, and `npm run docs` prints them as a table.
  */
 
+import { readFileSync } from 'node:fs';
+
 export const uses = ['adapter', 'hunt', 'replay', 'chaos', 'compare'] as const;
 export type Use = (typeof uses)[number] | 'check';
 export type World = 'sim' | 'real';
@@ -47,6 +49,9 @@ const server = {
   system: 'kv.yaml',
   bug: ['kv-server.js', '(value) => () => value', '(value) => (old) => old ?? value'],
 } as const;
+
+const [nodeOfGuide = ''] =
+  /^import \{ Raft \}[^`]*/m.exec(readFileSync('docs/guide-raft.md', 'utf8')) ?? [];
 
 /** A starter does not replicate. */
 const starterEdits = (file: string): Edit[] => [
@@ -100,6 +105,21 @@ export const ways: readonly Way[] = [
       ['kv.yaml', /^client:.*/ms, "client: { program: 'node client.js {host}:{port}' }"],
     ],
     gate: ['compare sim'],
+  },
+  {
+    name: 'library with its own sockets',
+    page: 'own-sockets.md',
+    kind: 'server',
+    sources: ['examples/basic-raft'],
+    starter: 'typescript-sockets',
+    edits: [
+      ['dissent-node/node.mts', /.*/s, nodeOfGuide],
+      ['dissent.yaml', /network: namespaces.*\n\n.*/, 'electionTimeoutMs: 500'],
+      ['dissent.yaml', /# (leader|follower):/g, '$1:'],
+      ['src/storage.js', 'this.#write({ index, entries });', '$& fs.fsyncSync(this.#file);'],
+    ],
+    bug: ['src/raft.js', '[{ term, command }]', '[{ term, command }, { term, command }]'],
+    gate: ['compare real'],
   },
   {
     name: 'stepped node',

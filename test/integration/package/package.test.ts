@@ -113,6 +113,7 @@ describe('the package', () => {
       'bench/README.md',
       'examples/libraries/single-decree/paxos.ts',
       'examples/libraries/starters/typescript-async/node.ts',
+      'examples/libraries/starters/typescript-sockets/node.ts',
       'examples/libraries/starters/typescript/node.ts',
       'examples/libraries/typescript/dissent-async.ts',
       'examples/libraries/typescript/dissent-runtime.ts',

@@ -1,0 +1,76 @@
+/** The crate of the server around a Rust library that has its own sockets. */
+
+import { dirname, isAbsolute, join } from 'node:path';
+import { parse, stringify } from 'smol-toml';
+import { nodeFolder } from '../../adapter/sdk/files.ts';
+import { example } from './starter-files.ts';
+import { has, listOf, sourceText, type Table, type Tree, tableAt, tableIn } from './toolchain.ts';
+
+/** A dependency of the manifest in `folder`, as the node's manifest must write it. */
+function rebased(value: unknown, folder: string): unknown {
+  const { path } = tableAt(value);
+  const isRelative = typeof path === 'string' && !isAbsolute(path);
+  return isRelative ? { ...tableAt(value), path: join('..', folder, path) } : value;
+}
+
+/** The node needs them to implement the library's traits, and they are compiled anyway. */
+function dependenciesOf(manifest: Table, workspace: Table, library: string): Table {
+  const entries = Object.entries(tableAt(manifest, 'dependencies')).flatMap(([name, value]) => {
+    const { optional, workspace: inherits, features } = tableAt(value);
+    if (optional === true) return [];
+    if (inherits !== true) return [[name, rebased(value, library)]];
+    const shared = rebased(tableAt(workspace, 'dependencies')[name], '.');
+    if (shared === undefined) return [];
+    const table = typeof shared === 'string' ? { version: shared } : tableAt(shared);
+    return [[name, { ...table, features: [table['features'], features].flatMap(listOf) }]];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** A program cannot be a dependency, so the node compiles its modules. */
+function modulesOf(tree: Tree, main: string): string {
+  const text = has(tree, main) ? sourceText(tree, main) : '';
+  const lines = [...text.matchAll(/^(#\[macro_use\]\s*)?(?:pub )?mod (\w+);/gm)].flatMap(
+    ([, macros = '', name = '']) => {
+      const file = [`${name}.rs`, `${name}/mod.rs`]
+        .map((one) => join(dirname(main), one))
+        .find((one) => has(tree, one));
+      return file
+        ? `${macros}#[path = ${JSON.stringify(join('../..', file))}]\nmod ${name};\n`
+        : [];
+    },
+  );
+  return lines.join('');
+}
+
+/** Its files, by their path. The last is the one to fill in. */
+export function nodeCrate(tree: Tree, library: string): Readonly<Record<string, string>> {
+  const manifest = tableIn(tree, join(library, 'Cargo.toml'), parse);
+  const workspace = tableAt(tableIn(tree, 'Cargo.toml', parse), 'workspace');
+  const { name, edition } = tableAt(manifest, 'package');
+  const isLibrary =
+    typeof name === 'string' && ('lib' in manifest || has(tree, join(library, 'src/lib.rs')));
+  const text = stringify({
+    package: {
+      name: nodeFolder,
+      version: '0.1.0',
+      edition: edition === '2024' ? edition : '2021',
+    },
+    dependencies: {
+      ...dependenciesOf(manifest, workspace, library),
+      ...(isLibrary && { [name]: { path: join('..', library) } }),
+    },
+    // Optimized for cheaper tests, but with assertions, overflow checks and debug information.
+    profile: { dev: { 'opt-level': 1 } },
+    workspace: {},
+  });
+  const modules = isLibrary ? '' : modulesOf(tree, join(library, 'src/main.rs'));
+  return {
+    'Cargo.toml': `${text.trimEnd()}\n`,
+    ...(has(tree, 'Cargo.lock') && { 'Cargo.lock': sourceText(tree, 'Cargo.lock') }),
+    'src/main.rs': example('starters/rust-sockets/main.rs').replace(
+      'mod dissent_server;\n',
+      (own) => own + modules,
+    ),
+  };
+}
