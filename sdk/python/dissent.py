@@ -16,7 +16,7 @@ from collections.abc import Callable, Iterable, Iterator
 from io import TextIOWrapper
 from typing import Any, Protocol
 
-__all__ = ["IO", "Node", "Request", "Start", "Store", "serve"]
+__all__ = ["IO", "Client", "Node", "Request", "Start", "Store", "serve"]
 
 Request = dict[str, Any]
 Start = dict[str, Any]
@@ -37,6 +37,16 @@ class Node(Protocol):
     """
 
     def tick(self) -> object: ...
+    def receive(self, sender: str, body: Any, /) -> object: ...
+    def request(self, request: Request, /) -> object: ...
+
+
+class Client(Protocol):
+    """One of the program's own clients; see docs/own-clients.md.
+
+    It may also have tick(), flush() and disconnected(node).
+    """
+
     def receive(self, sender: str, body: Any, /) -> object: ...
     def request(self, request: Request, /) -> object: ...
 
@@ -127,13 +137,18 @@ class IO:
         """Promises that the request will never take effect."""
         self._emit("refuse", id=request_id, leader=leader)
 
+    def indeterminate(self, request_id: int, text: str | None = None) -> None:
+        """Only for a client: the request may or may not take effect."""
+        self._emit("indeterminate", id=request_id, text=text)
+
     def role(self, role: str, term: int) -> None:
         """Reports "leader", "candidate" or "follower", whether or not that has changed."""
         self._emit("role", role=role, term=term)
 
-    def applied(self, index: int, value: str) -> None:
-        """All nodes must report the same value for an index."""
-        self._emit("apply", index=index, value=value)
+    def applied(self, index: int, value: str, request_id: int | None = None) -> None:
+        """All nodes must report the same value for an index. The entry may hold a request."""
+        held = {} if request_id is None else {"request": request_id}
+        self._emit("apply", index=index, value=value, **held)
 
     def installed_snapshot(self, index: int) -> None:
         self._emit("snapshot", index=index)
@@ -249,7 +264,10 @@ def _step(
             node.receive(given["from"], given["body"])
         elif kind == "request":
             node.request(given["body"])
-        elif kind != "flush" or hasattr(node, kind):
+        elif kind == "disconnected":
+            getattr(node, kind, lambda _: None)(given["from"])
+        elif hasattr(node, kind) or not (kind == "flush" or name.startswith("c")):
+            # A client need not have tick().
             getattr(node, kind)()
     except Exception:
         _crashed.append(running.pop(key, None))
@@ -280,11 +298,24 @@ def _arrivals() -> Iterator[list[bytes]]:
             yield lines
 
 
-def serve(start: Callable[[IO, Start], Node]) -> None:
-    """Runs all nodes. It calls start(io, input) for each of them, and again after every crash."""
+def serve(
+    start: Callable[[IO, Start], Node], client: Callable[[IO, Start], Client] | None = None
+) -> None:
+    """Runs all nodes. It calls start(io, input) for each of them, and again after every crash.
+
+    It calls client(io, input) for each of the program's own clients.
+    """
     output = os.fdopen(_output, "w")
     running: dict[_Key, tuple[IO, Node]] = {}
     step = _traced(running) if os.environ.get("DISSENT_TRACE") else _step
+
+    def start_any(io: IO, given: Start) -> object:
+        if not given.get("client"):
+            return start(io, given)
+        if client is None:
+            raise RuntimeError("serve has no second argument")
+        io._emit("client")
+        return client(io, given)
 
     def respond(line: str) -> str:
         batches: dict[_Key, list[dict[str, Any]]] = {}
@@ -293,7 +324,7 @@ def serve(start: Callable[[IO, Start], Node]) -> None:
         for key, batch in batches.items():
             _generators.enter(key, batch[0])
             for given in [*batch, {"type": "flush", "now": batch[-1]["now"]}]:
-                step(running, start, key, given)
+                step(running, start_any, key, given)
             _generators.leave(key)
         response = f"[{','.join(_effects)}]\n"
         if len(_crashed) >= _CRASHED_MAX:

@@ -21,7 +21,7 @@ from dissent import Request, Start, Store
 from dissent_clock import Clock
 from dissent_loop import Loop
 
-__all__ = ["IO", "Node", "Request", "Start", "Store", "serve"]
+__all__ = ["IO", "Client", "Node", "Request", "Start", "Store", "serve"]
 
 
 class Node(Protocol):
@@ -34,25 +34,39 @@ class Node(Protocol):
     def request(self, request: Request, /) -> object: ...
 
 
+class Client(Protocol):
+    """One of the program's own clients; see docs/own-clients.md.
+
+    It may also have receive(sender, body), flush() and disconnected(node).
+    """
+
+    def request(self, request: Request, /) -> object: ...
+
+
 class IO(dissent.IO):
     """A node's network and disk, with calls and with writes that can be awaited."""
 
     def __init__(self, name: str, seed: int) -> None:
         super().__init__(name)
         self._calls: dict[int, asyncio.Future[Any]] = {}
+        self._callees: dict[int, str] = {}
         self._writes: collections.deque[asyncio.Future[None]] = collections.deque()
         # A response to an earlier incarnation must match no call.
         self._ids = itertools.count(seed * 100_000)
 
-    async def call(self, to: str, request: object, timeout: float = 1.0) -> Any:
-        """Raises asyncio.TimeoutError. The other node may get the request once, twice or never."""
+    async def call(self, to: str, request: object, timeout: float | None = 1.0) -> Any:
+        """Raises asyncio.TimeoutError, or in a client ConnectionError.
+
+        The other node may get the request once, twice or never.
+        """
         call_id = next(self._ids)
         self._calls[call_id] = asyncio.get_running_loop().create_future()
+        self._callees[call_id] = to
         self.send(to, {"msg_id": call_id, "request": request})
         try:
             return await asyncio.wait_for(self._calls[call_id], timeout)
         finally:
-            del self._calls[call_id]
+            del self._calls[call_id], self._callees[call_id]
 
     def write(self, record: object, replace: bool = False) -> asyncio.Future[None]:  # type: ignore[override]
         """Appends a record, and completes once it is durable. The node's other tasks continue."""
@@ -140,6 +154,14 @@ class _Incarnation:
         self.tick()
         self._handle(lambda: self._node.request(request))
 
+    def disconnected(self, node: str) -> None:
+        self.tick()
+        for call_id, call in self._io._calls.items():
+            if self._io._callees[call_id] == node and not call.done():
+                call.set_exception(ConnectionError(f"the connection to {node} broke"))
+        if hasattr(self._node, "disconnected"):
+            self._spawn(self._node.disconnected, node)
+
     def synced(self) -> None:
         self.tick()
         _complete(self._io._writes.popleft())
@@ -156,8 +178,14 @@ class _Incarnation:
                 self._stepped._emit("timer", at=at)
 
 
-def serve(main: Callable[[IO, Start], Node | Awaitable[Node]]) -> None:
-    """Runs all nodes. main(io, start) returns a node, and is called again after every crash."""
+def serve(
+    main: Callable[[IO, Start], Node | Awaitable[Node]],
+    client: Callable[[IO, Start], Client | Awaitable[Client]] | None = None,
+) -> None:
+    """Runs all nodes. main(io, start) returns a node, and is called again after every crash.
+
+    client(io, start) returns one of the program's own clients.
+    """
     loops: dict[tuple[int, str], Loop] = {}
 
     def start(stepped: dissent.IO, given: Start) -> _Incarnation:
@@ -168,12 +196,13 @@ def serve(main: Callable[[IO, Start], Node | Awaitable[Node]]) -> None:
             loops[key].crash()
         clock = Clock(io.now, given["seed"], given.get("timers", False))
         loops[key] = Loop(io, clock, given["seed"])
-        return _Incarnation(stepped, io, loops[key], main, given)
+        function = client if client and given.get("client") else main
+        return _Incarnation(stepped, io, loops[key], function, given)
 
     dissent_patches.install_guards()
     gc.freeze()  # The loop's collections then skip the imported modules.
     gc.set_threshold(20_000)  # Frequent collections would mostly scan tasks that are still alive.
-    dissent.serve(start)
+    dissent.serve(start, start if client else None)
     os._exit(0)  # Without running the `finally` blocks of the nodes' tasks.
 
 

@@ -17,13 +17,15 @@ use std::panic::{catch_unwind, set_hook, AssertUnwindSafe, Location};
 use std::sync::{LazyLock, Mutex};
 use std::time::Duration;
 
-/// One incarnation of a node.
+/// One incarnation of a node, or one of the program's own clients.
 pub trait Node {
     fn tick(&mut self, io: &mut Io);
     fn receive(&mut self, io: &mut Io, from: &str, body: Value);
     fn request(&mut self, io: &mut Io, request: Request);
     /// Called once for each `write_async`, in order.
     fn synced(&mut self, _io: &mut Io) {}
+    /// Only for a client: the connection to this node has broken, or could not be made.
+    fn disconnected(&mut self, _io: &mut Io, _node: &str) {}
     /// Called after each batch of the node's inputs.
     fn flush(&mut self, _io: &mut Io) {}
 }
@@ -61,6 +63,8 @@ pub struct Io {
     pub(crate) effects: Vec<String>,
     /// Whether Dissent accepts the effect `timer`.
     pub(crate) has_timers: bool,
+    /// Whether it belongs to one of the program's own clients.
+    pub(crate) is_client: bool,
     /// The time of the outstanding `wake` input.
     timer: Option<i64>,
     /// The state that was last reported. None unless the node is traced.
@@ -121,6 +125,15 @@ impl Io {
         }
     }
 
+    /// Only for a client: the request may or may not take effect.
+    #[track_caller]
+    pub fn indeterminate(&mut self, id: u64, text: impl ToString) {
+        if self.pending.remove(&id) {
+            let fields = [("id", encode(id)), ("text", encode(text.to_string()))];
+            self.emit("indeterminate", &fields);
+        }
+    }
+
     /// Reports "leader", "candidate" or "follower", whether or not that has changed.
     #[track_caller]
     pub fn role(&mut self, role: &str, term: u64) {
@@ -140,6 +153,17 @@ impl Io {
                 ("value", encode(value.to_string())),
             ],
         );
+    }
+
+    /// Like `applied`, for an entry that holds the request with this `id`.
+    #[track_caller]
+    pub fn applied_request(&mut self, index: u64, value: impl ToString, id: u64) {
+        let fields = [
+            ("index", encode(index)),
+            ("value", encode(value.to_string())),
+            ("request", encode(id)),
+        ];
+        self.emit("apply", &fields);
     }
 
     #[track_caller]
@@ -398,6 +422,7 @@ enum Kind {
     Start,
     Tick,
     Message,
+    Disconnected,
     Request,
     Synced,
     Wake,
@@ -422,6 +447,7 @@ struct Input<'a> {
     options: Value,
     seed: u64,
     timers: bool,
+    client: bool,
 }
 
 /// The nodes of one cluster, by name.
@@ -431,6 +457,62 @@ thread_local!(static LAST_PANIC: Cell<String> = const { Cell::new(String::new())
 
 /// Runs all nodes. It calls `start` for each of them, and again after every crash.
 pub fn serve<N: Node>(mut start: impl FnMut(&mut Io, Start) -> N) {
+    run(|io, given| {
+        assert!(!io.is_client, "a client needs `serve_with_client`");
+        start(io, given)
+    });
+}
+
+/// Like `serve`, and calls `client` for each of the program's own clients.
+pub fn serve_with_client<N: Node, C: Node>(
+    mut start: impl FnMut(&mut Io, Start) -> N,
+    mut client: impl FnMut(&mut Io, Start) -> C,
+) {
+    run(|io, given| {
+        if !io.is_client {
+            return Participant::Node(start(io, given));
+        }
+        io.emit("client", &[]);
+        Participant::Client(client(io, given))
+    });
+}
+
+enum Participant<N, C> {
+    Node(N),
+    Client(C),
+}
+
+impl<N: Node, C: Node> Participant<N, C> {
+    fn inner(&mut self) -> &mut dyn Node {
+        match self {
+            Participant::Node(node) => node,
+            Participant::Client(client) => client,
+        }
+    }
+}
+
+impl<N: Node, C: Node> Node for Participant<N, C> {
+    fn tick(&mut self, io: &mut Io) {
+        self.inner().tick(io);
+    }
+    fn receive(&mut self, io: &mut Io, from: &str, body: Value) {
+        self.inner().receive(io, from, body);
+    }
+    fn request(&mut self, io: &mut Io, request: Request) {
+        self.inner().request(io, request);
+    }
+    fn synced(&mut self, io: &mut Io) {
+        self.inner().synced(io);
+    }
+    fn disconnected(&mut self, io: &mut Io, node: &str) {
+        self.inner().disconnected(io, node);
+    }
+    fn flush(&mut self, io: &mut Io) {
+        self.inner().flush(io);
+    }
+}
+
+fn run<N: Node>(mut start: impl FnMut(&mut Io, Start) -> N) {
     LazyLock::force(&OUTPUT);
     // Only a hook learns the place of a panic. It also prints it, in case the process aborts.
     set_hook(Box::new(|panic| {
@@ -518,6 +600,7 @@ fn step<N: Node>(
                 now,
                 seed: seed << 32,
                 has_timers: input.timers,
+                is_client: input.client,
                 traced: std::env::var_os("DISSENT_TRACE").map(|_| trace::Fields::new()),
                 ..Io::default()
             };
@@ -550,6 +633,7 @@ fn step<N: Node>(
             io.pending.insert(request.id);
             node.request(io, request);
         }
+        (Kind::Disconnected, Some(node)) => node.disconnected(io, input.from),
         (Kind::Synced, Some(node)) => node.synced(io),
         (Kind::Wake, _) => io.timer = None,
         (Kind::Flush, Some(node)) => node.flush(io),

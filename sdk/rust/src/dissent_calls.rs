@@ -30,7 +30,8 @@ impl Caller {
     }
 }
 
-/// The other node may have received the request once, twice or never.
+/// A call has timed out, or a client's connection has broken. The other node may have received the
+/// request once, twice or never.
 #[derive(Debug)]
 pub struct Timeout;
 
@@ -72,10 +73,13 @@ pub fn exclusively<T>(act: impl FnOnce() -> T) -> T {
     act()
 }
 
+type Wake = Box<dyn FnOnce(Value) + Send>;
+
 /// The calls that wait for a response.
 #[derive(Default)]
 pub struct Calls {
-    waiting: BTreeMap<u64, Box<dyn FnOnce(Value) + Send>>,
+    /// Each with the node that was called.
+    waiting: BTreeMap<u64, (String, Wake)>,
     last_id: u64,
 }
 
@@ -96,7 +100,8 @@ impl Calls {
         wake: impl FnOnce(Value) + Send + 'static,
     ) -> u64 {
         self.last_id += 1;
-        self.waiting.insert(self.last_id, Box::new(wake));
+        self.waiting
+            .insert(self.last_id, (to.into(), Box::new(wake)));
         io.send(
             to,
             Envelope::Request {
@@ -111,6 +116,11 @@ impl Calls {
         self.waiting.remove(&id);
     }
 
+    /// Fails the calls to this node, by dropping what would wake them.
+    pub fn disconnect(&mut self, node: &str) {
+        self.waiting.retain(|_, (to, _)| to != node);
+    }
+
     /// A response goes to its caller, and is no input.
     pub fn receive(&mut self, from: String, mut body: Value) -> Option<Input> {
         if !is_envelope(&body) {
@@ -122,7 +132,8 @@ impl Calls {
                 body["request"].take(),
             ));
         }
-        self.waiting.remove(&body["in_reply_to"].as_u64()?)?(body["response"].take());
+        let (_, wake) = self.waiting.remove(&body["in_reply_to"].as_u64()?)?;
+        wake(body["response"].take());
         None
     }
 }

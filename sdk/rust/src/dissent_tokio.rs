@@ -149,6 +149,7 @@ fn persist(record: String, replace: bool) -> Durable {
 enum Event {
     Message(String, Value),
     Request(Request),
+    Disconnected(String),
     Synced,
 }
 
@@ -156,6 +157,10 @@ fn input_of(event: Event) -> Option<Input> {
     with_context(|context| match event {
         Event::Message(from, body) => context.calls.receive(from, body),
         Event::Request(request) => Some(Input::Request(request)),
+        Event::Disconnected(node) => {
+            context.calls.disconnect(&node);
+            None
+        }
         Event::Synced => context.writes.pop_front()?.send(()).ok().and(None),
     })
 }
@@ -190,6 +195,10 @@ impl Node for Incarnation {
 
     fn synced(&mut self, _: &mut Io) {
         self.events.push(Event::Synced);
+    }
+
+    fn disconnected(&mut self, _: &mut Io, node: &str) {
+        self.events.push(Event::Disconnected(node.into()));
     }
 
     fn flush(&mut self, io: &mut Io) {
@@ -330,22 +339,38 @@ fn record_panics() {
     }));
 }
 
+fn spawn<F>(main: fn(Start, Inputs) -> F, start: Start) -> Incarnation
+where
+    F: Future<Output = ()> + Send + 'static,
+{
+    static HOOK: Once = Once::new();
+    HOOK.call_once(record_panics);
+    let ((batches, received), (returned, results)) = (sync_mpsc::channel(), sync_mpsc::channel());
+    let thread = thread::spawn(move || {
+        os::enter(start.seed);
+        run(main, start, received, returned);
+    });
+    Incarnation {
+        events: Vec::new(),
+        batches,
+        results,
+        thread: Some(thread),
+    }
+}
+
 /// Runs all nodes. It spawns `main` for each of them, and again after every crash.
 pub fn serve<F: Future<Output = ()> + Send + 'static>(main: fn(Start, Inputs) -> F) {
-    let once = Once::new();
-    dissent::serve(|_, start| {
-        once.call_once(record_panics);
-        let ((batches, received), (returned, results)) =
-            (sync_mpsc::channel(), sync_mpsc::channel());
-        let thread = thread::spawn(move || {
-            os::enter(start.seed);
-            run(main, start, received, returned);
-        });
-        Incarnation {
-            events: Vec::new(),
-            batches,
-            results,
-            thread: Some(thread),
-        }
-    });
+    dissent::serve(|_, start| spawn(main, start));
+}
+
+/// Like `serve`, and spawns `client` for each of the program's own clients.
+pub fn serve_with_client<F, C>(main: fn(Start, Inputs) -> F, client: fn(Start, Inputs) -> C)
+where
+    F: Future<Output = ()> + Send + 'static,
+    C: Future<Output = ()> + Send + 'static,
+{
+    dissent::serve_with_client(
+        |_, start| spawn(main, start),
+        |_, start| spawn(client, start),
+    );
 }

@@ -17,6 +17,7 @@ const variantOf = (kind: Variant['kind'], glue: string, limits?: Variant['limits
   kind,
   source: `${kind}_probe.py`,
   survivesLimits: true,
+  hasClient: true,
   limits: { set: ['call', /^io\.send .*the type set.* at .*actions\.py:\d+$/], ...limits },
   trace: {
     changes: [

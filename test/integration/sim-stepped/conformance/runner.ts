@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cases, type Probe } from './cases.ts';
+import { clientCases } from './client-cases.ts';
 import { openStepped } from './session.ts';
 import { traceCases } from './trace-cases.ts';
 import type { Built, Envelope, Variant } from './variant.ts';
@@ -68,6 +69,8 @@ export function conforms(variant: Variant, more?: (probe: () => Probe) => void):
     });
 
     for (const { title, run } of casesOf(variant)) it(title, () => run(probe()));
+    for (const { title, run } of variant.hasClient ? clientCases : [])
+      it(title, () => run(probe()));
     more?.(probe);
 
     for (const { title, run } of variant.trace ? traceCases : [])

@@ -63,6 +63,7 @@ describe('the SDK for Rust', () => {
     kind: 'sync',
     source,
     build: build('stepped', 'sync'),
+    hasClient: true,
     trace,
     limits: jsonLimits,
   });
@@ -73,6 +74,7 @@ describe('the SDK for Rust', () => {
       kind: 'async',
       source,
       build: build('stepped', 'tokio'),
+      hasClient: true,
       trace,
       limits: {
         ...asyncLimits,

@@ -14,6 +14,7 @@ const variantOf = (kind: Variant['kind']): Variant => ({
   kind,
   source: `${kind}.mjs`,
   survivesLimits: true,
+  hasClient: true,
   notApplicable: { clusterRandom: 'the host of a module seeds Math.random, not its glue' },
   build(cwd) {
     for (const name of [`${kind}.mjs`, 'actions.mjs', 'idioms.mjs'])

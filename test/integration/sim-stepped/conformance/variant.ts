@@ -70,6 +70,12 @@ export interface Variant {
   readonly source: string;
   /** By default, plain messages and `{in_reply_to, response}`. */
   readonly envelope?: Envelope;
+  /**
+   * Whether the probe has a client. That sends each request to n2 as "ping", which is a call
+   * without a timeout if it is async. It responds with the reply, or is indeterminate with
+   * "disconnected".
+   */
+  readonly hasClient?: boolean;
   /** Whether an incarnation ignores the duplicate of a call. */
   readonly handlesCallsOnce?: boolean;
   /** What the probe `sleep` logs after a clock fault, if not "50 30" and "9840 9840". */

@@ -47,4 +47,20 @@ class Probe(Actions):
         raise ValueError("boom")
 
 
-serve(Probe)
+class Client:
+    def __init__(self, io, _start):
+        self.io = io
+
+    def request(self, request):
+        self.id = request["id"]
+        self.io.send("n2", "ping")
+
+    def receive(self, _sender, reply):
+        self.io.respond(self.id, reply)
+
+    def disconnected(self, node):
+        if node == "n2":
+            self.io.indeterminate(self.id, "disconnected")
+
+
+serve(Probe, Client)

@@ -15,12 +15,15 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 fn main() {
     println!("noise at import");
     match std::env::args().nth(1).unwrap().as_str() {
-        "sync" => dissent::serve(|io, start| SyncProbe {
-            probe: Probe::new(io, start),
-            ticks: 0,
-            flushes: 0,
-        }),
-        "tokio" => dissent_tokio::serve(run),
+        "sync" => dissent::serve_with_client(
+            |io, start| SyncProbe {
+                probe: Probe::new(io, start),
+                ticks: 0,
+                flushes: 0,
+            },
+            |_, _| SyncClient(0),
+        ),
+        "tokio" => dissent_tokio::serve_with_client(run, run_client),
         _ => {
             let runtime = tokio::runtime::Builder::new_current_thread()
                 .enable_all()
@@ -64,6 +67,37 @@ impl Node for SyncProbe {
             }
             Some(_) => probe::boom(),
             None => {}
+        }
+    }
+}
+
+/// Has the `id` of its request.
+struct SyncClient(u64);
+
+impl Node for SyncClient {
+    fn tick(&mut self, _: &mut Io) {}
+
+    fn request(&mut self, io: &mut Io, request: Request) {
+        self.0 = request.id;
+        io.send("n2", "ping");
+    }
+
+    fn receive(&mut self, io: &mut Io, _: &str, reply: Value) {
+        io.respond(self.0, reply);
+    }
+
+    fn disconnected(&mut self, io: &mut Io, node: &str) {
+        if node == "n2" {
+            io.indeterminate(self.0, "disconnected");
+        }
+    }
+}
+
+async fn run_client(_: Start, mut inputs: Inputs) {
+    while let Some(Input::Request(Request { id, .. })) = inputs.recv().await {
+        match call("n2", "ping", Duration::MAX).await {
+            Ok(reply) => io(|io| io.respond(id, reply)),
+            Err(_) => io(|io| io.indeterminate(id, "disconnected")),
         }
     }
 }
