@@ -309,7 +309,7 @@ def serve(
     running: dict[_Key, tuple[IO, Node]] = {}
     step = _traced(running) if os.environ.get("DISSENT_TRACE") else _step
 
-    def start_any(io: IO, given: Start) -> object:
+    def start_any(io: IO, given: Start) -> Any:
         if not given.get("client"):
             return start(io, given)
         if client is None:
