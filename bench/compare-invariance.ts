@@ -17,7 +17,8 @@ import { type CompareInput, compare } from '#src/batch/compare/compare';
 import type { Comparison } from '#src/batch/compare/comparison';
 import { SharedWorker } from '#src/run/programs/shared-worker';
 
-type Setting = HarnessEffect['setting'];
+/** The length of faults is part of the test. */
+type Setting = Exclude<HarnessEffect['setting'], 'interval'>;
 
 const defaults: Record<Setting, number> = { clients: 10, opTimeoutMs: 1000, tickMs: 30 };
 const changes: readonly (readonly [Setting, number])[] = [

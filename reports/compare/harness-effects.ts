@@ -11,6 +11,8 @@ const sentences: Record<HarnessEffect['setting'], (own: readonly HarnessEffect[]
     `The figures depend on --clients: no client was free for part of the time (${fractions(own)}).`,
   opTimeoutMs: (own) =>
     `Latency, throughput and cost under faults depend on --op-timeout: requests timed out (${fractions(own)}).`,
+  interval: (own) =>
+    `Downtime depends on the length of the faults, which ended before a new leader took over (${fractions(own)}). Raise --interval and --time.`,
   tickMs: (own) =>
     `The figures depend on tickMs: timers fire only at ticks (${listed(own.map(({ system, amount }) => `every ${duration(amount)} in ${system}`))}).`,
 };

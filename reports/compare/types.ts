@@ -20,11 +20,11 @@ export type TitledMetric = ComparedMetric & Titled;
 
 /** A setting of the harness on which the figures of a system depend. */
 export interface HarnessEffect {
-  readonly setting: 'clients' | 'opTimeoutMs' | 'tickMs';
+  readonly setting: 'clients' | 'opTimeoutMs' | 'interval' | 'tickMs';
   readonly system: string;
   /**
-   * The fraction of the time without a free client, the fraction of the requests that timed out, or
-   * the interval of ticks in ms.
+   * The fraction of the time without a free client, the fraction of the requests that timed out,
+   * that of the failovers which outlasted their fault, or the interval of ticks in ms.
    */
   readonly amount: number;
 }

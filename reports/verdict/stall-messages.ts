@@ -1,5 +1,6 @@
 /** What the messages of a stall show: who does not respond, and which exchange keeps repeating. */
 
+import type { Leadership } from '#packages/core/metrics/types';
 import { duration, listed, plural, shorten } from '../kit/text.ts';
 import { shapeOf } from '../run/event-window.ts';
 import type { EvidenceStep, LivenessEvidence } from '../run/results.ts';
@@ -165,4 +166,38 @@ export function stallMessageSteps(
     return isDeadlock ? [] : absenceOf(outage, stall);
   });
   return [...silent.slice(0, silentShown), ...steps];
+}
+
+export const lostMessageAdvice =
+  'Resend after a timeout; or, if the algorithm assumes reliable links, add `excludeFaults: [partition, flapping, reset, loss, kill]` to the adapter.';
+
+/**
+ * The last message between the leader and a running node, if it was lost in the first half of the
+ * stall or before. Without known leaders, all links must be silent. Elections do not count, since
+ * a node that hears nothing keeps starting them.
+ */
+export function lostMessageStep(
+  { fromMs, toMs }: Pick<LivenessEvidence, 'fromMs' | 'toMs'>,
+  { list, hasEveryMessage }: Pick<RunEvents, 'list' | 'hasEveryMessage'>,
+  leaderships: readonly Pick<Leadership, 'node' | 'startMs'>[],
+): EvidenceStep | undefined {
+  if (!hasEveryMessage) return undefined;
+  const middleMs = (fromMs + toMs) / 2;
+  const leader = leaderships.findLast(({ startMs }) => startMs <= toMs);
+  const messages = list
+    .filter((one) => isPeerMessage(one) && one.timeMs <= toMs && !election.test(one.label ?? ''))
+    .filter(({ timeMs }) => timeMs >= (leader?.startMs ?? -Infinity))
+    .filter(({ node, to }) => !leader || node === leader.node || to === leader.node);
+  if (!leader && messages.some(({ timeMs }) => timeMs > middleMs)) return undefined;
+  const outages = outagesIn(list);
+  const links = Map.groupBy(messages, ({ node, to = '' }) => [node, to].sort().join());
+  const [lost] = [...links.values()]
+    .flatMap((link) => link.slice(-1))
+    .filter(({ timeMs, endMs }) => endMs === undefined && timeMs <= middleMs)
+    .filter(({ node, to = '' }) => ![node, to].some((one) => outageAt(outages, one, middleMs)))
+    .sort((a, b) => b.timeMs - a.timeMs);
+  if (lost?.to === undefined) return undefined;
+  const { timeMs, node, to } = lost;
+  const text = `A message from ${node} to ${to} was lost, and neither resent anything in the next ${duration(toMs - timeMs)}: ${quoted(lost)}`;
+  return { kind: 'liveness', timeMs, node, to, text, isDecisive: true };
 }

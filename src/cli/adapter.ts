@@ -232,7 +232,11 @@ async function checkSimulated(
     checks: basic,
     workloads,
     failed,
-  } = await checkSimulation(kind, request, shell.signal, folder);
+  } = await checkSimulation(kind, request, shell.signal, folder, async (like, supported, run) => {
+    const { measureElectionTimeout } = await import('../batch/hunt/election-timeout.ts');
+    const subject = { ...request, system: kind.name, systemFile: kind.file, workloads: supported };
+    return measureElectionTimeout(subject, like, run);
+  });
   for (const check of basic) shell.line(checkLine(check));
   const inSim = { ...request, world: 'sim' } as const;
   const checks = [

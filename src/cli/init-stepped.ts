@@ -101,9 +101,8 @@ export function writeStepped(
   const [node, source] = sources.at(-1) ?? [];
   const edit = source?.includes('TODO')
     ? `edit the lines marked TODO in ${node}${glue.isServer ? ` and ${file}` : ''}, then `
-    : `check electionTimeoutMs in ${file}, then `;
-  const isReady = glue.hasTicks && !source?.includes('TODO');
-  printLine(`next: ${isReady ? '' : edit}run: ${checkCommand(file)} --save-mapping`);
+    : '';
+  printLine(`next: ${edit}run: ${checkCommand(file)} --save-mapping`);
 }
 
 /** The adapter of a Maelstrom node that exists already. */

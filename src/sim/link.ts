@@ -252,6 +252,13 @@ export class Link<Message> {
     else this.#connected = true;
   }
 
+  /** Skips the dial, for running nodes that were connected before this network existed. */
+  connect(): void {
+    if (!this.#senderUp || !this.#parts.isListening(this.to)) return;
+    this.#dials += 1;
+    this.#connected = true;
+  }
+
   /** Messages in flight still arrive. */
   senderEnded(): void {
     this.#senderUp = false;

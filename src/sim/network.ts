@@ -108,6 +108,10 @@ export class Network<Message> {
     for (const link of this.#from(node)) link.senderStarted(incarnation);
   }
 
+  connect(): void {
+    for (const link of this.#links) link?.connect();
+  }
+
   /** The process has exited. Its messages in flight may still arrive; those to it are lost. */
   ended(node: number): void {
     for (const link of this.#from(node)) link.senderEnded();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { quotedMessages } from '#reports/source/exchange';
 import { Heartbeats } from '#reports/trace/heartbeats';
-import { stallMessageSteps } from '#reports/verdict/stall-messages';
+import { lostMessageStep, stallMessageSteps } from '#reports/verdict/stall-messages';
 
 /** One message every 100 ms. */
 const sends = (node, to, text, fromMs = 0, toMs = 2000) =>
@@ -29,6 +29,40 @@ function told(events, hasEveryMessage = true): string {
   const steps = stallMessageSteps(stall, { list, isPartial: false, hasEveryMessage });
   return steps.map(({ text }) => text).join('\n');
 }
+
+describe('a lost message in a stall', () => {
+  const [lost] = sends('a', 'c', 'Append entries=[7]', 850).map((one) => ({
+    ...one,
+    endMs: undefined,
+  }));
+  const silent = [...sends('a', 'c', 'Append', 0, 800), lost];
+  const leads = [{ node: 'a', startMs: 0 }];
+  function named(events, leaderships = leads, hasEveryMessage = true) {
+    const list = events.toSorted((a, b) => a.timeMs - b.timeMs);
+    const stall = { fromMs: 1000, toMs: 2000 };
+    return lostMessageStep(stall, { list, hasEveryMessage }, leaderships)?.text;
+  }
+
+  it("is named if it was the last on a link of the leader, apart from the peer's campaigns", () => {
+    const text = named([...healthy('b'), ...silent, ...sends('c', 'a', 'RequestVote', 1200)]);
+    assert.match(text, /from a to c was lost.* 1.15 s: “Append entries=\[7\]”/);
+    assert.equal(named(silent, []), text);
+  });
+
+  it('is not blamed if it was resent, or if its link has a reason to be silent', () => {
+    const paused = { kind: 'process', node: 'c', text: 'paused', timeMs: 790 };
+    assert.deepEqual(
+      [
+        named([...silent, ...sends('a', 'c', 'Append', 900, 1000)]),
+        named([...silent, paused]),
+        named(silent, [...leads, { node: 'c', startMs: 900 }]),
+        named([...silent, ...healthy('b')], []),
+        named(silent, leads, false),
+      ],
+      Array(5).fill(undefined),
+    );
+  });
+});
 
 describe('the messages of a stall', () => {
   it('show nothing in heartbeats, in one-way messages or in refusals that have ended', () => {

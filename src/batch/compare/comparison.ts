@@ -72,7 +72,7 @@ import { hasUnknownLeader } from '../unknown-leader.ts';
 import { compareCommand } from './command.ts';
 import { durabilityWarning } from './durability.ts';
 import { csvFile, exitCodeAmong } from './folder.ts';
-import { type HarnessEvidence, harnessEffects } from './harness-effects.ts';
+import { cutShortFailovers, type HarnessEvidence, harnessEffects } from './harness-effects.ts';
 import { regionLatencies } from './region-latency.ts';
 import { mixWarning } from './same-mix.ts';
 import { countsLatency, saturatedRoundsIn, withoutLatency } from './saturated-rounds.ts';
@@ -161,6 +161,7 @@ export async function runOf(
     readShare: isRead.subarray(0, invoked).reduce((sum, one) => sum + one, 0) / invoked,
     harness: {
       ...clientLimitsIn(attempts, measuredSpan(attempts, evidence), spec.opTimeoutMs),
+      cutShort: cutShortFailovers(evidence, outageThresholdMs),
       tickMs: evidence.samples.every(({ tickMs }) => tickMs)
         ? evidence.samples[0]?.tickMs
         : undefined,

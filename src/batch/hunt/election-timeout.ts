@@ -4,8 +4,7 @@
  */
 
 import type { History } from '#packages/core/history/operation';
-import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
-import { isReadOnly } from '#packages/core/metrics/read-only';
+import { writeDowntimes } from '#packages/core/metrics/write-downtimes';
 import type { Verdict } from '../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { adapterOf } from '../../systems/index.ts';
@@ -81,37 +80,17 @@ function failoverTest(subject: HuntSubject, like: TestSpec, isolationMs: number)
   };
 }
 
-/**
- * For each fault, the time until a write that was sent after it succeeded; infinite if none did
- * before the heal.
- */
-function writeDowntimesMs(history: History): number[] {
-  const sentNs = new Map<unknown, number>();
-  const writes = history.flatMap((op) => {
-    if (op.process === 'nemesis' || isReadOnly(op)) return [];
-    if (op.type === 'invoke') sentNs.set(op.process, op.time);
-    return op.type === 'ok' ? [{ fromNs: sentNs.get(op.process) ?? 0, untilNs: op.time }] : [];
-  });
-  return faultWindowsOf(history)
-    .filter(
-      ({ outcome, startNs }) =>
-        outcome.kind === 'installed' && writes.some(({ untilNs }) => untilNs < startNs),
-    )
-    .map(({ startNs, endNs }) => {
-      const first = writes.find(({ fromNs, untilNs }) => fromNs > startNs && untilNs < endNs);
-      return ((first?.untilNs ?? Infinity) - startNs) / 1e6;
-    });
-}
-
 /** Undefined if no isolation interrupts the writes, or they never resume. */
-async function measure(
+export async function measureElectionTimeout(
   subject: HuntSubject,
   like: TestSpec,
   run: HistoryOf,
 ): Promise<number | undefined> {
   for (const isolationMs of isolationsMs) {
     const spec = failoverTest(subject, like, isolationMs);
-    const sorted = writeDowntimesMs(await run(spec)).toSorted((a, b) => a - b);
+    const sorted = writeDowntimes(await run(spec))
+      .flatMap(({ hadWritten, downtimeMs }) => (hadWritten ? downtimeMs : []))
+      .toSorted((a, b) => a - b);
     const hitsLeader = spec.schedule[0]?.target === 'leader';
     const downtimeMs = sorted.at(hitsLeader ? Math.floor((sorted.length - 1) / 2) : -1);
     if (downtimeMs === Infinity) continue;
@@ -143,6 +122,8 @@ export async function electionTimeoutFor(
   const isShipped = adapter !== undefined && like.systemFile === undefined;
   // The measurement relies on timeouts, each of which restarts a client program.
   const measured =
-    isShipped || subject.hasCostlyClients ? undefined : await measure(subject, like, run);
+    isShipped || subject.hasCostlyClients
+      ? undefined
+      : await measureElectionTimeout(subject, like, run);
   return measured === undefined ? { ms, source: 'assumed' } : { ms: measured, source: 'measured' };
 }

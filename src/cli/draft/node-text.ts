@@ -30,7 +30,7 @@ export const steppedText = (
     'stepped:',
     `  ${program}`,
     ...abilities,
-    `electionTimeoutMs: ${electionTimeoutMs}     # ${hasTicks ? 'ten ticks' : "set it to the library's shortest election timeout"}`,
+    `electionTimeoutMs: ${electionTimeoutMs}     # ${hasTicks ? 'ten ticks' : 'a guess, which `dissent adapter` checks by measuring'}`,
     ...(options ? [`options: ${options}`] : []),
     ...faultLines,
     '',

@@ -117,7 +117,6 @@ const optionalFields = [
   "ready: { run: 'true' }     # if it listens only on UDP",
   'excludeFaults: [kill]     # if it keeps its state only in memory; then also remove `hunt`',
   'tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down',
-  'electionTimeoutMs: 5000     # if elections take seconds',
 ];
 
 export function projectLines(project: Project, given: Choices): readonly string[] {

@@ -20,6 +20,7 @@ import { livenessSteps } from '#reports/verdict/liveness-steps';
 import { logText } from '#reports/verdict/log-text';
 import { lostInCrash } from '#reports/verdict/lost-in-crash';
 import { risingBallotSteps } from '#reports/verdict/rising-ballots';
+import { lostMessageAdvice, lostMessageStep } from '#reports/verdict/stall-messages';
 import { stepsOf } from '#reports/verdict/steps';
 import { verdictOf } from '#reports/verdict/verdict';
 import { hasOwnIo, systems } from '../../systems/index.ts';
@@ -209,6 +210,7 @@ export async function explainRun(
       ? readThreads(recorded.folder, 'workload', stall.duringNs)
       : stall && readThreads(recorded.folder, 'recovery');
   const own = clientEvidence(recorded, results, harm, list);
+  const lost = liveness && lostMessageStep(liveness, events, leaderships);
   const observed = [
     ...(own?.steps ?? []),
     ...stepsOf(harm, {
@@ -223,11 +225,13 @@ export async function explainRun(
     }),
     ...(liveness ? livenessSteps(liveness, events) : []),
     ...(liveness ? risingBallotSteps(readBallots(recorded, liveness), liveness) : []),
+    ...(lost ? [lost] : []),
     ...(threads ? threadSteps(threads) : []),
   ].sort((a, b) => a.timeMs - b.timeMs);
   const steps = withBackgroundFaults(observed, spec, list);
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
-  const advice = neverStoredAdvice(recorded, harm.betweenMs?.[1]) ?? own?.advice;
+  const advice =
+    neverStoredAdvice(recorded, harm.betweenMs?.[1]) ?? own?.advice ?? (lost && lostMessageAdvice);
   const evidence = { headline, harm, steps, ...withoutUndefined({ advice, liveness }) };
   return {
     results: { ...results, evidence },

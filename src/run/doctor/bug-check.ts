@@ -25,7 +25,7 @@ export interface Findings {
 export const isNode = ({ name, ownWorkloads }: SystemKind): boolean =>
   ownWorkloads !== undefined || programSimulatorOf(name)?.loop !== undefined;
 
-/** A server that serves nobody usually has a wrong adapter, for which the checks have advice. */
+/** A server that serves no client usually has a wrong adapter, for which the checks have advice. */
 export async function failureIn(
   kind: SystemKind,
   spec: TestSpec,

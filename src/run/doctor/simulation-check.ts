@@ -3,6 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessageSummary } from '#checkers/invariants/log-event';
+import type { History } from '#packages/core/history/operation';
 import type { NodeEnd } from '../../sim/process.ts';
 import type { Mapped } from '../../system-kind/messages/mapping.ts';
 import type { SystemKind } from '../../system-kind/system.ts';
@@ -26,6 +27,7 @@ import { afterFailure, type Findings, failureIn } from './bug-check.ts';
 import { deposeTimeouts, eventChecks, invariantChecks, powerLossChecks } from './event-check.ts';
 import { anomalyChecks, commonErrors } from './history-check.ts';
 import { exceptionChecks, logChecks } from './log-check.ts';
+import { needsMeasurement, storageChecks, timeoutCheck } from './measured-check.ts';
 import { mappingChecks, proofChecks, proposalChecks } from './message-check.ts';
 import { repeatChecks } from './repeat-check.ts';
 
@@ -98,11 +100,11 @@ const crashIn = ({ ends }: SimulatedRun): NodeEnd | undefined =>
 const hasEndedEarly = (run: SimulatedRun): boolean =>
   crashIn(run) !== undefined || run.invariants?.valid === false;
 
-/** A failure ends a run for the proposal early, so the mapping may lack later messages. */
+/** The further runs are not checked, but a failure that ends one early is reported. */
 async function earlyEndFindings(kind: SystemKind, run: SpecifiedRun): Promise<Findings> {
   if (!hasEndedEarly(run)) return { checks: [] };
   const crash = crashIn(run);
-  const name = `${crash ? `${crash.node} crashed` : 'an invariant was violated'} in the run with faults from which the mapping is proposed`;
+  const name = `${crash ? `${crash.node} crashed` : 'an invariant was violated'} in the run with faults`;
   const failed = await failureIn(kind, run.spec, run);
   return {
     checks: [failed ? { name, problem: failed.signature } : { name, isOpen: true }],
@@ -143,6 +145,62 @@ async function provenMappings(
 const writesData = ({ events = [] }: SimulatedRun): boolean =>
   events.some(({ kind, text }) => kind === 'disk' && /^write to [^/]/.test(text));
 
+/** The hunt's measurement of the election timeout, in tests like the given one. */
+export type MeasureTimeout = (
+  like: TestSpec,
+  workloads: readonly string[] | undefined,
+  run: (spec: TestSpec) => Promise<History>,
+) => Promise<number | undefined>;
+
+async function measuredTimeout(
+  kind: SystemKind,
+  { system, systemOptions }: TestSpec,
+  measure: (run: (spec: TestSpec) => Promise<History>) => Promise<number | undefined>,
+  signal: AbortSignal,
+): Promise<Findings & { readonly ms?: number }> {
+  let ended: Findings = { checks: [] };
+  const ms = await measure(async (spec) => {
+    if (ended.checks.length > 0) return [];
+    const run = await runInMemory(spec, { by: [], signal });
+    ended = await earlyEndFindings(kind, { ...run, spec });
+    return run.history;
+  });
+  if (ms === undefined || ended.checks.length > 0) return ended;
+  return { checks: [timeoutCheck(system, kind.electionTimeoutMs(systemOptions), ms)], ms };
+}
+
+async function firstRunFindings(
+  kind: SystemKind,
+  run: SpecifiedRun,
+  verdict: Verdict,
+  folder: string,
+  signal: AbortSignal,
+): Promise<Findings> {
+  const { spec } = run;
+  const { nodes, systemOptions: options } = spec;
+  const restarts = !isExcluded('kill', [kind.name]);
+  const logs = unstampedLogs(folder);
+  const failed = await failureIn(kind, spec, run);
+  const checks = [
+    ...(await exceptionChecks(logs)),
+    { name: 'two runs of a seed are identical' },
+    // A node's adapter has no requests or patterns to blame.
+    ...(failed?.suspect === 'node'
+      ? [{ name: 'the nodes pass a short test', problem: failed.signature }]
+      : [
+          ...(await repeatChecks(spec, signal)),
+          servingCheck(spec, run, verdict, { nodes, restarts }),
+          ...anomalyChecks((await runInMemory(spec, { by: ['checker'], finished: run })).verdict),
+          ...(await logChecks(logs, kind.logRules?.(options))),
+          ...eventChecks(kind.events?.(options), run.matches),
+          ...mappingChecks(kind.events?.(options, 'sim'), run.invariants),
+          ...invariantChecks(run.invariants),
+        ]),
+    ...(writesData(run) ? powerLossChecks(kind) : storageChecks(spec, run)),
+  ];
+  return { checks, failed };
+}
+
 interface SimulationChecks extends Findings {
   readonly workloads: readonly string[];
 }
@@ -157,6 +215,7 @@ export async function checkSimulation(
   request: Pick<TestRequest, 'nodes' | 'systemOptions' | 'sim'>,
   signal: AbortSignal,
   folder: string,
+  measure?: MeasureTimeout,
 ): Promise<SimulationChecks> {
   const { name: system, workloads: declared = [] } = kind;
   const restarts = !isExcluded('kill', [system]);
@@ -166,12 +225,6 @@ export async function checkSimulation(
   const offer = kind.events?.(options, 'sim');
   const deposes = Boolean(offer?.declared.length);
   const spec = buildSpec({ ...base, nodes, ...faultsFor(kind, options, restarts, deposes) }, 1);
-  const deposing = async (planOf: PlanOf): Promise<SpecifiedRun> => {
-    const files = { folder: join(folder, planOf === duelsOf ? 'duels' : 'election') };
-    mkdirSync(files.folder, { recursive: true });
-    const failovers = failoverSpec(kind, { ...base, nodes }, Object(options), planOf);
-    return { ...(await runInMemory(failovers, { by: [], files, signal })), spec: failovers };
-  };
   const { isNative, supported } = await simulatedTrial(spec, signal);
   const workloads = supported?.workloads ?? declared;
   const { verdict, ...run } = await runInMemory(spec, {
@@ -182,31 +235,43 @@ export async function checkSimulation(
     signal,
   });
   signal.throwIfAborted();
-  const logs = unstampedLogs(folder);
-  const failed = await failureIn(kind, spec, run);
+  const { checks: basic, failed } = await firstRunFindings(
+    kind,
+    { ...run, spec },
+    verdict,
+    folder,
+    signal,
+  );
   const checks = [
     { name: `${nodes} nodes start in simulation${isNative ? ', as native programs' : ''}` },
-    ...(await exceptionChecks(logs)),
-    { name: 'two runs of a seed are identical' },
-    // A node's adapter has no requests or patterns to blame.
-    ...(failed?.suspect === 'node'
-      ? [{ name: 'the nodes pass a short test', problem: failed.signature }]
-      : [
-          ...(await repeatChecks(spec, signal)),
-          servingCheck(spec, run, verdict, { nodes, restarts }),
-          ...anomalyChecks((await runInMemory(spec, { by: ['checker'], finished: run })).verdict),
-          ...(await logChecks(logs, kind.logRules?.(options))),
-          ...eventChecks(kind.events?.(options), run.matches),
-          ...mappingChecks(offer, run.invariants),
-          ...invariantChecks(run.invariants),
-        ]),
-    ...(writesData(run) ? powerLossChecks(kind) : []),
+    ...basic,
   ];
-  const ofMapping = await afterFailure(failed, 'the messages were not examined', async () =>
-    offer?.readsMessages
-      ? { checks: await provenMappings(kind, offer.mapped ?? [], run) }
-      : proposedMappings(kind, run, deposing),
+  const isHealthy = checks.every(({ problem }) => problem === undefined);
+  const timeout: Findings & { ms?: number } =
+    measure && isHealthy && needsMeasurement(kind, spec)
+      ? await measuredTimeout(
+          kind,
+          spec,
+          (runs) => measure(spec, supported?.workloads, runs),
+          signal,
+        )
+      : { checks: [] };
+  const { ms } = timeout;
+  const timed = ms === undefined ? kind : { ...kind, electionTimeoutMs: () => ms };
+  const deposing = async (planOf: PlanOf): Promise<SpecifiedRun> => {
+    const files = { folder: join(folder, planOf === duelsOf ? 'duels' : 'election') };
+    mkdirSync(files.folder, { recursive: true });
+    const failovers = failoverSpec(timed, { ...base, nodes }, Object(options), planOf);
+    return { ...(await runInMemory(failovers, { by: [], files, signal })), spec: failovers };
+  };
+  const ofMapping = await afterFailure(
+    failed ?? timeout.failed,
+    'the messages were not examined',
+    async () =>
+      offer?.readsMessages
+        ? { checks: await provenMappings(kind, offer.mapped ?? [], run) }
+        : proposedMappings(kind, run, deposing),
   );
   signal.throwIfAborted();
-  return { ...ofMapping, checks: [...checks, ...ofMapping.checks], workloads };
+  return { ...ofMapping, checks: [...checks, ...timeout.checks, ...ofMapping.checks], workloads };
 }

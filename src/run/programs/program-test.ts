@@ -12,6 +12,7 @@ import type { History } from '#packages/core/history/operation';
 import { plainLines } from '#reports/kit/text';
 import type { NodeEnd } from '../../sim/process.ts';
 import { watchRemovals } from '../../sim/runtime/fs/removals.ts';
+import { rewrittenFile } from '../../sim/runtime/fs/rewritten-file.ts';
 import type { RunSimulation } from '../../sim/runtime/install.ts';
 import { outside } from '../../sim/runtime/kernel/running.ts';
 import type { NodeEvent, Simulation } from '../../sim/runtime/kernel/simulation.ts';
@@ -293,7 +294,8 @@ export class ProgramTest {
       const virtualMs = this.#history && (timeline.nowNs() - this.originNs) / 1e6;
       const busiest = largestShares(used, reported.used);
       const start = this.#history ? undefined : startProgress(simulation);
-      this.#host.onSlow({ seed, realMs, virtualMs, start, workloadMs: time * 1000, busiest });
+      const [workloadMs, activity] = [time * 1000, rewrittenFile(simulation.machines)];
+      this.#host.onSlow({ seed, realMs, virtualMs, start, workloadMs, busiest, activity });
       reported = { realMs, used };
     };
   }

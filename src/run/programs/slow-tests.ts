@@ -26,7 +26,7 @@ export interface SlowTest {
   readonly busiest?: string;
   /** The messages between nodes so far, which the step loop reports instead. */
   readonly messages?: number;
-  /** Stepped nodes: which one is doing what. */
+  /** Which node is doing what. */
   readonly activity?: string | undefined;
   /** Instead of starting a cluster, the explorer chooses an episode, and then plays it. */
   readonly phase?: 'search' | 'episode' | undefined;

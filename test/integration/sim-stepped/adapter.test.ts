@@ -41,6 +41,32 @@ describe('the first steps with a stepped node', () => {
     assert.doesNotMatch(output, /\\"/);
   });
 
+  it('measure its election timeout', async () => {
+    const { edit, dissent } = project('typescript');
+    edit('raft.ts', '10 + 10 * Math', '30 + 30 * Math');
+    const output = await dissent('adapter');
+    assert.match(output, /but faults and limits assume 1 s\n.*electionTimeoutMs: [35]000/);
+  });
+
+  it('offer reliable links if it never resends, and then lose no message', async () => {
+    const { edit, dissent } = project('typescript');
+    edit('dissent.yaml', /^ *module: /m, '  source: false\n$&');
+    edit('dissent.yaml', /^hunt:.*/ms, 'tolerates: none\nexcludeFaults: [kill, pause]\n');
+    edit('raft.ts', 'tick(): void {', '$& if (this.leader) return;');
+    edit(
+      'raft.ts',
+      'next: number }): void {',
+      '$& if (progress.waits) return; progress.waits = true;',
+    );
+    edit('raft.ts', 'if (!success) progress', 'progress.waits = false; $&');
+    const hunt = 'hunt --seed 1 --nodes 3 --workers 1 --shrink-budget 0 --recovery-timeout 10s';
+    const output = await dissent(`${hunt} --runs 20`, 3);
+    const [, kinds] = /was lost, and neither resent.*excludeFaults: \[(.*?)\]/s.exec(output) ?? [];
+    assert.ok(kinds, output);
+    edit('dissent.yaml', '[kill,', `[${kinds},`);
+    await dissent(`${hunt} --runs 6`);
+  });
+
   for (const options of ['{}', '{"stepLoop":{}}']) {
     it(`need no leader before the first request, with the simulator options ${options}`, async () => {
       const { edit, dissent } = project('typescript');

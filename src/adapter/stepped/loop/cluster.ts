@@ -208,7 +208,8 @@ export class StepLoopCluster implements LoopCluster {
     this.#lastId = played.world.clients.lastId;
     this.#enter('fault-free');
     const { world } = this.system;
-    const heal = await takeOver(played, { nodes: this.#nodes, world, members: this.#members });
+    const loop = { nodes: this.#nodes, world, members: this.#members, network: this.#network };
+    const heal = await takeOver(played, loop);
     if (played.world.own && this.#pool) takeOverClients(played.world.own, this.#pool);
     if (played.recording.end) context.onEnd(played.recording.end);
     this.#startSteps();

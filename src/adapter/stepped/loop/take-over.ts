@@ -12,6 +12,7 @@ export interface Loop {
   readonly nodes: readonly LoopNode[];
   readonly world: World;
   readonly members: MembersInForce;
+  readonly network: { connect(): void };
 }
 
 const owner = 'episode';
@@ -28,6 +29,8 @@ export async function takeOver(played: Played, loop: Loop): Promise<() => Promis
     else if (node.starts > 0 && !node.isUp && !node.isDecommissioned)
       await processes.kill(owner, node.name);
   }
+  // A response to the messages below would otherwise be lost while its link is dialled.
+  if (played.world.setup.episode.links === 'reliable') loop.network.connect();
   const arrived = nodes.flatMap(queuedMessagesOf).filter(({ from, to }) => from !== to);
   for (const { from, to, body, onArrival } of [...arrived, ...links.owed()]) {
     const envelope = { kind: 'algorithm', message: body, onArrival } as const;

@@ -27,7 +27,7 @@ const variablesAt = (file: string): Variables =>
 const textsOf = (value: unknown): string[] =>
   [value ?? []].flat().flatMap((one) => (typeof one === 'object' ? [] : String(one)));
 
-/** A variable without a value comes from the user's environment, and is left out. */
+/** A variable without a value comes from the user's environment, and is omitted. */
 const variablesOf = (value: unknown): Variables =>
   Array.isArray(value)
     ? assignments(textsOf(value))

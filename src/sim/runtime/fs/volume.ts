@@ -8,6 +8,7 @@ import { basename, dirname } from 'node:path';
 import { whyNoCorruption } from '#nemesis/world/corruption';
 import { describeLoss, nothingDiscarded } from '#nemesis/world/discarded';
 import type { DiskDamage, DiskTrouble, Unsynced } from '#nemesis/world/world';
+import { getOrCreate } from '#packages/core/maps';
 import { independentStream } from '#packages/core/random/random';
 import type { CallOperation } from '#packages/faulty-folder/model/calls';
 import { CrashModel } from '#packages/faulty-folder/model/crash-model';
@@ -35,6 +36,17 @@ export interface Sync {
 const dataName = 'the data directory';
 const operations = { creation: 'create', removal: 'remove', rename: 'rename' } as const;
 
+export interface FileWrites {
+  count: number;
+  /** How many were at offset 0. */
+  atStart: number;
+  bytes: number;
+  /** Of the file, after the last of them. */
+  size: number;
+}
+
+const noWrites = (): FileWrites => ({ count: 0, atStart: 0, bytes: 0, size: 0 });
+
 export class Volume implements ProcessDisk {
   readonly effects = { failed: 0, delayed: 0 };
   readonly root = new Directory('/');
@@ -44,6 +56,8 @@ export class Volume implements ProcessDisk {
   readonly mappings = new Set<{ collect(): unknown; discard(): void }>();
   fsyncs = 0;
   writtenBytes = 0;
+  /** By the file's name. Has no effect on the run. */
+  readonly writes = new Map<string, FileWrites>();
   powerLosses = 0;
   /** What was not durable at the latest power loss. */
   bytesAtRisk = 0;
@@ -163,7 +177,16 @@ export class Volume implements ProcessDisk {
   write(file: File, offset: number, bytes: Uint8Array): void {
     this.#throwInjected('write', 'write', this.#announce('write', this.#nameOf(file)));
     this.store(file, offset, bytes);
+    this.#count(file, offset, bytes);
     this.follower?.written(file, bytes);
+  }
+
+  #count(file: File, offset: number, { length }: Uint8Array): void {
+    const writes = getOrCreate(this.writes, this.#nameOf(file), noWrites);
+    writes.count += 1;
+    writes.atStart += Number(offset === 0);
+    writes.bytes += length;
+    writes.size = file.contents.size;
   }
 
   /** A write through a mapping, which cannot fail. */
