@@ -1,4 +1,6 @@
-/** How long each fault interrupts writes. That needs neither a status request nor protocol events. */
+/**
+ * How long each fault interrupts writes. That needs neither a status request nor protocol events.
+ */
 
 import type { History } from '../history/operation.ts';
 import { faultWindowsOf } from './fault-windows.ts';

@@ -67,7 +67,7 @@ export function withProposal(source: string, proposal: string): string | undefin
 
 /**
  * Writes the mapping that the checks propose into a YAML adapter, and returns the line that
- * announces it. Throws BadInput.
+ * says whether there was one. Throws BadInput.
  */
 export function saveMapping(file: string | undefined, checks: readonly AdapterCheck[]): string {
   const refusal = (cause: string): BadInput => new BadInput(`No mapping was saved: ${cause}`);
@@ -75,9 +75,7 @@ export function saveMapping(file: string | undefined, checks: readonly AdapterCh
     one.proposal?.startsWith('events:\n  messages:'),
   )?.proposal;
   if (proposal === undefined || file === undefined)
-    throw refusal(
-      'none was proposed.\nnext: if the adapter has `events.messages`, remove it first; otherwise see the checks above',
-    );
+    return 'No mapping was saved, since none was proposed. To replace `events.messages`, remove it first.';
   const paste = '.\nnext: add the lines above yourself';
   if (!/\.(ya?ml|json)$/i.test(file)) throw refusal(`${shortPath(file)} is not YAML${paste}`);
   const text = withProposal(readFileSync(file, 'utf8'), proposal);

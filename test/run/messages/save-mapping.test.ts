@@ -42,6 +42,6 @@ describe('saving a proposed mapping', () => {
     ])
       assert.equal(withProposal(text, proposal), undefined);
     assert.throws(() => saveMapping('kv.ts', [{ name: '', proposal }]), /kv.ts is not YAML/);
-    assert.throws(() => saveMapping('kv.yaml', []), /none was proposed/);
+    assert.match(saveMapping('kv.yaml', []), /none was proposed/);
   });
 });
