@@ -169,8 +169,8 @@ export function reportData(pieces: ReportInputs): ReportData {
   const cause = causeOf(
     verdict.kind,
     [
-      ...reasonsOf(results),
       ...[results.evidence?.advice ?? []].flat(),
+      ...reasonsOf(results),
       ...ineffectiveFaults(results),
     ].map((reason) => printableLines(reason).join('\n')),
     anomalies,

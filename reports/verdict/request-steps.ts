@@ -9,6 +9,8 @@ import type { RunEvent } from '../run/types.ts';
 
 const quoteMax = 70;
 const attemptsMax = 4;
+/** A shorter delay of an attempt is not mentioned. */
+const slowMs = 100;
 
 /** What the failure says about its requests. */
 export interface Suspicion {
@@ -104,15 +106,21 @@ const stepOf = ({ timeMs, node, to, index }: RunEvent, text: string): EvidenceSt
   text,
 });
 
+function fateOf({ events }: Followed, { to, timeMs, endMs }: RunEvent): string {
+  if (endMs === undefined) return '; it never arrived';
+  const delay = endMs - timeMs >= slowMs ? `, which got it ${duration(endMs - timeMs)} later` : '';
+  const hasReply = events.some(
+    (one) => one.stage === 'call' && one.node === to && one.timeMs >= endMs,
+  );
+  return hasReply ? delay : `${delay}; no reply followed`;
+}
+
 function attemptSteps(request: Followed, attempt: RunEvent): EvidenceStep[] {
   const { begun, attempts } = request;
-  const { node, to, timeMs, endMs } = attempt;
+  const { node, to } = attempt;
   const reply = replyTo(request, attempt);
   const place = `attempt ${attempts.indexOf(attempt) + 1} of ${attempts.length}`;
-  const delay =
-    (endMs ?? 0) - timeMs >= 100 ? `, which got it ${duration((endMs ?? 0) - timeMs)} later` : '';
-  const fate =
-    endMs === undefined ? '; it was lost' : `${delay}${reply ? '' : '; no reply followed'}`;
+  const fate = fateOf(request, attempt);
   const sent = stepOf(attempt, `${node} sent “${begun.label}” to ${to} (${place})${fate}.`);
   if (reply === undefined) return [sent];
   const loss = reply.endMs === undefined ? '; that reply was lost' : '';

@@ -13,14 +13,23 @@ export interface ClientEvidence {
   readonly advice: string;
 }
 
-/** Without a mapping, only the roles and the applied entries are checked. */
-function layerOf({ spec }: Recorded, { checkers }: Results, list: readonly RunEvent[]): string {
+/**
+ * Without a mapping, only the roles and the applied entries are checked. `isOfRequest`: the failure
+ * is an anomaly, or a call that has not returned.
+ */
+function layerOf(
+  { spec }: Recorded,
+  { checkers }: Results,
+  list: readonly RunEvent[],
+  isOfRequest: boolean,
+): string {
   const { valid, anomalies: [violation] = [] } = checkers['invariants'] ?? {};
   if (valid === false)
     return `Layer: the consensus algorithm has violated the rule ${violation?.name}, so fix that before the service or its client.`;
   const { mapped = [] } = offerIn(spec) ?? {};
+  const inference = isOfRequest ? ', so look at the service and its client first' : '';
   if (mapped.length > 0 && valid === true)
-    return 'Layer: no rule of the consensus algorithm was violated, so look at the service and its client first.';
+    return `Layer: no safety rule of the consensus algorithm was violated${inference}.`;
   const hasEntries = list.some(({ stage }) => stage === 'applied');
   const checked = valid === true && hasEntries ? 'the nodes agree on their entries, but ' : '';
   return `Layer: unknown; ${checked}the rules of the consensus algorithm need a mapping (\`dissent adapter --save-mapping\`).`;
@@ -60,8 +69,9 @@ export function clientEvidence(
     key: key === undefined ? undefined : String(key),
     startsMs: (operations ?? []).map(({ time }) => time / 1e6),
   };
+  const isOfRequest = isStuck || failure?.by === 'checker';
   return {
-    steps: isStuck || failure?.by === 'checker' ? requestSteps(list, suspicion) : [],
-    advice: `${layerOf(recorded, results, list)} ${networkOf(network, list)}`,
+    steps: isOfRequest ? requestSteps(list, suspicion) : [],
+    advice: `${layerOf(recorded, results, list, isOfRequest)} ${networkOf(network, list)}`,
   };
 }

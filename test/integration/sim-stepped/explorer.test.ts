@@ -34,6 +34,8 @@ describe('the explorer', () => {
     'fixed-quorum',
     'forgets-config',
     'promise-not-stored',
+    'late-request-lowers-session',
+    'snapshot-omits-sessions',
   ]) {
     it(`finds ${bug}, and passes its twin with the same seed`, async () => {
       const [faulty, twin] = [await subjectOf(bug, 'bug'), await subjectOf(bug, 'twin')];

@@ -53,6 +53,7 @@ export class Lifelines {
       ({ fromMs, toMs }) => timeMs !== undefined && fromMs <= timeMs && timeMs < toMs,
     );
     const lines = this.names.map((name, at) => {
+      if (name === '') return null;
       const look = now.find(({ node }) => node === name)?.look ?? 'up';
       return placed(h('i', { class: `seq-life seq-${look}` }), at);
     });

@@ -37,31 +37,50 @@ function cell(node: NodeFields | undefined, field: string): HTMLElement {
 
 const byPath = new Intl.Collator('en', { numeric: true }).compare;
 
+/** Draws the fields of these participants. `others` gets those that have not changed. */
+function tables(
+  names: readonly string[],
+  traced: ReadonlyMap<string, NodeFields> | undefined,
+  { title, prefix, others }: { title: string; prefix: string; others: HTMLElement },
+): HTMLElement[] {
+  const nodes = names.map((name) => traced?.get(name));
+  const paths = nodes.flatMap((one) => (one ? [...one.values.keys(), ...one.before.keys()] : []));
+  if (paths.length === 0) return [];
+  const { changed = [], same = [] } = Object.groupBy([...new Set(paths)].sort(byPath), (field) =>
+    nodes.some((node) => isChanged(node, field)) ? 'changed' : 'same',
+  );
+  const row = (field: string): HTMLElement =>
+    gridRow(
+      field,
+      nodes.map((node) => cell(node, field)),
+    );
+  others.replaceChildren(
+    h('summary', {}, plural(same.length, 'unchanged field')),
+    grid(`${prefix}unchanged-fields`, names, same.map(row)),
+  );
+  return [
+    h('h3', {}, title),
+    ...(changed.length > 0 ? [grid(`${prefix}changed-fields`, names, changed.map(row))] : []),
+    others,
+  ];
+}
+
 /** Returns a function that draws them. The list of unchanged fields stays open or closed. */
-export function fieldsView({ data: { source, test }, cursor }: Failure): () => HTMLElement[] {
-  const others = h('details');
+export function fieldsView({
+  data: { source, test },
+  events,
+  cursor,
+}: Failure): () => HTMLElement[] {
+  const title = 'Fields, with the changes of each node’s last step';
+  const ofNodes = { title, prefix: '', others: h('details') };
+  const ofClients = { title: 'Fields of the clients', prefix: 'client-', others: h('details') };
+  const clients = new Set(events.flatMap(({ stage, node }) => (stage === 'request' ? node : [])));
   return () => {
     const traced = source?.kind === 'traced' ? tracedNodesAt(source, cursor.timeMs) : undefined;
     const names = [...new Set([...test.nodes, ...(traced?.keys() ?? [])])];
-    const nodes = names.map((name) => traced?.get(name));
-    const paths = nodes.flatMap((one) => (one ? [...one.values.keys(), ...one.before.keys()] : []));
-    if (paths.length === 0) return [];
-    const { changed = [], same = [] } = Object.groupBy([...new Set(paths)].sort(byPath), (field) =>
-      nodes.some((node) => isChanged(node, field)) ? 'changed' : 'same',
+    const { client = [], node = [] } = Object.groupBy(names, (name) =>
+      clients.has(name) ? 'client' : 'node',
     );
-    const row = (field: string): HTMLElement =>
-      gridRow(
-        field,
-        nodes.map((node) => cell(node, field)),
-      );
-    others.replaceChildren(
-      h('summary', {}, plural(same.length, 'unchanged field')),
-      grid('unchanged-fields', names, same.map(row)),
-    );
-    return [
-      h('h3', {}, 'Fields, with the changes of each node’s last step'),
-      ...(changed.length > 0 ? [grid('changed-fields', names, changed.map(row))] : []),
-      others,
-    ];
+    return [...tables(node, traced, ofNodes), ...tables(client, traced, ofClients)];
   };
 }

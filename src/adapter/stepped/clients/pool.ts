@@ -1,9 +1,14 @@
 /**
- * A program's own clients in the step loop and the slower simulator. An operation goes to an idle
- * client, or to a new one. After the operation's timeout, that client goes on trying.
+ * A program's own clients in the step loop and the slower simulator. After an operation's timeout,
+ * its client goes on trying, and an idle or a new one takes over.
  */
 
-import { type Connection, clientTimeout, type Outcome } from '#packages/core/client/connection';
+import {
+  type Connection,
+  clientTimeout,
+  type Outcome,
+  type Call as WorkloadCall,
+} from '#packages/core/client/connection';
 import { draw, mix, type Spread } from '../../../sim/mix.ts';
 import type { NodeEnd } from '../../../sim/process.ts';
 import type { SimTimeline } from '../../../sim/timeline.ts';
@@ -56,12 +61,28 @@ class Failure extends Error {
   }
 }
 
+/** A connection of the workload. */
+interface Owner {
+  readonly home: string;
+  /** Ends its latest operation, unless that has ended. */
+  abandon: ((error: string) => void) | undefined;
+}
+
+/** An emulated operation makes several calls. */
+interface Operation {
+  readonly owner: Owner;
+  readonly calls: Call[];
+  /** The node from which its client has heard last. */
+  server: string;
+}
+
 export class ClientPool {
   /** How many names have been used. */
   started = 0;
   readonly #parts: PoolParts;
   readonly #shared: CallerParts;
   readonly #callers = new Map<string, Caller>();
+  readonly #owned = new Map<Owner, Caller>();
   readonly #wakes = new Set<number>();
   #messages = 0;
 
@@ -108,44 +129,47 @@ export class ClientPool {
     });
   }
 
-  /** `home` is only the node that the history names unless another one has served. */
+  /** `home` is the node that the history names, unless another one has served. */
   #connect(home: string): Connection {
-    let abandon: ((error: string) => void) | undefined;
+    const owner: Owner = { home, abandon: undefined };
     return {
-      call: (call, timeoutMs) =>
-        new Promise((resolve) => {
-          const { timeline, stepped } = this.#parts;
-          const operation = { calls: [] as Call[], server: home, isOver: false };
-          const end = (outcome: Outcome): void => {
-            if (operation.isOver) return;
-            operation.isOver = true;
-            timeout.cancel();
-            for (const one of operation.calls) one.onReturn = undefined;
-            resolve(operation.server === home ? outcome : { ...outcome, node: operation.server });
-          };
-          const unknown = (error: string): void => end({ kind: 'unknown', error });
-          const timeout = timeline.at(timeline.nowNs() + timeoutMs * 1e6, () =>
-            unknown(clientTimeout),
-          );
-          abandon = unknown;
-          const request = (command: object) => this.#request(command, operation);
-          const client = clientOver({ request, close() {} }, stepped.declared.operations);
-          Promise.try(perform, client, call, stepped.system.maxValueSize).then(
-            (result) => end({ kind: 'ok', result }),
-            (error: Error) => end(this.#outcomeOf(call.f, error)),
-          );
-        }),
-      close: () => abandon?.('the connection was closed'),
+      call: (call, timeoutMs) => this.#call(owner, call, timeoutMs),
+      close: () => {
+        owner.abandon?.('the connection was closed');
+        this.#owned.delete(owner);
+      },
     };
+  }
+
+  #call(owner: Owner, call: WorkloadCall, timeoutMs: number): Promise<Outcome> {
+    const { timeline, stepped } = this.#parts;
+    const { promise, resolve } = Promise.withResolvers<Outcome>();
+    const operation: Operation = { owner, calls: [], server: owner.home };
+    const end = (outcome: Outcome): void => {
+      const { calls, server } = operation;
+      timeout.cancel();
+      for (const one of calls) one.onReturn = undefined;
+      resolve(server === owner.home ? outcome : { ...outcome, node: server });
+    };
+    const abandon = (error: string): void => end({ kind: 'unknown', error });
+    const timeout = timeline.at(timeline.nowNs() + timeoutMs * 1e6, () => abandon(clientTimeout));
+    const request = (command: object) => this.#request(command, operation);
+    const client = clientOver({ request, close() {} }, stepped.declared.operations);
+    owner.abandon = abandon;
+    Promise.try(perform, client, call, stepped.system.maxValueSize).then(
+      (result) => end({ kind: 'ok', result }),
+      (error: Error) => end(this.#outcomeOf(call.f, error)),
+    );
+    return promise;
   }
 
   get #abandoned(): Caller[] {
     return [...this.#callers.values()].filter(({ call }) => call && !call.onReturn);
   }
 
-  #request(command: object, operation: { calls: Call[]; server: string }): Promise<unknown> {
+  #request(command: object, operation: Operation): Promise<unknown> {
     const { timeline } = this.#parts;
-    const caller = this.#idleCaller();
+    const caller = this.#callerOf(operation.owner);
     const request = { id: this.#parts.nextId(), client: Number(caller.name.slice(1)), ...command };
     return new Promise((resolve, reject) => {
       const call: Call = {
@@ -170,9 +194,18 @@ export class ClientPool {
     return { kind: 'unknown', error: error.message };
   }
 
-  #idleCaller(): Caller {
-    const idle = this.#callers.values().find(({ call }) => call === undefined);
-    if (idle) return idle;
+  /** A process keeps its client, because that may guarantee the order of a session. */
+  #callerOf(owner: Owner): Caller {
+    const own = this.#owned.get(owner);
+    if (own && own.call === undefined) return own;
+    const taken = new Set(this.#owned.values());
+    const idle = this.#callers.values().find((one) => !one.call && !taken.has(one));
+    const caller = idle ?? this.#start();
+    this.#owned.set(owner, caller);
+    return caller;
+  }
+
+  #start(): Caller {
     const { stepped, servers, options, seed } = this.#parts;
     for (const { name } of this.#abandoned.slice(abandonedMax)) this.#crash(name);
     const node = clientName(++this.started);

@@ -130,11 +130,9 @@ export class Retries {
   /** A connection that has lost a message breaks, as soon as its client runs. */
   *#lose(client: WorldNode, node: WorldNode): Script {
     if (this.#own.network === 'datagram') return;
-    const connection = this.#own.links.between(client, node);
-    do {
-      if (client.isRunning) this.#means.plan.disconnect(client, node);
-      yield;
-    } while (client.isPaused && connection.isOpen);
+    while (client.isPaused) yield;
+    this.#means.plan.disconnect(client, node);
+    yield;
   }
 
   /** The client's further attempts wait for `between`. A read then shows what they have done. */
