@@ -46,6 +46,11 @@ function raft({
 }
 
 describe('proposed positions in a log', () => {
+  it('do not apply to an append that doubles as a snapshot', () => {
+    const previous = (prevLogIndex) => ({ prevLogIndex, hasSnapshot: false });
+    assert.deepEqual(propose(raft({ previous })).appendEntries.when, { hasSnapshot: false });
+  });
+
   it("tell a candidate's last index from a length, and omit one that has another base", () => {
     const of = (stated) => propose(raft({ candidate: (last) => ({ lastLogIndex: stated(last) }) }));
     assert.deepEqual(of((last) => last).requestVote, {

@@ -11,6 +11,7 @@ import {
   consentIn,
   fieldNamed,
   groupIn,
+  isBoolean,
   type MessageType,
   pairedWith,
   refusalWord,
@@ -176,7 +177,10 @@ function appendMapping(type: MessageType, note: NoteField): MessageMapping {
   const term = termIn(type);
   // With a compound term, an index and a term do not identify an entry.
   const log = typeof term === 'string' && logIn(type, term, note);
-  return { ...type.selector, group: groupIn(type), term, ...log };
+  // Some appends double as snapshots, and their entries and indexes then mean something else.
+  const flag = fieldNamed(type.fields, [/^(has|is|with)snap(shot)?$/], isBoolean);
+  const selector = selected(type, flag === undefined ? undefined : { [flag]: false });
+  return { ...selector, group: groupIn(type), term, ...log };
 }
 
 /** Only a leader sends an append. A snapshot may have the entries after it. */
