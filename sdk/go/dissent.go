@@ -24,6 +24,7 @@ import (
 
 // Node is one incarnation of a node. With WriteAsync, it also needs a method Synced().
 // An optional Flush() is called after each batch of its inputs.
+// The program's own client is a Node too, with an optional Disconnected(node string).
 type Node interface {
 	Tick()
 	Receive(from string, body json.RawMessage)
@@ -81,6 +82,9 @@ func (io *IO) Respond(id uint64, value any) { io.finish(id, "respond", "value", 
 // Refuse promises that the request will never take effect. The leader may be "".
 func (io *IO) Refuse(id uint64, leader string) { io.finish(id, "refuse", "leader", leader) }
 
+// Indeterminate ends a request of the program's own client that may or may not take effect.
+func (io *IO) Indeterminate(id uint64, text string) { io.finish(id, "indeterminate", "text", text) }
+
 // Role reports "leader", "candidate" or "follower", whether or not that has changed.
 func (io *IO) Role(role string, term uint64) {
 	if role != io.role || term != io.term {
@@ -94,6 +98,11 @@ func (io *IO) Applied(index uint64, value string) { io.emit("apply", "index", in
 func (io *IO) InstalledSnapshot(index uint64)     { io.emit("snapshot", "index", index) }
 func (io *IO) Members(names []string)             { io.emit("members", "members", append([]string{}, names...)) }
 func (io *IO) Logf(format string, args ...any)    { io.emit("log", "text", fmt.Sprintf(format, args...)) }
+
+// AppliedRequest is Applied for an entry that holds the client's request with this ID.
+func (io *IO) AppliedRequest(index uint64, value string, id uint64) {
+	io.emit("apply", "index", index, "value", value, "request", id)
+}
 
 // Store is a state machine for all key-value requests. As JSON, it is its own snapshot.
 type Store struct {
@@ -220,7 +229,7 @@ type steppedInput struct {
 	Type, Node, From string
 	Now, Version     int64
 	Body, Cluster    json.RawMessage // Nil if absent.
-	Timers           bool
+	Timers, Client   bool
 }
 
 var steppedEffects []byte  // The responses that are not written yet.
@@ -235,8 +244,15 @@ type steppedKey struct {
 	name    string
 }
 
+// steppedStartClient is nil unless the program has its own client.
+var steppedStartClient func(*IO, Start) Node
+
 // Serve runs all nodes. It calls start for each of them, and again after every crash.
-func Serve(start func(*IO, Start) Node) {
+// An optional second function starts each of the program's own clients.
+func Serve(start func(*IO, Start) Node, client ...func(*IO, Start) Node) {
+	if len(client) > 0 {
+		steppedStartClient = client[0]
+	}
 	lines, output := bufio.NewReaderSize(os.Stdin, 1<<16), steppedTakeStdout()
 	// A test is short, and collections would take much of it.
 	debug.SetGCPercent(400)
@@ -332,8 +348,13 @@ func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool)
 	switch {
 	case input.Type == "start" && input.Version != 1:
 		panic("this glue is for version 1 of the contract")
+	case input.Type == "start" && input.Client && steppedStartClient == nil:
+		panic("the adapter declares `client`, but Serve or ServeAsync has no second argument")
 	case input.Type == "start":
-		io.hasTimers = input.Timers
+		if io.hasTimers = input.Timers; input.Client {
+			io.emit("client")
+			start = steppedStartClient
+		}
 		io.node = start(io, input.Start)
 	case io.node == nil:
 	case input.Type == "tick":
@@ -344,6 +365,10 @@ func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool)
 		request := Decode[Request](input.Body)
 		io.pending[request.ID] = true
 		io.node.Request(request)
+	case input.Type == "disconnected":
+		if client, ok := io.node.(interface{ Disconnected(string) }); ok {
+			client.Disconnected(input.From)
+		}
 	case input.Type == "synced":
 		io.node.(interface{ Synced() }).Synced()
 	case input.Type == "wake":
@@ -500,6 +525,8 @@ func parseInput(line []byte, first int) (input steppedInput, end int) {
 			input.Version = integer(value)
 		case `"timers"`:
 			input.Timers = string(value) == "true"
+		case `"client"`:
+			input.Client = string(value) == "true"
 		case `"seed"`:
 			input.Seed = integer(value)
 		case `"nodes"`:

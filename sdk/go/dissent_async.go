@@ -11,12 +11,14 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"maps"
 	"os"
 	ossignal "os/signal"
 	"regexp"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -34,15 +36,29 @@ type AsyncNode interface {
 	Request(request Request)
 }
 
+// AsyncClient is one of the program's own clients. It gets one request at a time, which Respond,
+// Refuse or Indeterminate must end. With a method Handle, it also gets what nodes send to it.
+type AsyncClient interface {
+	Request(request Request)
+}
+
 // Async is a node's network and disk. Its clock is that of the package time.
 type Async struct {
 	*IO
 	CallTimeout time.Duration
 	lock        sync.Mutex
 	lastCall    uint64
-	calls       map[uint64]chan asyncMessage
+	calls       map[uint64]asyncCall
 	unsynced    []chan struct{}
 }
+
+type asyncCall struct {
+	to     string
+	result chan asyncMessage // Closed if the connection breaks.
+}
+
+// ErrDisconnected means that a client's connection broke. Its call may or may not have been handled.
+var ErrDisconnected = errors.New("the connection broke")
 
 // ErrTimeout means that a call may or may not have been handled.
 var ErrTimeout = errors.New("the call timed out")
@@ -56,13 +72,16 @@ func (a *Async) Call(to, method string, body, response any) error {
 	a.lock.Lock()
 	a.lastCall++
 	id := a.lastCall
-	a.calls[id] = result
+	a.calls[id] = asyncCall{to, result}
 	a.lock.Unlock()
 	a.send(to, callField, id, method, body)
 	timer := time.NewTimer(a.CallTimeout)
 	defer timer.Stop()
 	select {
-	case m := <-result:
+	case m, isConnected := <-result:
+		if !isConnected {
+			return ErrDisconnected
+		}
 		if m.method == method+"Rejected" {
 			return errors.New(Decode[string](m.body))
 		}
@@ -98,7 +117,7 @@ func (a *Async) takeCall(id uint64) chan asyncMessage {
 	a.lock.Lock()
 	defer a.lock.Unlock()
 	defer delete(a.calls, id)
-	return a.calls[id]
+	return a.calls[id].result
 }
 
 const callField, responseField, valueField = `"msg_id":`, `"in_reply_to":`, `,"_value":`
@@ -161,10 +180,10 @@ var goOverlay, _ = any(&runtime.Frames{}).(interface {
 // asyncDriver is the stepped node that collects a batch of inputs, and then runs the goroutines.
 type asyncDriver struct {
 	io                     *Async
-	node                   AsyncNode // Nil until its start has returned.
+	node                   AsyncClient // Or an AsyncNode. Nil until its start has returned.
 	group                  goroutineGroup
 	wakeups, handlers      []func()
-	handled                map[[2]uint64]bool // By sender and ID.
+	handled                map[asyncCallID]bool
 	clock                  int64
 	lastMs, tickMs, ticks  int64
 	hasJumped, isReporting bool
@@ -178,26 +197,37 @@ type asyncDriver struct {
 	isFifo bool
 }
 
+type asyncCallID struct {
+	from string
+	id   uint64
+}
+
+// asyncEnter, if it is set, precedes each batch of a node. Its result follows that batch.
+var asyncEnter func(*asyncDriver) (leave func())
+
 // ServeAsync runs all nodes. It calls start for each of them, and again after every crash.
-func ServeAsync(start func(*Async, Start) AsyncNode) {
+// An optional second function starts each of the program's own clients.
+func ServeAsync(start func(*Async, Start) AsyncNode, client ...func(*Async, Start) AsyncClient) {
 	runtime.GOMAXPROCS(1)
 	running := map[steppedKey]*asyncDriver{}
 	serve := func(newGroup func(*asyncDriver) goroutineGroup) {
-		Serve(func(io *IO, s Start) Node {
-			key := steppedKey{io.cluster, io.Name}
-			if crashed := running[key]; crashed != nil {
-				crashed.group.Kill()
+		driven := func(start func(*Async, Start) AsyncClient) func(*IO, Start) Node {
+			return func(io *IO, s Start) Node {
+				key := steppedKey{io.cluster, io.Name}
+				if crashed := running[key]; crashed != nil {
+					crashed.group.Kill()
+				}
+				d := newAsyncDriver(io, s.Seed)
+				d.group, d.wakeups = newGroup(d), []func(){func() { d.node = start(d.io, s) }}
+				running[key] = d
+				return d
 			}
-			// IDs differ between incarnations, so that a late response matches no new call.
-			// With more than 15 digits, Dissent would need its slower JSON parser.
-			a := &Async{IO: io, CallTimeout: time.Second, lastCall: uint64(s.Seed) * 1e5, calls: map[uint64]chan asyncMessage{}}
-			d := &asyncDriver{io: a, handled: map[[2]uint64]bool{}, hasJumped: true, lastMs: io.Now, seed: uint64(s.Seed)}
-			// Programs use the nanoseconds as a seed.
-			d.clock = time.Date(2001, 1, 1, 0, 0, 0, io.Rand.IntN(1e6), time.UTC).UnixNano() + io.Now*1e6
-			d.group, d.wakeups = newGroup(d), []func(){func() { d.node = start(a, s) }}
-			running[key] = d
-			return d
-		})
+		}
+		var clients []func(*IO, Start) Node
+		for _, start := range client {
+			clients = append(clients, driven(start))
+		}
+		Serve(driven(func(a *Async, s Start) AsyncClient { return start(a, s) }), clients...)
 	}
 	if log.Writer() == os.Stderr {
 		log.SetOutput(&nodeLog)
@@ -208,6 +238,16 @@ func ServeAsync(start func(*Async, Start) AsyncNode) {
 	serve(func(d *asyncDriver) goroutineGroup {
 		return goOverlay.DissentNode(d.io.Rand.Uint64(), d.fail).(goroutineGroup)
 	})
+}
+
+func newAsyncDriver(io *IO, seed int64) *asyncDriver {
+	// IDs differ between incarnations, so that a late response matches no new call.
+	// With more than 15 digits, Dissent would need its slower JSON parser.
+	a := &Async{IO: io, CallTimeout: time.Second, lastCall: uint64(seed) * 1e5, calls: map[uint64]asyncCall{}}
+	d := &asyncDriver{io: a, handled: map[asyncCallID]bool{}, hasJumped: true, lastMs: io.Now, seed: uint64(seed)}
+	// Programs use the nanoseconds as a seed.
+	d.clock = time.Date(2001, 1, 1, 0, 0, 0, io.Rand.IntN(1e6), time.UTC).UnixNano() + io.Now*1e6
+	return d
 }
 
 // Several ticks at one time follow a pause or a clock jump. Overdue timers then fire only once.
@@ -252,9 +292,19 @@ func (d *asyncDriver) Receive(from string, text json.RawMessage) {
 		}
 	} else if m.idField == "" {
 		d.handlers = append(d.handlers, func() { d.handle(from, m) })
-	} else if call := [2]uint64{Number(from), m.id}; !d.handled[call] {
+	} else if call := (asyncCallID{from, m.id}); !d.handled[call] {
 		d.handled[call] = true
 		d.handlers = append(d.handlers, func() { d.respond(from, m) })
+	}
+}
+
+// Disconnected fails the client's calls to this node, in the order in which it made them.
+func (d *asyncDriver) Disconnected(node string) {
+	for _, id := range slices.Sorted(maps.Keys(d.io.calls)) {
+		if d.io.calls[id].to == node {
+			result := d.io.takeCall(id)
+			d.wakeups = append(d.wakeups, func() { close(result) })
+		}
 	}
 }
 
@@ -262,7 +312,10 @@ func (d *asyncDriver) handle(from string, m asyncMessage) any {
 	if d.isFifo {
 		d.exempt()
 	}
-	return d.node.Handle(from, m.method, m.body)
+	if node, ok := d.node.(AsyncNode); ok {
+		return node.Handle(from, m.method, m.body)
+	}
+	return nil
 }
 
 // exempt keeps the calling goroutine from being preempted.
@@ -301,7 +354,9 @@ const ticksPerStackDump = 40
 
 func (d *asyncDriver) Flush() {
 	collectGarbage()
-	nodeLog.current = d
+	if nodeLog.current = d; asyncEnter != nil {
+		defer asyncEnter(d)()
+	}
 	// Timers are monotonic, so a clock that is set back only loses one step.
 	d.advance(d.clock + max(0, d.io.Now-d.lastMs)*1e6)
 	inputs := d.wakeups

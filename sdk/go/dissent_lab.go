@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/gob"
 	"encoding/json"
+	"fmt"
 	"log"
 	"reflect"
 	"slices"
@@ -40,26 +41,20 @@ type labState struct {
 
 // ServeLab takes the function Make of your Raft.
 func ServeLab[End, Persister, Message any, Raft labRaft](makeRaft func([]*End, int, *Persister, chan Message) Raft) {
-	persisterHook, endHook := labHook[Persister](), labHook[End]()
-	// Gob numbers types in the order of their first use, which must not depend on earlier tests.
-	Check(gob.NewEncoder(&bytes.Buffer{}).Encode([]any{}))
+	prepareLab(reflect.TypeFor[End]())
 	ServeAsync(func(a *Async, s Start) AsyncNode {
 		every, isGiven := s.Options["snapshotEvery"].(float64)
 		if !isGiven || every < 0 {
 			every = []float64{3, 10, 100}[a.Rand.IntN(3)]
 		}
 		n := &labNode{Async: a, snapshotEvery: int(every), methods: map[string]reflect.Value{}}
-		peers, disk, applied := make([]*End, len(s.Nodes)), new(Persister), make(chan Message)
-		for i, name := range s.Nodes {
-			peers[i] = new(End)
-			endHook(peers[i], func(method string, args, reply any) bool { return n.call(name, method, args, reply) })
+		peers := labEnds(reflect.TypeFor[[]*End](), s.Nodes, n.call).Interface().([]*End)
+		disk, applied := new(Persister), make(chan Message)
+		if snapshot := n.recover(any(disk).(labPersister), s.Records); len(snapshot) > 0 {
+			n.restore(snapshot)
 		}
-		persisterHook(disk, n.recover(any(disk).(labPersister), s.Records))
 		n.raft = makeRaft(peers, slices.Index(s.Nodes, a.Name), disk, applied)
-		receiver := reflect.ValueOf(n.raft)
-		for i := range receiver.NumMethod() {
-			n.methods[receiver.Elem().Type().Name()+"."+receiver.Type().Method(i).Name] = receiver.Method(i)
-		}
+		n.addMethods(n.raft)
 		go func() {
 			for message := range applied {
 				n.apply(reflect.ValueOf(message))
@@ -69,18 +64,37 @@ func ServeLab[End, Persister, Message any, Raft labRaft](makeRaft func([]*End, i
 	})
 }
 
-func labHook[T any]() func(target *T, hook any) {
-	field, ok := reflect.TypeFor[T]().FieldByName("Dissent")
-	if !ok {
+func prepareLab(end reflect.Type) {
+	if _, ok := end.FieldByName("Dissent"); !ok {
 		log.Fatal("error: only the `build` of dissent.yaml can build this program, so omit --skip-build")
 	}
-	return func(target *T, hook any) {
-		reflect.ValueOf(target).Elem().FieldByIndex(field.Index).Set(reflect.ValueOf(hook))
+	// Gob numbers types in the order of their first use, which must not depend on earlier tests.
+	Check(gob.NewEncoder(&bytes.Buffer{}).Encode([]any{}))
+}
+
+func setLabHook(target reflect.Value, hook any) {
+	target.Elem().FieldByName("Dissent").Set(reflect.ValueOf(hook))
+}
+
+// labEnds returns a slice of the course's *ClientEnd, with one for each node.
+func labEnds(of reflect.Type, nodes []string, call func(to, method string, args, reply any) bool) reflect.Value {
+	ends := reflect.MakeSlice(of, len(nodes), len(nodes))
+	for i, name := range nodes {
+		ends.Index(i).Set(reflect.New(of.Elem().Elem()))
+		setLabHook(ends.Index(i), func(method string, args, reply any) bool { return call(name, method, args, reply) })
+	}
+	return ends
+}
+
+func (n *labNode) addMethods(service any) {
+	receiver := reflect.ValueOf(service)
+	for i := range receiver.NumMethod() {
+		n.methods[receiver.Elem().Type().Name()+"."+receiver.Type().Method(i).Name] = receiver.Method(i)
 	}
 }
 
-// recover fills the persister, and returns what to do after each save.
-func (n *labNode) recover(disk labPersister, records []json.RawMessage) func() {
+// recover fills the persister, has it write each later save, and returns its snapshot.
+func (n *labNode) recover(disk labPersister, records []json.RawMessage) []byte {
 	var saved [2][]byte
 	for _, record := range records {
 		saved = Decode[[2][]byte](record)
@@ -90,17 +104,15 @@ func (n *labNode) recover(disk labPersister, records []json.RawMessage) func() {
 			disk.(interface{ SaveStateAndSnapshot(_, _ []byte) }).SaveStateAndSnapshot(saved[0], saved[1])
 		}
 	}
-	if len(saved[1]) > 0 {
-		n.restore(saved[1])
-	}
-	return func() {
+	setLabHook(reflect.ValueOf(disk), func() {
 		now := [2][]byte{disk.ReadRaftState(), disk.ReadSnapshot()}
 		if !slices.EqualFunc(now[:], saved[:], bytes.Equal) {
 			saved = now
 			// A save takes no time in the lab, so the node's later effects wait instead of its caller.
 			n.IO.Replace(now)
 		}
-	}
+	})
+	return saved[1]
 }
 
 func (n *labNode) call(to, method string, args, reply any) bool {
@@ -120,7 +132,7 @@ func (n *labNode) Handle(from, name string, body json.RawMessage) any {
 	if !ok {
 		panic("unknown RPC method " + name)
 	}
-	n.isCandidate = false
+	n.isCandidate = n.isCandidate && from[0] == 'c' // A clerk's call does not end a candidacy.
 	args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
 	decodeLab(body, args.Interface())
 	method.Call([]reflect.Value{args.Elem(), reply})
@@ -194,19 +206,73 @@ const labGobField = `,"_gob":`
 // encodeLab uses JSON, which is several times faster than the lab's gob, and which the rules read.
 // That loses the type of a command other than a string, so such commands are added as gob.
 func encodeLab(message any) encodedJSON {
-	text, commands, isExact := Encode(message), []any{}, true
+	commands, isExact := []any{}, true
 	walkLab(reflect.ValueOf(message), func(v reflect.Value) {
 		if v.Kind() == reflect.Interface {
 			_, isString := v.Interface().(string)
 			commands, isExact = append(commands, v.Interface()), isExact && (isString || v.IsNil())
 		}
 	})
-	if isExact || text[0] != '{' {
+	if isExact {
+		return Encode(message)
+	}
+	text, err := json.Marshal(message)
+	if err != nil {
+		text = Encode(labSent(reflect.ValueOf(message), false))
+	}
+	if text[0] != '{' {
 		return text
 	}
 	var data bytes.Buffer
 	Check(gob.NewEncoder(&data).Encode(commands))
 	return append(appendJSON(append(text[:len(text)-1], labGobField...), data.Bytes()), '}')
+}
+
+// labSent returns what gob sends of a value, in a form that JSON can encode. Within a command, it
+// omits the fields that are empty, so that the sender's copy equals that of each recipient.
+func labSent(v reflect.Value, isCommand bool) any {
+	switch kind := v.Kind(); {
+	case !v.IsValid() || kind == reflect.Chan || kind == reflect.Func:
+		return nil
+	case kind == reflect.Pointer || kind == reflect.Interface:
+		return labSent(v.Elem(), isCommand || kind == reflect.Interface)
+	case kind == reflect.Struct:
+		fields := map[string]any{}
+		for i := range v.NumField() {
+			if field := v.Field(i); field.CanInterface() && !(isCommand && labIsEmpty(field)) {
+				fields[v.Type().Field(i).Name] = labSent(field, isCommand)
+			}
+		}
+		return fields
+	case kind == reflect.Map:
+		entries := map[string]any{}
+		for key, value := range v.Seq2() {
+			entries[fmt.Sprint(key)] = labSent(value, isCommand)
+		}
+		return entries
+	case kind == reflect.Slice && v.Type().Elem().Kind() != reflect.Uint8:
+		items := make([]any, v.Len())
+		for i := range items {
+			items[i] = labSent(v.Index(i), isCommand)
+		}
+		return items
+	}
+	return v.Interface()
+}
+
+// labIsEmpty reports whether gob omits a field with this value.
+func labIsEmpty(v reflect.Value) bool {
+	switch v.Kind() {
+	case reflect.Chan, reflect.Func:
+		return true
+	case reflect.Slice, reflect.Map:
+		return v.Len() == 0
+	case reflect.Pointer:
+		return v.IsNil() || labIsEmpty(v.Elem())
+	case reflect.Struct:
+		return len(labSent(v, true).(map[string]any)) == 0
+	}
+	return v.IsZero()
 }
 
 func decodeLab(text []byte, target any) {

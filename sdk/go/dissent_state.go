@@ -49,7 +49,9 @@ var (
 	dissentPackages   = append(strings.Fields(os.Getenv("DISSENT_TRACE_PACKAGES")), "", "main")
 	dissentFieldNames = map[reflect.Type][]string{}
 	// The glue's own nodes, with the field that holds the tested one.
-	dissentWrappers = map[string]string{"*main.asyncDriver": "node", "*main.labNode": "raft"}
+	dissentWrappers = map[string]string{
+		"*main.asyncDriver": "node", "*main.labNode": "raft", "*main.labService": "server", "*main.labClerk": "clerk",
+	}
 )
 
 // update returns the changes since its last call, as the members of a JSON object.

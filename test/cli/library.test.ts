@@ -259,6 +259,22 @@ describe('init in a library', () => {
     await dissent('test --dry-run --system-options {"snapshotEvery":0}');
   });
 
+  for (const [state, server, expected] of [
+    ['a skeleton', '// kv.rf.Start(op)', /glue for MIT's Raft lab/],
+    ['implemented', 'kv.rf.Start(op)', /glue for MIT's key-value lab/],
+  ] as const)
+    it(`chooses the layer of MIT's lab if its service is ${state}`, async () => {
+      const output = await dissent('init', {
+        'go.mod': 'module lab',
+        'labrpc/labrpc.go': '',
+        'raft/raft.go': 'func Make(peers []*labrpc.ClientEnd)',
+        'kvraft/client.go': 'end.Call("KVServer.Get")',
+        'kvraft/config.go': 'cfg.Start()',
+        'kvraft/server.go': `func StartKVServer() {\n${server}\n}`,
+      });
+      assert.match(output, expected);
+    });
+
   for (const [parts, code, expected] of [
     [
       'lacks',

@@ -22,6 +22,12 @@ const sdkFiles: Readonly<Record<string, SdkFile>> = {
   'dissent.go': { folder: go },
   'dissent_async.go': { folder: go, needs: ['dissent.go', 'dissent_stalls.go'] },
   'dissent_lab.go': { folder: go, needs: ['dissent.go', 'dissent_async.go'] },
+  'dissent_lab_clerk.go': { folder: go },
+  'dissent_lab_counters.go': { folder: go },
+  'dissent_lab_service.go': {
+    folder: go,
+    needs: ['dissent_lab.go', 'dissent_lab_clerk.go', 'dissent_lab_counters.go'],
+  },
   'dissent_server.go': { folder: go },
   'dissent_stalls.go': { folder: go },
   'dissent.py': { folder: python, needs: ['dissent_state.py', 'dissent_trace.py'] },

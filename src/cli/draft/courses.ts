@@ -21,16 +21,32 @@ const codeIn = (tree: Tree, folder: string): string =>
     .map((file) => sourceText(tree, file).replace(/\/\/.*|\/\*[\s\S]*?\*\//g, ''))
     .join('\n');
 
-/** The whole node. Throws BadInput outside the lab's module. Its package is `raft1` since 2025. */
-export function labMain(tree: Tree): string {
+/** The packages have the suffix 1 since 2025. */
+const labPackage = (tree: Tree, name: string): string => (has(tree, `${name}1`) ? `${name}1` : name);
+
+/** The whole node, which imports these packages. Throws BadInput outside the lab's module. */
+export function labMain(tree: Tree, packages: readonly string[], call: string): string {
   const module = moduleOf(tree);
   if (module === undefined || labRootOf(tree) !== '')
     throw new BadInput(
       "the glue for MIT's lab belongs in the lab's Go module.\nnext: run init in the folder that has go.mod and labrpc, usually src",
     );
-  const path = JSON.stringify(`${module}/${has(tree, 'raft1') ? 'raft1' : 'raft'}`);
-  return `// This node is complete; see docs/courses.md.\npackage main\n\nimport raft ${path}\n\nfunc main() { ServeLab(raft.Make) }\n`;
+  const imports = packages.map(
+    (name) => `import ${name} ${JSON.stringify(`${module}/${labPackage(tree, name)}`)}\n`,
+  );
+  return `// This node is complete; see docs/courses.md.\npackage main\n\n${imports.join('')}\nfunc main() { ${call} }\n`;
 }
+
+/** Whether the clerk calls a server, and that calls Raft. The course's skeleton does neither. */
+export function hasLabService(tree: Tree): boolean {
+  const tester = /\/(?:config|test|proxy|rsm\/server)\.go$/;
+  const files = tree.files.filter((file) => !tester.test(file));
+  const code = codeIn({ ...tree, files }, labPackage(tree, 'kvraft'));
+  return code.includes('.Call(') && code.includes('.Start(');
+}
+
+/** Whether `Put` takes a version, and there is no `Append`. */
+export const isVersionedLab = (tree: Tree): boolean => has(tree, 'kvraft1');
 
 /** The `starter` with the imports of this module. Throws BadInput outside TinyKV's module. */
 export function tinyKvMain(tree: Tree, starter: string): string {

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { parse } from 'smol-toml';
 import { nodeFolder as folder } from '../../adapter/sdk/files.ts';
-import { labMain, tinyKvMain, tinyKvParts } from './courses.ts';
+import { hasLabService, isVersionedLab, labMain, tinyKvMain, tinyKvParts } from './courses.ts';
 import { type ServerDraft, socketGlues } from './sockets.ts';
 import { copies, example } from './starter-files.ts';
 import { fields, lineOf } from './text.ts';
@@ -51,6 +51,8 @@ export interface Glue {
   readonly isServer?: true;
   /** Selects it, if a line of the library's code matches. Omitted for the language's default. */
   readonly evidence?: RegExp;
+  /** A further condition for `evidence`. */
+  fits?(tree: Tree): boolean;
   /** Matches a use of the real clock, which this glue controls. Any `evidence` takes precedence. */
   readonly clockEvidence?: RegExp;
   /** Whether its node counts ten ticks for an election timeout, so that any value is right. */
@@ -69,6 +71,20 @@ const goDraft = (glue: string, main: string): Draft => ({
 
 const snapshotOption = (every: number): string =>
   `{ snapshotEvery: ${every} }     # entries between snapshots: -1 varies them, and 0 takes none`;
+
+function labServiceDraft(tree: Tree): Draft {
+  const call = 'ServeLabService(raft.Make, kvraft.StartKVServer, kvraft.MakeClerk)';
+  return {
+    ...goDraft('dissent_lab_service.go', labMain(tree, ['kvraft', 'raft'], call)),
+    abilities: [
+      "  client: { network: rpc }     # the course's network; stream is a real one, in which requests arrive late",
+      ...(isVersionedLab(tree)
+        ? ['  operations: [read, write, cas, add, append]     # each a Get and a versioned Put']
+        : ['  operations: [read, write, append]', 'workloads: [register, set-full]']),
+    ],
+    options: '{ maxraftstate: 0 }     # 0 varies it, and -1 takes no snapshots',
+  };
+}
 
 function tinyKvDraft(tree: Tree): Draft {
   const { hasSnapshots, hasTransfers } = tinyKvParts(tree);
@@ -130,13 +146,23 @@ const asyncPage = 'async-nodes.md';
 /** Within a language, the first that fits is chosen. */
 export const glues: readonly Glue[] = [
   {
+    name: 'go-mit-kv',
+    language: 'go',
+    purpose: "MIT's key-value lab, with its Raft and Clerk",
+    page: 'courses.md',
+    evidence: /\bfunc StartKVServer\b/,
+    fits: hasLabService,
+    electionTimeoutMs: 300,
+    draft: labServiceDraft,
+  },
+  {
     name: 'go-mit-lab',
     language: 'go',
     purpose: "MIT's Raft lab",
     page: 'courses.md',
     evidence: /\[\]\*labrpc\.ClientEnd/,
     electionTimeoutMs: 300,
-    draft: (tree) => ({ ...goDraft('dissent_lab.go', labMain(tree)), options: snapshotOption(-1) }),
+    draft: (tree) => ({ ...goDraft('dissent_lab.go', labMain(tree, ['raft'], 'ServeLab(raft.Make)')), options: snapshotOption(-1) }),
   },
   {
     name: 'go-tinykv',

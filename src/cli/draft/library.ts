@@ -93,7 +93,7 @@ export function chooseGlue(
   const { folder, ...library } = algorithmPackage(all, language) ?? { ...all, folder: '.' };
   if (last.name === wanted) return { glue: last, folder };
   for (const kind of ['evidence', 'clockEvidence'] as const) {
-    for (const glue of candidates) {
+    for (const glue of candidates.filter((one) => one.fits?.(tree) ?? true)) {
       const reason = glue[kind] && search(library, glue.language, glue[kind]);
       if (reason) return { glue, folder, reason };
     }

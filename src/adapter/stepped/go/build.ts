@@ -83,7 +83,7 @@ export function nodeOverlay(
     ...(has('dissent_async.go')
       ? runtimeFiles(environment.GOVERSION, GOROOT, warn, courseEdits(folder))
       : steppedFiles(folder, environment.GOVERSION, GOROOT)),
-    ...(has('dissent_lab.go') ? labFiles(dirname(folder)) : []),
+    ...(has('dissent_lab.go') ? labFiles(folder) : []),
   ];
   const PATH = [join(GOROOT, 'bin'), process.env['PATH']].join(delimiter);
   return { files, variables: { GOROOT, GOTOOLCHAIN: 'local', PATH } };

@@ -25,12 +25,30 @@ export const runtimeEdits: Edits = {
   ],
   'runtime/select.go': [
     [/cheaprandn\(uint32\(norder \+ 1\)\)/, 'stepChoice() % uint32(norder+1)'],
+    [/\bblockTimerChan\(c\)/, 'if !stepOrdersTimers { $& }'],
+    [
+      /nextp = &gp\.waiting/,
+      '$&; for _, i := range pollorder { if c := scases[i].c; stepOrdersTimers && c.timer != nil { blockTimerChan(c) } }',
+    ],
     atStartOf('selectgo', 'if !block { stepPoll() }; stepPoint()'),
+    [
+      /^\treturn casi, recvOK$/m,
+      'if recvOK { stepReceived(scases[casi].c, scases[casi].elem) }; $&',
+    ],
   ],
   'runtime/chan.go': [
     atStartOf('selectnbrecv', 'stepPoll()'),
     atStartOf('chansend', 'stepPoint()'),
     atStartOf('chanrecv', 'stepPoint()'),
+    [
+      /^\tchanrecv\(c, elem, true\)$/m,
+      'if _, ok := chanrecv(c, elem, true); ok { stepReceived(c, elem) }',
+    ],
+    [/^\t_, received = chanrecv\(c, elem, true\)$/m, '$&; if received { stepReceived(c, elem) }'],
+    [
+      /^\treturn (chanrecv\(c, elem, false\))$/m,
+      'if selected, received = $1; received { stepReceived(c, elem) }; return',
+    ],
   ],
   'runtime/runtime2.go': [[/valgrindStackID uintptr/, '$&; step stepTask']],
   'runtime/time.go': [
@@ -105,6 +123,8 @@ type stepNode struct {
 	held []stepHeld // In the order of their acquisition.
 	decide stepDecider
 	join func(_, _ func()) func()
+	observed *_type
+	observe func(channel uintptr, value any)
 }
 
 var (
@@ -123,6 +143,12 @@ var stepSeeded struct {
 func (*Frames) DissentSeed(seed uint64) {
 	stepSeeded.g, stepSeeded.maps, stepSeeded.random = getg(), stepNext(&seed), stepNext(&seed)
 }
+
+var stepOrdersTimers bool
+
+// DissentOrderTimers has a select start its timers in a seeded order, and not in that of their
+// addresses. The glue must ask for it, because it changes the executions of stored repros.
+func (*Frames) DissentOrderTimers() { stepOrdersTimers = true }
 
 // DissentNode is a method so that the glue can test for it, and also compiles without it.
 func (*Frames) DissentNode(seed uint64, fail func(string, any)) any {
@@ -291,6 +317,20 @@ func stepPanic(reason any) {
 	if stepNodeOf(getg()) != nil {
 		runningPanicDefers.Add(-1)
 		StepFail("panic", reason)
+	}
+}
+
+// Observe has f called by each goroutine that has received a value of the type of this struct.
+// A goroutine that relayed the values would instead add a buffer to their channel.
+func (n *stepNode) Observe(sample any, f func(channel uintptr, value any)) {
+	n.observed, n.observe = efaceOf(&sample)._type, f
+}
+
+func stepReceived(c *hchan, elem unsafe.Pointer) {
+	if n := stepNodeOf(getg()); n != nil && n.observed == c.elemtype && elem != nil {
+		var value any
+		*efaceOf(&value) = eface{c.elemtype, convT(c.elemtype, elem)}
+		n.observe(uintptr(unsafe.Pointer(c)), value)
 	}
 }
 

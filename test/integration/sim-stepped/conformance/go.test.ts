@@ -171,6 +171,7 @@ describe('the SDK for Go', () => {
     {
       ...common,
       name: 'go-sync',
+      hasClient: true,
       kind: 'sync',
       build: build('overlay', 'sync'),
       limits: jsonLimits,
@@ -200,6 +201,7 @@ describe('the SDK for Go', () => {
     {
       ...withGoroutines,
       name: 'go-async',
+      hasClient: true,
       build: build('overlay', 'async'),
       limits: { ...jsonLimits, ...runtimeLimits },
     },

@@ -19,6 +19,7 @@ const hooks: Edits = {
     [/line := steppedEffects\b/, 'fields = dissentEffect(kind, fields); $&'],
   ],
   'dissent_lab.go': [atStartOf('(n *labNode) apply', 'dissentReceive(message)')],
+  'dissent_lab_service.go': [atStartOf('(n *labService) report', 'dissentReceive(message)')],
 };
 
 /** By path: the tracer, and the glue of the main package with calls of it. */

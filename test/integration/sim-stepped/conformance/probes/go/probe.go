@@ -22,9 +22,11 @@ func main() {
 	log.SetFlags(0)
 	switch os.Args[1] {
 	case "sync":
-		Serve(func(io *IO, s Start) Node { return &syncProbe{probe: newProbe(io, s)} })
+		Serve(func(io *IO, s Start) Node { return &syncProbe{probe: newProbe(io, s)} },
+			func(io *IO, _ Start) Node { return &syncClient{IO: io} })
 	case "async":
-		ServeAsync(func(a *Async, s Start) AsyncNode { return &asyncProbe{probe: newProbe(a.IO, s), async: a} })
+		ServeAsync(func(a *Async, s Start) AsyncNode { return &asyncProbe{probe: newProbe(a.IO, s), async: a} },
+			func(a *Async, _ Start) AsyncClient { return asyncClient{a} })
 	case "lab":
 		ServeLab(makeRaft)
 	case "idioms":
