@@ -11,6 +11,7 @@ const log = { lastIndex: 'length - 1', lastTerm: 'lastTerm' };
 const mappings = {
   'its own type': { preVote: { type: 'poll', term: 'term', ...log } },
   'a flag': { preVote: { type: 'ask', when: { 'trial?': true }, term: 'term', ...log } },
+  'only its name': {},
 };
 
 for (const [name, messages] of Object.entries(mappings)) {
@@ -18,7 +19,7 @@ for (const [name, messages] of Object.entries(mappings)) {
   function create() {
     const cluster = raft({ messages });
     const poll = (node, term, terms) =>
-      cluster.send(node, 'n3', messages.preVote.type, {
+      cluster.send(node, 'n3', Object(messages).preVote?.type ?? 'PreVoteRequest', {
         term,
         trial: true,
         length: terms.length + 1,
