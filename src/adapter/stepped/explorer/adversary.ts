@@ -20,6 +20,7 @@ import { blackout, type Probe } from './probes.ts';
 import type { Profile } from './profile.ts';
 import { backlogPerBeat, Requests, readOf } from './requests.ts';
 import { Retries } from './retries.ts';
+import { Rewinds } from './rewinds.ts';
 import { beatsPerTimeout } from './setup.ts';
 import { signatureOf } from './signature.ts';
 import type { World } from './world.ts';
@@ -58,6 +59,7 @@ export class Adversary implements Policy {
   readonly #retries: Retries | undefined;
   /** By signature: how often it has occurred. */
   readonly #counts = new Map<number, number>();
+  readonly #rewinds = new Rewinds();
   readonly #syncing = new Set<WorldNode>();
   #reactions: {
     readonly move: Pick<Move, 'make'>;
@@ -279,7 +281,7 @@ export class Adversary implements Policy {
     const sender = action.do === 'deliver' ? this.#world.nodeOf(action.from) : undefined;
     if (this.#world.faults.size > 0 && this.#hasSlowDisk(node)) action.holds ??= [node.name, 1];
     if (sender && sender !== node && restarts > 0 && dice.chance(restarts)) this.#restart(node);
-    const signature = signatureOf(action, effects, node, this.#world);
+    const signature = signatureOf(action, effects, node, this.#world, this.#rewinds);
     const bits = mix(key, signature);
     if (signature === 0) return;
     const count = (this.#counts.get(signature) ?? 0) + 1;
@@ -320,7 +322,7 @@ export class Adversary implements Policy {
   }
 
   #probe(
-    probe: Pick<Probe, 'endsAfter' | 'make'>,
+    probe: Pick<Probe, 'endsAfter' | 'lag' | 'make'>,
     node: WorldNode,
     sender: WorldNode | undefined,
   ): void {
@@ -331,7 +333,11 @@ export class Adversary implements Policy {
       this.#endMs = world.elapsedMs + probe.endsAfter * this.#plan.beatMs;
     }
     const move = { make: (means: Means) => probe.make(means, node, sender) };
-    this.#reactions.push({ move, target: node, due: world.trace.length });
+    this.#reactions.push({
+      move,
+      target: node,
+      due: world.trace.length + (probe.lag ?? 0) * world.nodes.length,
+    });
   }
 
   /** The node itself, the sender of its message, or a leader. */

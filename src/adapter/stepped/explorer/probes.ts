@@ -14,10 +14,14 @@ export interface Probe {
   /** The share of the episodes that have it, and the range of its chance at a rare step. */
   readonly share: number;
   readonly chance: readonly [number, number];
+  /** Replaces `share` where the protocol rules run, if mostly they see what it reveals. */
+  readonly shareWithRules?: number;
   /** It applies to so few steps that an episode may have it beside another. */
   readonly isNarrow?: true;
   /** If given, it is the last fault, and a calm phase follows after these beats. */
   readonly endsAfter?: number;
+  /** The actions per node that precede it, so that the other nodes can learn of the step. */
+  readonly lag?: number;
   isPossible(setup: Setup): boolean;
   applies(
     world: World,
@@ -30,7 +34,8 @@ export interface Probe {
 
 /** The node restarts, and gets no message until it has campaigned with what it has recovered. */
 const recovery: Probe = {
-  share: 0.35,
+  share: 0.15,
+  shareWithRules: 0.75,
   chance: [0.2, 1],
   isPossible: (setup) => canCrash(setup) && canPartition(setup),
   applies: ({ elections }, { name }, effects) =>
@@ -103,6 +108,34 @@ const succession: Probe = {
   },
 };
 
+/**
+ * A leader that has removed or demoted a voter keeps a minority of the others, and all non-voters.
+ * It must commit nothing more, since the majority goes on without it.
+ */
+const minority: Probe = {
+  share: 0.5,
+  chance: [0.6, 1],
+  isNarrow: true,
+  endsAfter: 5 * timeout,
+  lag: 6,
+  isPossible: (setup) => canPartition(setup) && setup.spares.length > 0,
+  applies: ({ membership }, { name, role }, effects) =>
+    role === 'leader' &&
+    membership.leaving.size > 0 &&
+    effects.some((one) => one.type === 'members' && one.node === name && one.members.length > 2),
+  make({ plan, requests }, leader) {
+    const { members = [] } = leader;
+    const others = plan.nodes.filter((one) => one !== leader && members.includes(one.name));
+    plan.healAll();
+    partition(
+      plan,
+      { shape: 'isolate' },
+      plan.dice.shuffled(others).slice(0, members.length / 2 + 1),
+    );
+    plan.invoke(leader, requests.update());
+  },
+};
+
 /** All nodes restart, so that none can remind another of what it has forgotten. */
 export const blackout: Pick<Probe, 'endsAfter' | 'isPossible' | 'make'> = {
   endsAfter: 0,
@@ -110,4 +143,10 @@ export const blackout: Pick<Probe, 'endsAfter' | 'isPossible' | 'make'> = {
   make: ({ plan }) => plan.inject(crashOf(plan), plan.nodes, 0),
 };
 
-export const probes: readonly Probe[] = [succession, interruptedCatchUp, recovery, interruption];
+export const probes: readonly Probe[] = [
+  minority,
+  succession,
+  interruptedCatchUp,
+  recovery,
+  interruption,
+];

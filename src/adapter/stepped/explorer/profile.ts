@@ -13,6 +13,8 @@ import { beatsPerTimeout, type Setup } from './setup.ts';
 export interface Profile {
   /** Decides which signatures have a reaction, and which shapes of message are slow. */
   readonly key: number;
+  /** Whether the protocol rules check it. */
+  readonly hasRules: boolean;
   /** The share of signatures that have a reaction. */
   readonly reactions: number;
   /** Moves and requests of the operator at random times, per beat. */
@@ -57,6 +59,9 @@ export interface Profile {
   readonly endsCalm: boolean;
 }
 
+/** The protocol rules cost more than all the rest of an episode. */
+const rulesShare = 1 / 3;
+
 /** Of these kinds, one makes delays a part of the test. */
 const delaying = ['partition', 'slow-link', 'loss', 'flapping', 'bandwidth'];
 
@@ -79,8 +84,10 @@ function drawMoves(dice: Dice, setup: Setup): Pick<Profile, 'moves' | 'depositio
 }
 
 /** Of the probes that apply to many steps, an episode has only one. */
-function drawProbes(dice: Dice, setup: Setup): Profile['probes'] {
-  const drawn = probes.filter((one) => one.isPossible(setup) && dice.chance(one.share));
+function drawProbes(dice: Dice, setup: Setup, hasRules: boolean): Profile['probes'] {
+  const drawn = probes.filter(
+    (one) => one.isPossible(setup) && dice.chance((hasRules && one.shareWithRules) || one.share),
+  );
   const broad = drawn.find(({ isNarrow }) => !isNarrow);
   return drawn
     .filter((probe) => probe.isNarrow || probe === broad)
@@ -95,8 +102,10 @@ export function drawProfile(setup: Setup, key: number): Profile {
   const stride = dice.pick(delays || faults.includes('pause') ? [1, 2, 3, 4, 6] : [1, 2]);
   const operates = faults.includes('transfer') || setup.spares.length > 0;
   const canScaleDown = faults.includes('membership') && setup.nodes.length > fewestTolerant;
+  const hasRules = dice.chance(rulesShare);
   return {
     key,
+    hasRules,
     reactions: dice.between(0.05, 0.5),
     moveRate: dice.between(0.2, 2) / beatsPerTimeout,
     operatorRate: dice.sometimes(operates ? 0.8 : 0, 0.2, 3) / beatsPerTimeout,
@@ -114,7 +123,7 @@ export function drawProfile(setup: Setup, key: number): Profile {
     batching: dice.sometimes(0.3, 0.2, 0.9),
     syncBeats: dice.sometimes(faults.length > 0 ? 0.5 : 0, 1, 20),
     ...drawMoves(dice, setup),
-    probes: drawProbes(dice, setup),
+    probes: drawProbes(dice, setup, hasRules),
     endsCalm: dice.chance(0.4),
   };
 }

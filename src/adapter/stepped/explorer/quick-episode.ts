@@ -33,7 +33,8 @@ export interface Task {
   readonly profile: number;
   readonly actions?: readonly Action[] | undefined;
   readonly absent?: readonly string[] | undefined;
-  readonly hasRules: boolean;
+  /** If omitted, the profile decides whether the protocol rules run. */
+  readonly hasRules?: boolean | undefined;
   /** If omitted, the adversary decides whether a calm phase follows. */
   readonly endsCalm?: boolean | undefined;
   readonly measuresVariety?: boolean;
@@ -82,8 +83,9 @@ export class QuickEpisode {
     const log: Witness = { effect: (_, one) => one.type === 'log' && this.printed(one.text) };
     const witnesses: Witness[] = [checks, log];
     const world = new World(setup, task.seed, workload, witnesses);
+    const profile = task.actions ? undefined : drawProfile(setup, task.profile);
     // A rule goes first, because it names the wrong step before a quick check sees its result.
-    if (task.hasRules)
+    if (task.hasRules ?? profile?.hasRules)
       witnesses.unshift(
         rulesWitness(
           rules,
@@ -92,9 +94,7 @@ export class QuickEpisode {
           (name) => checks.suspect(name),
         ),
       );
-    const adversary = task.actions
-      ? undefined
-      : new Adversary(world, drawProfile(setup, task.profile), task.seed, setup.episode.ms);
+    const adversary = profile && new Adversary(world, profile, task.seed, setup.episode.ms);
     const policy = adversary ?? replayOf(task.actions ?? []);
     this.#isFatal = fatalOutputTest(setup);
     this.#task = task;

@@ -10,9 +10,6 @@ import { type Abilities, Host } from './host.ts';
 import { fatalLine, type Result, stall, type Task } from './quick-episode.ts';
 import { setupOf } from './setup-of.ts';
 
-/** The protocol rules cost more than all the rest of an episode. */
-const rulesOneIn = 3;
-
 /** A variant of a shrunk episode costs about a tenth of a new one. */
 const variantsPerEpisode = 4;
 
@@ -43,7 +40,7 @@ function tasksOf({ seed, profile, search, absent, suspicion }: Episode, count: n
       seed: own,
       profile: profile ?? own,
       measuresVariety,
-      hasRules: (suspicion ?? profile) !== undefined || (seed + i) % rulesOneIn === 0,
+      hasRules: (suspicion ?? profile) !== undefined || undefined,
     };
   });
   const { like: actions } = search ?? {};

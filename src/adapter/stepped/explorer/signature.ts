@@ -4,16 +4,20 @@ import { mix } from '../../../sim/mix.ts';
 import type { Action } from '../../../system-kind/episode.ts';
 import type { Effect } from '../contract.ts';
 import type { WorldNode } from './node.ts';
+import type { Rewinds } from './rewinds.ts';
 import { hashOf, shapeOf } from './shape.ts';
 import type { World } from './world.ts';
 
 /** 0 for an effect that changes nothing. */
-function partOf(effect: Effect, node: WorldNode, { clients }: World): number {
+function partOf(effect: Effect, node: WorldNode, { clients }: World, rewinds: Rewinds): number {
   switch (effect.type) {
     case 'send':
       return 1 + shapeOf(effect.body.value);
-    case 'write':
-      return 2 + shapeOf(effect.record.value) + Number(effect.replace === true);
+    case 'write': {
+      const shape = shapeOf(effect.record.value);
+      const isRewind = rewinds.isRewind(node, shape, effect.record.value);
+      return 2 + shape + Number(effect.replace === true) + 2 * Number(isRewind);
+    }
     case 'role':
       return effect.role === node.role ? 0 : hashOf(effect.role);
     case 'respond':
@@ -48,11 +52,12 @@ export function signatureOf(
   effects: readonly Effect[],
   node: WorldNode,
   world: World,
+  rewinds: Rewinds,
 ): number {
   // A set of bits, so that neither the order nor the number of the effects counts.
   let parts = 0;
   for (const effect of effects) {
-    const part = effect.node === node.name ? partOf(effect, node, world) : 0;
+    const part = effect.node === node.name ? partOf(effect, node, world, rewinds) : 0;
     if (part !== 0) parts |= 1 << (mix(part, 0) & 31);
   }
   // A message may change only the node's memory.
