@@ -63,6 +63,32 @@ describe('a hunt without a mapping', () => {
     assert.equal(resultIn(cwd).protocol.inferred.messages.decide.type, 'Decided');
   });
 
+  it('passes a correct node whose messages change with an option', async () => {
+    const { cwd, edit, dissent } = unmappedRaft();
+    // With `batch: 2`, a candidate first polls its peers for a term that it does not take yet.
+    edit(
+      'raft.ts',
+      '    this.save({ term: this.term + 1, votedFor: this.io.name });',
+      `if (this.batch === 2 && !this.hasPolled) {
+        const last = { lastIndex: this.log.length, lastTerm: this.termAt(this.log.length) };
+        [this.hasPolled, this.ticksLeft] = [true, 2];
+        for (const to of this.peers) this.io.send(to, { type: 'RequestVote', term: this.term + 1, ...last, trial: true });
+        return;
+      }
+      this.hasPolled = false;
+      $&`,
+    );
+    edit(
+      'raft.ts',
+      '  receive(from: string, m: Message): void {',
+      "$& if (m.trial) return void (m.type === 'RequestVote' && this.io.send(from, { type: 'Vote', term: m.term, granted: true, trial: true }));",
+    );
+    await dissent(`${hunt} 6`);
+    assert.deepEqual(resultIn(cwd).protocol.inferred.messages.requestVote.when, {
+      'trial?': false,
+    });
+  });
+
   it('passes a correct node that contradicts an invariant, and says why it has no rules', async () => {
     const { edit, dissent } = unmappedRaft();
     edit(

@@ -1,8 +1,10 @@
 /** Infers the mapping of a hunt from a run without faults, and from one with failovers. */
 
 import { protocolRules } from '#checkers/protocol/all';
+import { perCommand } from '#packages/core/command-scope';
 import { BadInput, HarnessFailure, Undecided } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
+import { getOrCreate } from '#packages/core/maps';
 import type { Options } from '../../../adapter/system.ts';
 import type { Captured } from '../../../sim/runtime/net/capture.ts';
 import { roleEvents } from '../../../system-kind/events/recorder.ts';
@@ -73,10 +75,9 @@ const needsRoles = (kind: SystemKind, options: unknown, { mappings }: Proposal):
 
 /**
  * A run without faults that contradicts a guess more likely shows a wrong guess than a bug. So such
- * a rule is skipped, and such an invariant rejects the mapping. `trial`: the traffic of that run,
- * if the caller has it.
+ * a rule is skipped, and such an invariant rejects the mapping.
  */
-export async function inferMapping(request: TestRequest, trial?: Captured): Promise<Inference> {
+async function infer(request: TestRequest, trial: Captured | undefined): Promise<Inference> {
   const kind = systems.get(request.system) as SystemKind;
   const [run, format] = [runnerOf(kind, request), await formatOf(request.system)];
   const calm = (trial ?? (await run(calmOf)).captured)?.writes ?? [];
@@ -98,4 +99,16 @@ export async function inferMapping(request: TestRequest, trial?: Captured): Prom
     roles: needsRoles(kind, options, best) || undefined,
   });
   return { inferred };
+}
+
+const known = perCommand(() => new Map<string, Promise<Inference>>());
+
+/**
+ * Infers a mapping once for each system and its options. `trial`: the traffic of a run without
+ * faults, if the caller has one.
+ */
+export function inferMapping(request: TestRequest, trial?: Captured): Promise<Inference> {
+  const { system, systemFile, systemOptions } = buildSpec({ ...request, world: 'sim' }, 1);
+  const key = JSON.stringify([system, systemFile, systemOptions]);
+  return getOrCreate(known(), key, () => infer(request, trial));
 }

@@ -28,6 +28,21 @@ const agree = (known: MessageMapping, later: MessageMapping): boolean =>
       !(name in known) || isDeepStrictEqual(bare(paths), bare(Object(known)[name])),
   );
 
+const listOf = ({ messages = {} }: Inferred, kind: string): MessageMapping[] =>
+  [messages[kind as MessageKey] ?? []].flat();
+
+/**
+ * Whether they read one type of message in different ways. A field that one lacks does not count.
+ */
+export const disagree = (a: Inferred, b: Inferred): boolean =>
+  Object.keys(a.messages ?? {}).some((kind) =>
+    listOf(a, kind).some((one) =>
+      listOf(b, kind).some(
+        (other) => one.type === other.type && (!agree(one, other) || !one.group !== !other.group),
+      ),
+    ),
+  );
+
 function mergedFields(
   known: MessageMapping,
   later: MessageMapping,

@@ -2,6 +2,7 @@
 
 import type { MessageSummary } from '#checkers/invariants/log-event';
 import { perCommand } from '#packages/core/command-scope';
+import { pickFields } from '#packages/core/fields';
 import { getOrCreate } from '#packages/core/maps';
 import type { Inferred } from '../../../system-kind/messages/inferred.ts';
 import type { SimulatedOutcome } from '../../outcome.ts';
@@ -24,30 +25,51 @@ function hasNewShape(system: string, outlines: readonly number[]): boolean {
   return true;
 }
 
+/** Loaded on demand, because a hunt with a written mapping never needs it. */
+const load = async () => ({
+  ...(await import('./infer.ts')),
+  ...(await import('./merge.ts')),
+  ...(await import('../propose/propose.ts')),
+});
+
+/** The mapping with what the messages of this test add. */
+async function extendedBy(spec: TestSpec, inferred: Inferred): Promise<Inferred | undefined> {
+  const { capturedRun, formatOf, proposalFor, extended } = await load();
+  const { captured } = (await capturedRun(spec)) ?? {};
+  return extended(inferred, proposalFor(captured?.writes ?? [], await formatOf(spec.system)));
+}
+
+/**
+ * Checks the assumptions of a violation. An option that the hunt varies may change the messages, as
+ * pre-votes do. And the test may be the first to show a tie. It cannot correct anything else,
+ * because a bug may mislead the inference.
+ */
+async function corrected(spec: TestSpec, inferred: Inferred): Promise<Inferred | undefined> {
+  const { inferMapping, disagree } = await load();
+  const { system, systemOptions, workload, workloadFile } = spec;
+  const request = { system, systemOptions, ...(workloadFile === undefined && { workload }) };
+  const own = (await inferMapping(request)).inferred;
+  if (own && disagree(inferred, own)) return { ...own, ...pickFields(inferred, ['roles']) };
+  const withTie = inferred.assumesTieOrder && (await extendedBy(spec, inferred));
+  return withTie && !withTie.assumesTieOrder ? withTie : undefined;
+}
+
 /**
  * Returns what the test should have had as its `inferred`, if that differs: with the roles of
- * stepped nodes that reported none, or with the fields of messages of a new shape. A failed test
- * can only correct the assumed order of a tie, because a bug may mislead the inference.
+ * stepped nodes that reported none, with the fields of a message of a new shape, or without a wrong
+ * assumption.
  */
 export async function revisedInference(
-  spec: TestSpec,
-  outcome: SimulatedOutcome,
+  given: TestSpec,
+  { shortened: spec = given, invariants, verdict }: SimulatedOutcome,
 ): Promise<Inferred | undefined> {
-  const summary = outcome.invariants?.['messages'] as MessageSummary | undefined;
+  const summary = invariants?.['messages'] as MessageSummary | undefined;
   const { inferred } = spec;
-  if (outcome.shortened?.inferred?.roles && !inferred?.roles) return outcome.shortened.inferred;
+  if (inferred?.roles && !given.inferred?.roles) return inferred;
   if (!inferred || !summary?.inferred) return undefined;
-  const hasFailed = outcome.verdict.kind === 'failed';
-  const isOpen = hasFailed
-    ? inferred.assumesTieOrder && outcome.invariants?.anomalies?.[0]?.assumes
-    : hasNewShape(spec.system, summary.inferred.outlines);
-  if (!isOpen) return undefined;
-  const [{ capturedRun, formatOf }, { proposalFor }, { extended }] = await Promise.all([
-    import('./infer.ts'),
-    import('../propose/propose.ts'),
-    import('./merge.ts'),
-  ]);
-  const { captured } = (await capturedRun(outcome.shortened ?? spec)) ?? {};
-  const proposal = proposalFor(captured?.writes ?? [], await formatOf(spec.system));
-  return hasFailed && proposal.assumesTieOrder ? undefined : extended(inferred, proposal);
+  if (verdict.kind === 'failed')
+    return invariants?.anomalies?.[0]?.assumes && corrected(spec, inferred);
+  return hasNewShape(spec.system, summary.inferred.outlines)
+    ? extendedBy(spec, inferred)
+    : undefined;
 }
