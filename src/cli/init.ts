@@ -211,6 +211,24 @@ function writeExample(file: string): string {
 
 const exampleAdapter = 'kv.yaml';
 
+/** Drafted gRPC requests are left to `adapter`, since protobufjs may not be installed yet. */
+const withoutRequests = { proto: undefined, client: { program: 'true' } };
+
+/** Containers may have settings that no adapter can, such as one host name for all. */
+function withValidDeployment(project: Project): Project {
+  const { deployment, problems = [] } = project;
+  if (deployment === undefined) return project;
+  try {
+    const fields = parse(projectLines(project, {}).join('\n'));
+    describedSystem({ ...fields, ...withoutRequests }, 'its draft');
+    return project;
+  } catch (error) {
+    if (!(error instanceof BadInput)) throw error;
+    const problem = `${deployment.file} was not used: ${error.message.replace(/\nnext: .*/s, '').replace(/\s+/g, ' ')}`;
+    return { ...project, deployment: undefined, problems: [...problems, problem] };
+  }
+}
+
 /** Undefined for the forms that write the same files with or without a project. */
 function projectFor(given: string | undefined, flags: Flags): Project | undefined {
   const name = basename(given ?? '');
@@ -224,7 +242,7 @@ function projectFor(given: string | undefined, flags: Flags): Project | undefine
     for (const one of projectFiles)
       refuseToReplace(join(folder, one), 'edit it, or remove it for a new draft');
   const hasRequests = (flags.protocol ?? flags.path ?? flags.client) !== undefined;
-  return project && hasRequests ? { ...project, grpc: undefined } : project;
+  return project && withValidDeployment(hasRequests ? { ...project, grpc: undefined } : project);
 }
 
 function printObjection({ server, others, objection }: Project): void {
@@ -338,6 +356,11 @@ function writeIfNode(project: Project, name = project.name): boolean {
   return true;
 }
 
+const installCommand = ({ grpc }: Project, file: string): string | undefined =>
+  grpc && !driverVersion('protobufjs', file) && !driverVersion('protobufjs')
+    ? 'npm install protobufjs'
+    : undefined;
+
 async function run(given: string | undefined, flags: Flags): Promise<void> {
   if (!describesServer(flags) && updateNode(given, flags.stepped, flags.name)) return;
   if (flags.stepped !== undefined) {
@@ -375,9 +398,7 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
   const base = isExample ? writeExample(file) : textOf(head, answers, project);
   const text =
     client === undefined ? base : withClient(base, client.program(clientFolder, project), project);
-  // Drafted gRPC requests are left to `adapter`, since protobufjs may not be installed yet.
-  const unchecked = project?.grpc && { proto: undefined, client: { program: 'true' } };
-  describedSystem({ ...parse(text), ...unchecked }, file);
+  describedSystem({ ...parse(text), ...(project?.grpc && withoutRequests) }, file);
   if (project) printProject(project);
   writeAdapter(file, text, adapterJsonSchema());
   for (const [name, content] of Object.entries(project?.server.files ?? {}))
@@ -389,13 +410,8 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
     );
   }
   const edit = text.includes('# TODO') ? `edit the lines marked TODO in ${file}, then run: ` : '';
-  const install =
-    project?.grpc && !driverVersion('protobufjs', file) && !driverVersion('protobufjs')
-      ? 'npm install protobufjs'
-      : undefined;
-  printLine(
-    `next: ${edit}${checkCommand(file, project ? install : clientBuildIn(folder, client))}`,
-  );
+  const first = project ? installCommand(project, file) : clientBuildIn(folder, client);
+  printLine(`next: ${edit}${checkCommand(file, first)}`);
 }
 
 export const initCommand = (): Command =>

@@ -46,7 +46,7 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
       ...goProject,
       'compose.yaml': `x-node: &node { build: ., volumes: ['d:/var/kv'] }\n${services(
         (n, others) =>
-          `{ <<: *node, command: '--id ${n} --http :80 --metrics :90 --wal /var/kv/wal --election-timeout 1.5s --peers=${others.map((m) => `${m}@kv${m}:7000`)}' }`,
+          `{ <<: *node, command: '--id ${n} --http :80 --metrics :90 --wal /var/kv/wal --election-timeout 1.5s --peers=${others.map((m) => `${m}@kv${m}:7000`).join()}' }`,
       )}  db: { image: postgres }`,
     },
     {
@@ -111,7 +111,7 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
       'app/start.sh': `#!/bin/sh\nset -e\nP=\${BASE:-70}0$ID\nexport Q=1\nexec python3 node.py "$P" "$@" >> log 2>&1`,
       'compose.yml': services(
         (n, others) =>
-          `{ build: app, network_mode: host, volumes: ['./app:/srv'], entrypoint: ./start.sh, environment: { ID: ${n} }, command: [${others.map((m) => `'localhost:700${m}'`)}] }`,
+          `{ build: app, network_mode: host, volumes: ['./app:/srv'], entrypoint: ./start.sh, environment: { ID: ${n} }, command: [${others.map((m) => `'localhost:700${m}'`).join()}] }`,
       ),
     },
     {
@@ -128,7 +128,7 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
       ...Object.fromEntries(
         [1, 2, 3].map((n) => [
           `conf/${n}.toml`,
-          `id = ${n}\ndir = "/data"\n[api]\nport = 80\n[raft]\nall = "${listen}"\n`,
+          `id = ${n}\ndir = "/data"\n[api]\nport = 80\n[raft]\nall = "${listen.join()}"\n`,
         ]),
       ),
       'compose.yaml': services(
@@ -139,7 +139,7 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
     {
       command: 'replicate -c {dir}/config.toml',
       config: {
-        'config.toml': `id = {number}\ndir = "{dir}"\n[api]\nport = 80\n[raft]\nall = "${listen}"\n`,
+        'config.toml': `id = {number}\ndir = "{dir}"\n[api]\nport = 80\n[raft]\nall = "${listen.join()}"\n`,
       },
       listen: { client: 80, peer: listen },
     },
@@ -184,7 +184,7 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
       'kv.proto':
         'service KV { rpc Get(K) returns (V); rpc Put(KV) returns (K); }\nmessage K { string key = 1; }\nmessage V { string value = 1; bool found = 2; }\nmessage KV { string key = 1; bytes val = 2; }',
       'compose.yaml': services(
-        () => `{ build: ., command: '-http :80 -grpc :7000 -all ${listen}' }`,
+        () => `{ build: ., command: '-http :80 -grpc :7000 -all ${listen.join()}' }`,
       ),
     },
     {
@@ -232,10 +232,11 @@ describe('init beside a Compose file', () => {
 
   for (const [text, cause] of [
     ['services: [', /not YAML/],
+    [services(() => '{ build: ., hostname: kv, expose: [80] }'), /host kv to several nodes/],
     ['services: { a: { extends: b }, b: { extends: a } }', /extends itself/],
     ['services: { a: { extends: { file: gone.yml, service: a } } }', /gone.yml, which is missing/],
   ] as const) {
-    it(`names the cause, and drafts without ${text}`, async () => {
+    it(`drafts without a file that it cannot use, and says: ${cause.source}`, async () => {
       const { all } = await drafted({ ...goProject, 'compose.yaml': text });
       assert.match(all, /compose.yaml was not used/);
       assert.match(all, cause);

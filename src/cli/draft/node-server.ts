@@ -1,7 +1,8 @@
 /** Decides from its sources whether a program can be the server of one node. */
 
 import { basename, dirname, extname } from 'node:path';
-import { type Candidate, sourceText, type Tree } from './toolchain.ts';
+import { getOrCreate } from '#packages/core/maps';
+import { type Candidate, has, sourceText, type Tree } from './toolchain.ts';
 
 /** Why a program is no node's server, as the end of a sentence about it. */
 export const objections = {
@@ -82,20 +83,20 @@ export class Sources {
             (input.test(line) || (/\.(?:java|kt)$/.test(file) && jvmInput.test(line))) &&
             !logLevel.test(line),
         );
-    const has = (list: readonly string[], pattern: RegExp): boolean =>
+    const mentions = (list: readonly string[], pattern: RegExp): boolean =>
       list.some((file) => pattern.test(this.#codeOf(file)));
     if (!own.some(readsInput)) return 'no-input';
-    if (!has(files, network)) return 'no-network';
-    if (has([source], nodesInLoop) && !(readsInput(source) && has([source], identity)))
+    if (!mentions(files, network)) return 'no-network';
+    if (mentions([source], nodesInLoop) && !(readsInput(source) && mentions([source], identity)))
       return 'whole-cluster';
-    return isExample(source) && !has(own, clientService) ? 'no-clients' : undefined;
+    return isExample(source) && !mentions(own, clientService) ? 'no-clients' : undefined;
   }
 
+  /** Long lines are cut, since on minified code the patterns would take minutes. */
   #codeOf(file: string): string {
-    const code =
-      this.#code.get(file) ?? (this.#tree.files.includes(file) ? codeOf(this.#tree, file) : '');
-    this.#code.set(file, code);
-    return code;
+    return getOrCreate(this.#code, file, () =>
+      has(this.#tree, file) ? codeOf(this.#tree, file).replace(/^(.{500}).+/gm, '$1') : '',
+    );
   }
 
   /** The files that a script imports. A compiled program may use all but the other programs. */

@@ -10,7 +10,7 @@ import { remarksIn } from '#packages/core/history/long';
 import type { Measured } from '#packages/core/metrics/measure';
 import { duration, plain } from '#reports/kit/text';
 import type { Focus } from '#reports/run/event-window';
-import type { Harm, Results } from '#reports/run/results';
+import type { EvidenceStep, Harm, LivenessEvidence, Results } from '#reports/run/results';
 import type { RunEvents } from '#reports/run/types';
 import { isPeerMessage } from '#reports/sequence/steps';
 import { threadSteps } from '#reports/threads/steps';
@@ -173,6 +173,21 @@ function withoutOwnLines(list: RunEvents['list'], spec: Recorded['spec']): RunEv
 const isOfNodes = ({ kind, stage }: RunEvents['list'][number]): boolean =>
   kind !== 'message' && stage === undefined;
 
+function stallEvidence(
+  recorded: Recorded,
+  liveness: LivenessEvidence | undefined,
+  events: RunEvents,
+  leaderships: Measured['leaderships'],
+): { readonly steps: readonly EvidenceStep[]; readonly advice?: string } {
+  if (liveness === undefined) return { steps: [] };
+  const steps = [
+    ...livenessSteps(liveness, events),
+    ...risingBallotSteps(readBallots(recorded, liveness), liveness),
+  ];
+  const lost = lostMessageStep(liveness, events, leaderships);
+  return lost ? { steps: [...steps, lost], advice: lostMessageAdvice } : { steps };
+}
+
 /** Reads the events of a run and, if it failed, adds the evidence for that to its results. */
 export async function explainRun(
   recorded: Recorded,
@@ -195,7 +210,6 @@ export async function explainRun(
       : await withProtocol(logged, recorded, results, harm?.betweenMs ?? [endMs]);
   if (harm === undefined) return { results, events, leaderships: measured.leaderships };
   const leaderships = ledUntil(harm, measured.leaderships, endMs);
-  const era = systems.get(results.system)?.protocol?.era;
   const { history, spec } = recorded;
   const list = withoutOwnLines(events.list, spec);
   const liveness =
@@ -210,28 +224,25 @@ export async function explainRun(
       ? readThreads(recorded.folder, 'workload', stall.duringNs)
       : stall && readThreads(recorded.folder, 'recovery');
   const own = clientEvidence(recorded, results, harm, list);
-  const lost = liveness && lostMessageStep(liveness, events, leaderships);
+  const ofStall = stallEvidence(recorded, liveness, events, leaderships);
   const observed = [
     ...(own?.steps ?? []),
     ...stepsOf(harm, {
       faults: results.faults,
       leaderships,
-      era,
+      era: systems.get(results.system)?.protocol?.era,
       events: own?.steps.length
         ? { ...events, list: list.filter(isOfNodes), hasEveryMessage: false }
         : { ...events, list },
       endMs,
       outliers: stall?.rule === 'nodes-end-alike' ? outliersIn(recorded) : [],
     }),
-    ...(liveness ? livenessSteps(liveness, events) : []),
-    ...(liveness ? risingBallotSteps(readBallots(recorded, liveness), liveness) : []),
-    ...(lost ? [lost] : []),
+    ...ofStall.steps,
     ...(threads ? threadSteps(threads) : []),
   ].sort((a, b) => a.timeMs - b.timeMs);
   const steps = withBackgroundFaults(observed, spec, list);
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
-  const advice =
-    neverStoredAdvice(recorded, harm.betweenMs?.[1]) ?? own?.advice ?? (lost && lostMessageAdvice);
+  const advice = neverStoredAdvice(recorded, harm.betweenMs?.[1]) ?? own?.advice ?? ofStall.advice;
   const evidence = { headline, harm, steps, ...withoutUndefined({ advice, liveness }) };
   return {
     results: { ...results, evidence },

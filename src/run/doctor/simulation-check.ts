@@ -235,18 +235,10 @@ export async function checkSimulation(
     signal,
   });
   signal.throwIfAborted();
-  const { checks: basic, failed } = await firstRunFindings(
-    kind,
-    { ...run, spec },
-    verdict,
-    folder,
-    signal,
-  );
-  const checks = [
-    { name: `${nodes} nodes start in simulation${isNative ? ', as native programs' : ''}` },
-    ...basic,
-  ];
-  const isHealthy = checks.every(({ problem }) => problem === undefined);
+  const first = await firstRunFindings(kind, { ...run, spec }, verdict, folder, signal);
+  const name = `${nodes} nodes start in simulation${isNative ? ', as native programs' : ''}`;
+  const checks = [{ name }, ...first.checks];
+  const isHealthy = first.checks.every(({ problem }) => problem === undefined);
   const timeout: Findings & { ms?: number } =
     measure && isHealthy && needsMeasurement(kind, spec)
       ? await measuredTimeout(
@@ -264,13 +256,11 @@ export async function checkSimulation(
     const failovers = failoverSpec(timed, { ...base, nodes }, Object(options), planOf);
     return { ...(await runInMemory(failovers, { by: [], files, signal })), spec: failovers };
   };
-  const ofMapping = await afterFailure(
-    failed ?? timeout.failed,
-    'the messages were not examined',
-    async () =>
-      offer?.readsMessages
-        ? { checks: await provenMappings(kind, offer.mapped ?? [], run) }
-        : proposedMappings(kind, run, deposing),
+  const failed = first.failed ?? timeout.failed;
+  const ofMapping = await afterFailure(failed, 'the messages were not examined', async () =>
+    offer?.readsMessages
+      ? { checks: await provenMappings(kind, offer.mapped ?? [], run) }
+      : proposedMappings(kind, run, deposing),
   );
   signal.throwIfAborted();
   return { ...ofMapping, checks: [...checks, ...timeout.checks, ...ofMapping.checks], workloads };

@@ -112,6 +112,27 @@ describe('a project', () => {
     assert.equal(readdirSync(at('regressions')).length, 2);
   });
 
+  it('is drafted from its Compose file, and gets a repro from the smoke test', async () => {
+    const service = (n: number) =>
+      `  kv${n}: { image: node, volumes: ['..:/app'], expose: [80], command: node /app/source.mjs 0.0.0.0 80 }`;
+    rmSync(at('dissent.yaml'));
+    mkdirSync(at('.ops'));
+    writeFileSync(at('package.json'), '{}');
+    writeFileSync(at('.ops/compose.yaml'), ['services:', ...[1, 2].map(service)].join('\n'));
+    await dissentInProcess(['init'], { cwd: root });
+    const draft = readFileSync(at('dissent.yaml'), 'utf8');
+    writeFileSync(
+      at('dissent.yaml'),
+      draft.replace(/^client:.*/ms, /^client:.*/ms.exec(adapter)[0]),
+    );
+    const { exitCode, all } = await dissentInProcess(['adapter'], { cwd: root, msPerRun: 10_000 });
+    assert.equal(exitCode, 1, all);
+    assert.match(
+      all,
+      /2 nodes start.*✗ even this short.*new failure.*\n {2}\S.*replay: \S+ \S+ replay store/s,
+    );
+  });
+
   it('is told of the usual mistakes by the simulated smoke test', async () => {
     const checked = async (name: string, text: string, request = {}) => {
       writeFileSync(at(name), text.replace(/build:.*built\.mjs/s, 'command: node source.mjs'));

@@ -2,7 +2,7 @@
 
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
-import { BadInput } from '#packages/core/errors';
+import { BadInput, messageOf } from '#packages/core/errors';
 import { parseUserYaml } from '#packages/core/user-files/yaml';
 import { listOf, sourceText, type Table, tableAt } from '../toolchain.ts';
 import { type Copy, emptyImage, type Image, imageOf, kindOf } from './dockerfile.ts';
@@ -19,13 +19,22 @@ export interface Container extends Image {
   readonly envFiles: readonly string[];
 }
 
-export const textAt = (file: string): string => sourceText({ root: '', files: [] }, file);
+/** Throws BadInput. */
+export function textAt(file: string): string {
+  try {
+    return sourceText({ root: '', files: [] }, file);
+  } catch (error) {
+    throw new BadInput(messageOf(error));
+  }
+}
 
 const variablesAt = (file: string): Variables =>
   kindOf(file) === 'file' ? (parseEnv(textAt(file)) as Variables) : {};
 
+const isScalar = (value: unknown): value is string | number | boolean => typeof value !== 'object';
+
 const textsOf = (value: unknown): string[] =>
-  [value ?? []].flat().flatMap((one) => (typeof one === 'object' ? [] : String(one)));
+  [value ?? []].flat().flatMap((one) => (isScalar(one) ? String(one) : []));
 
 /** A variable without a value comes from the user's environment, and is omitted. */
 const variablesOf = (value: unknown): Variables =>

@@ -45,7 +45,8 @@ export const emptyImage: Image = {
 
 export const kindOf = (path: string): 'file' | 'folder' | undefined => {
   try {
-    return statSync(path).isDirectory() ? 'folder' : 'file';
+    const stats = statSync(path);
+    return stats.isDirectory() ? 'folder' : stats.isFile() ? 'file' : undefined;
   } catch {
     return undefined;
   }

@@ -7,16 +7,16 @@ export type Variables = Readonly<Record<string, string>>;
 
 const variable = /\$(?:\$|(\w+)|\{(\w+)(?:(:?)([-+?])((?:[^{}]|\{[^{}]*\})*))?\})/g;
 
-/** `$$` is a dollar sign. `unset` gives the text of a variable that has no value and no default. */
-export const expanded = (text: string, variables: Variables, unset = (_: string) => ''): string =>
+/** `$$` is a dollar sign. A variable without a value or a default is empty. */
+export const expanded = (text: string, variables: Variables): string =>
   text.replace(variable, (all, bare, braced, colon, operator, other) => {
     if (all === '$$') return '$';
     const name: string = bare ?? braced;
     const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
     const isSet = value !== undefined && !(colon && value === '');
-    if (operator === '+') return isSet ? expanded(other, variables, unset) : '';
-    if (operator === '-' && !isSet) return expanded(other, variables, unset);
-    return value ?? unset(all);
+    if (operator === '+') return isSet ? expanded(other, variables) : '';
+    if (operator === '-' && !isSet) return expanded(other, variables);
+    return value ?? '';
   });
 
 /** Without comments and blank lines, and with continued lines joined. */
