@@ -99,9 +99,7 @@ export function writeStepped(
     writeNode(file, maelstromText(name, program), sources);
   }
   const [node, source] = sources.at(-1) ?? [];
-  const edit = source?.includes('TODO')
-    ? `edit the lines marked TODO in ${node}${glue.isServer ? ` and ${file}` : ''}, then `
-    : '';
+  const edit = source?.includes('TODO') ? `edit the lines marked TODO in ${node}, then ` : '';
   printLine(`next: ${edit}run: ${checkCommand(file)} --save-mapping`);
 }
 

@@ -7,7 +7,7 @@ const request = (f: string, ...values: readonly string[]): string =>
   `send: ['${[f, '{clientId}.{requestNumber}', ...['key', ...values].map((one) => `{${one}|url}`)].join('/')}']`;
 
 const rest = String.raw`
-electionTimeoutMs: 1000     # TODO: the library's shortest election timeout
+# electionTimeoutMs: 1000     # the library's shortest election timeout; if omitted, it is measured
 tolerates: minority
 hunt: { faults: [power-loss] }     # finds a missing fsync
 # excludeFaults: [kill]     # in place of the line above, if the library stores nothing
