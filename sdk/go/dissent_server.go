@@ -252,7 +252,7 @@ func (r *Replica) request(client net.Conn, text string, propose func(string) err
 		return
 	}
 	// A follower may drop proposals silently, so it refuses clients until it has applied a probe.
-	cause := errors.New("`Apply` has not got this node's last proposal")
+	cause := errors.New("this node's last proposal was not applied")
 	if r.probeError != nil {
 		cause = r.probeError
 	}

@@ -259,7 +259,7 @@ class Replica:
             self._waiting[command] = client
             if self._can_refuse or self._is_serving:
                 return True
-            cause = self._probe_error or "`apply` has not got this node's last proposal"
+            cause = self._probe_error or "this node's last proposal was not applied"
             self._respond(command, _error("REFUSED", cause))
             if time.monotonic() - self._last_probe >= _PROBE_INTERVAL_S:
                 self._last_probe = time.monotonic()

@@ -229,7 +229,7 @@ export class Replica implements Member {
 
   /** A follower may drop proposals silently, so it refuses clients until it has applied a probe. */
   async #probe(command: string, propose: Propose): Promise<void> {
-    const cause = this.#probeError || "`apply` has not got this node's last proposal";
+    const cause = this.#probeError || "this node's last proposal was not applied";
     this.#respond(command, `-REFUSED ${cause}`);
     if (performance.now() - this.#lastProbeMs < probeIntervalMs) return;
     this.#lastProbeMs = performance.now();

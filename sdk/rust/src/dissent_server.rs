@@ -287,7 +287,7 @@ impl Replica {
         command: &str,
     ) -> Option<String> {
         let cause = state.probe_error.as_deref();
-        let cause = cause.unwrap_or("`apply` has not got this node's last proposal");
+        let cause = cause.unwrap_or("this node's last proposal was not applied");
         respond(Some(client.clone()), &format!("-REFUSED {cause}"));
         if state.last_probe.map(|at| at.elapsed() < PROBE_INTERVAL) == Some(true) {
             return None;
