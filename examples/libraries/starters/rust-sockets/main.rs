@@ -15,6 +15,6 @@ fn main() {
     replica.serve(|command: String| {
         // TODO: propose the command; with tokio, in `runtime.block_on`. If the library did not take
         // it, as on a follower, return `Err(Refused.into())`. For integers, use `serve_integers`.
-        Err(format!("dissent-node/src/main.rs does not propose {command} yet").into())
+        Err("dissent-node/src/main.rs does not propose commands yet".into())
     })
 }

@@ -9,7 +9,7 @@ const replica = new Replica();
 
 // TODO: pass each committed command to replica.apply, in order, on every node.
 
-replica.serve(async (command: string) => {
+replica.serve(async (_command: string) => {
   // TODO: propose the command. Throw Refused only if the library did not take it, as on a follower.
-  throw new Refused(`dissent-node/node.mts does not propose ${command} yet`);
+  throw new Refused('dissent-node/node.mts does not propose commands yet');
 });
