@@ -35,6 +35,8 @@ const actionSchema = z.discriminatedUnion('do', [
     nth: z.int().min(0),
     /** If that message was not sent, the latest one of this shape arrives instead. */
     shape: z.int(),
+    /** It is a client's message that has arrived before, or whose connection has broken. */
+    late: z.literal(true).optional(),
     queued,
   }),
   /** A client invokes an operation at a node, or the program's own client is given one. */

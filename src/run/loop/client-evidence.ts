@@ -1,5 +1,6 @@
 /** The evidence for a failure of a program with its own client: its request, layer and network. */
 
+import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import type { EvidenceStep, Harm, Results } from '#reports/run/results';
 import type { RunEvent } from '#reports/run/types';
 import { requestSteps } from '#reports/verdict/request-steps';
@@ -25,7 +26,7 @@ function layerOf(
 ): string {
   const { valid, anomalies: [violation] = [] } = checkers['invariants'] ?? {};
   if (valid === false)
-    return `Layer: the consensus algorithm has violated the rule ${violation?.name}, so fix that before the service or its client.`;
+    return `Layer: the consensus algorithm has violated the rule ${withoutInvariantId(violation?.name ?? '')}, so fix that before the service or its client.`;
   const { mapped = [] } = offerIn(spec) ?? {};
   const inference = isOfRequest ? ', so look at the service and its client first' : '';
   if (mapped.length > 0 && valid === true)

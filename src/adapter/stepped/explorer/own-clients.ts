@@ -169,7 +169,8 @@ export class OwnClients {
     } else this.#stepping.run(to);
     const now = this.#world.clockOf(to);
     this.#stepping.add({ type: 'message', node: to.name, now, from: from.name, body });
-    return (by === action.by && nth === action.nth) || { ...action, by, nth, shape };
+    const { late: _, ...taken } = { ...action, by, nth, shape };
+    return arrival === 'ordinary' ? taken : { ...taken, late: true };
   }
 
   /**

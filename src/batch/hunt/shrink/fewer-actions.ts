@@ -21,6 +21,9 @@ function groupsOf(actions: readonly Action[]): Selects[] {
     if (action.do === 'inject') return [`fault ${action.fault.kind}`];
     if (action.do === 'operate') return ['operate', action.f];
     if (action.do === 'invoke') return ['invoke', `key ${action.op.key}`, `f ${action.op.f}`];
+    if (action.do === 'disturb') return ['disturb'];
+    // A failure's evidence says whether any of these is left.
+    if (action.do === 'deliver' && action.late) return ['late'];
     return action.do === 'deliver' ? [`node ${action.node}`, `shape ${action.shape}`] : [];
   };
   const names = new Set(actions.flatMap(namesOf));
