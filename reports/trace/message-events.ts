@@ -4,7 +4,14 @@ import { byteSize, plain, shorten } from '../kit/text.ts';
 import type { RunEvent } from '../run/types.ts';
 import { condensed, type DecodedMessage, type LoggedEvent, messageLabel } from './event-log.ts';
 import { Heartbeats } from './heartbeats.ts';
-import { bytesText, fieldsText, isText, namedMessage, parseJson } from './message-text.ts';
+import {
+  bytesText,
+  fieldsText,
+  isRecord,
+  isText,
+  namedMessage,
+  parseJson,
+} from './message-text.ts';
 
 const textMax = 600;
 const labelMax = 40;
@@ -38,6 +45,17 @@ function undecoded({ text, bytes: base64 }: LoggedEvent): DecodedMessage {
       fields: condensed(text),
     }
   );
+}
+
+/** A message of a program's own client, without the glue's ID of its call. */
+function callIn(event: LoggedEvent): DecodedMessage {
+  const value = parseJson(event.text);
+  if (!isRecord(value)) return undecoded(event);
+  const { msg_id: _id, in_reply_to: _callId, ...fields } = value;
+  const label = isClient(event.node) ? 'request' : 'reply';
+  const [only, ...others] = Object.values(fields);
+  const content = others.length === 0 && isRecord(only) ? only : fields;
+  return namedMessage(fields) ?? { label, fields: content };
 }
 
 function textOf({ label, fields, path }: DecodedMessage): string {
@@ -84,7 +102,7 @@ export function messageReader(
       endMs,
     });
     if (event.kind === 'call') {
-      const message = undecoded(event);
+      const message = callIn(event);
       return [{ ...shown(message.label, textOf(message)), stage: 'call', request: event.request }];
     }
     // The operations already show the clients' traffic.

@@ -26,6 +26,7 @@ describe("a program's own client", () => {
     const output = await dissent('hunt --workers 1 --runs 20 --workload set-full', 1);
     for (const line of [
       /c\d sent “append f\d+ \d+” to n1 \(attempt 1 of \d\)/,
+      /n1 replied “reply value=/,
       /n1 applied an entry with “append/,
       /n1 applied another entry with “append/,
       /c\d sent .* to n1 at service\.mjs:\d+/,
