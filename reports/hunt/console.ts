@@ -128,7 +128,7 @@ function caveats(result: HuntSummary, seedsMax: number): string[] {
     ...undecidedLines(result, seedsMax),
     ...(result.idle > 0
       ? [
-          `in ${plural(result.idle, 'test')} ${tooFew} succeeded, or no response could have revealed an anomaly${cutShort}`,
+          `${plural(result.idle, 'test')} ${result.idle === 1 ? 'was' : 'were'} idle: ${tooFew} succeeded, or no response could have revealed an anomaly${cutShort}`,
         ]
       : []),
   ];
@@ -143,7 +143,8 @@ export const huntNotes = (result: HuntSummary): string[] => [
 export function huntSummary(result: HuntSummary, printed: readonly string[] = []): string[] {
   const above = result.failures.length > 1 ? [] : printed;
   const blocks = simplestFirst(result.failures).map((one) => failureLinesAfter(one, above));
-  return [...blocks.flatMap((lines) => [...lines, '']), ...verdictLines(result)];
+  const passed = result.valid === true ? ['✓ Passed'] : [];
+  return [...blocks.flatMap((lines) => [...lines, '']), ...passed, ...verdictLines(result)];
 }
 
 /** A failure ends most tests early, so their coverage would say little. */

@@ -57,7 +57,7 @@ export function duration(ms: number | null): string {
 }
 
 /** A time of the run, to the millisecond: `2.013 s`. */
-export const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
+export const seconds = (ms: number): string => `${(Math.round(ms) / 1000).toFixed(3)} s`;
 
 /** Three significant digits, without an exponent and without rounding away whole numbers. */
 export function significant(value: number): string {

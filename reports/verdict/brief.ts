@@ -95,6 +95,6 @@ export function otherCauses({ anomalies }: ReportData): string[] {
   if (cause !== undefined) return [cause];
   if (assumes) return [assumptionHeading, ...assumes.map((one) => `  ${one}`)];
   return events.some((one: LogEvent) => one.message !== undefined)
-    ? ['A wrong mapping of messages can cause this too; the report lists what to rule out.']
+    ? ['Also check `events.messages` in the adapter; the report lists what to rule out.']
     : [];
 }

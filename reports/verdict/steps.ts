@@ -117,8 +117,10 @@ function faultSteps(faults: readonly FaultFigures[], toMs: number): EvidenceStep
     const attempt = isAborted
       ? `attempted until ${duration(fault.startMs)}, with an indeterminate outcome`
       : `being injected until ${duration(fault.startMs)}`;
-    const state = isInjected ? `until ${duration(fault.endMs)}` : attempt;
-    const text = `Fault ${state}: ${plain(firingInWords(fault))}.${more}`;
+    // The offset of a clock stays after its jump.
+    const isJump = fault.kind === 'clock' && fault.parameters?.['mode'] === 'jump';
+    const until = isJump ? '' : ` until ${duration(fault.endMs)}`;
+    const text = `Fault${isInjected ? until : ` ${attempt}`}: ${plain(firingInWords(fault))}.${more}`;
     return { kind: 'fault', timeMs: isInjected ? fault.startMs : onsetMs(fault), text };
   });
 }

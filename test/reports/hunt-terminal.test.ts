@@ -49,7 +49,7 @@ const caveats = [
   'globals',
   'simulated runtime',
   '3 tests inconclusive',
-  'in 7 tests',
+  '7 tests were idle',
   'crash: old',
 ];
 
@@ -64,9 +64,9 @@ const reportWith = (steps, anomalies = []) =>
   });
 
 describe('the terminal output of a hunt', () => {
-  it('has at most 15 lines for a pass, with every caveat', () => {
+  it('has at most 16 lines for a pass, with every caveat', () => {
     const lines = [...huntSummary(pass), 'report: report.html'];
-    assert.ok(lines.length <= 15, lines.join('\n'));
+    assert.ok(lines.length <= 16, lines.join('\n'));
     for (const text of caveats) assert.ok(lines.join().includes(text), text);
   });
 
@@ -132,7 +132,7 @@ describe('the terminal output of a hunt', () => {
 
   it('says if the adapter may be the cause', () => {
     const causes = (anomaly) => otherCauses(reportWith([], [anomaly])).join();
-    assert.match(causes({ events: [{ message: {} }] }), /wrong mapping/);
+    assert.match(causes({ events: [{ message: {} }] }), /check `events.messages`/);
     assert.equal(causes({ cause: 'A timeout is not a refusal.' }), 'A timeout is not a refusal.');
     assert.equal(causes({ events: [{}] }), '');
   });

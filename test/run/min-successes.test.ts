@@ -36,7 +36,7 @@ describe('a minimum of successful operations', () => {
     assert.equal(result.valid, 'unknown');
     assert.match(
       huntNotes(result).join(),
-      /requires 1000.*in 3 tests too few operations succeeded/,
+      /requires 1000.*3 tests were idle: too few operations succeeded/,
     );
   });
 

@@ -73,7 +73,7 @@ export const upToDateVote: ProtocolRule<RaftState> = {
     if (!requests.every((one) => endsBefore(one, held))) return 'holds';
     const stated = entryText(request.lastIndex, request.lastTerm);
     return {
-      text: `${from} voted in term ${ballot} for ${to}, whose log ends at ${stated}, but had acknowledged ${entryText(held.index, held.term)}`,
+      text: `${from} voted in term ${ballot} for ${to}, whose log ends at ${stated}, although ${from} had acknowledged ${entryText(held.index, held.term)}`,
       evidence: [held.step, request],
     };
   },
