@@ -22,6 +22,9 @@ const silentShown = 3;
 
 const quoted = ({ text }: RunEvent): string => `“${shorten(text, 120)}”`;
 
+const isResponse = ({ label = '', text }: RunEvent): boolean =>
+  /re(?:ply|sp|sult)|_ok$|granted/i.test(label) || /^HTTP \d|\bin_reply_to=/.test(text);
+
 const sendersOf = (messages: readonly RunEvent[]): string =>
   listed([...new Set(messages.map(({ node }) => node))].sort());
 
@@ -67,7 +70,7 @@ function silenceOf(node: string, stall: Stall): EvidenceStep[] {
     })
     .flat()
     .sort((a, b) => a.timeMs - b.timeMs);
-  const requests = ignored.filter(({ text }) => !/^HTTP \d/.test(text));
+  const requests = ignored.filter((one) => !isResponse(one));
   const [first] = requests;
   if (first !== undefined) {
     const text = `${node} was running, but responded to none of ${plural(requests.length, 'message')} from ${sendersOf(requests)} in ${duration(toMs - first.timeMs)}. The first: ${quoted(first)}`;
@@ -92,8 +95,6 @@ function absenceOf({ node, state, fromMs }: Outage, { messages }: Stall): Eviden
 const election = /vote|elect|prepare/i;
 const isTransfer = ({ label = '', text }: RunEvent): boolean =>
   /snap/i.test(label) || /entries=\[[^\]]/i.test(text);
-
-const response = /re(?:ply|sp|sult)|_ok$|granted/i;
 
 function refusalText(same: readonly RunEvent[], { messages, fromMs }: Stall): string {
   const last = same.at(-1) as RunEvent;
@@ -130,9 +131,7 @@ function repeatedIn(stall: Stall): { steps: EvidenceStep[]; isDeadlock?: boolean
   }
   // Retries to a silent node tell no more than its silence.
   const active = new Set(during.flatMap(({ node, timeMs }) => (timeMs > middleMs ? node : [])));
-  const requests = during.filter(
-    ({ label = '', to = '' }) => !response.test(label) && active.has(to),
-  );
+  const requests = during.filter((one) => !isResponse(one) && active.has(one.to ?? ''));
   const retries = [
     ...series(requests.filter(isTransfer), (text) => text),
     ...series(

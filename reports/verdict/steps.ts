@@ -118,7 +118,7 @@ function faultSteps(faults: readonly FaultFigures[], toMs: number): EvidenceStep
       ? `attempted until ${duration(fault.startMs)}, with an indeterminate outcome`
       : `being injected until ${duration(fault.startMs)}`;
     // The offset of a clock stays after its jump.
-    const isJump = fault.kind === 'clock' && fault.parameters?.['mode'] === 'jump';
+    const isJump = fault.kind === 'clock' && Object(fault.parameters).mode === 'jump';
     const until = isJump ? '' : ` until ${duration(fault.endMs)}`;
     const text = `Fault${isInjected ? until : ` ${attempt}`}: ${plain(firingInWords(fault))}.${more}`;
     return { kind: 'fault', timeMs: isInjected ? fault.startMs : onsetMs(fault), text };

@@ -77,6 +77,15 @@ describe('the messages of a stall', () => {
     assert.equal(told(healthy('c', 800), false), '');
   });
 
+  it('do not expect a response to a response', () => {
+    for (const text of ['AppendReply ok=false', 'message in_reply_to=7'])
+      assert.doesNotMatch(
+        told([...healthy('c', 800).filter(({ to }) => to !== 'c'), ...sends('a', 'c', text)]),
+        /responded to none/,
+      );
+    assert.match(told(healthy('c', 800)), /responded to none/);
+  });
+
   it('do not blame a node that is paused, or that nothing reaches', () => {
     const paused = { kind: 'process', node: 'c', text: 'paused', timeMs: 790 };
     assert.match(told([...healthy('c', 800), paused]), /^c was paused, so 12 messages from a/);
