@@ -29,6 +29,8 @@ export interface MessageOrigin {
   readonly number: number;
   /** The messages up to this number had been sent before this one was composed. */
   readonly composedAfter: number;
+  /** See `Step`. */
+  readonly unexplained?: string | undefined;
 }
 
 /** How many messages a protocol rule could and could not decide. */

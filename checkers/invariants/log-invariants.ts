@@ -284,6 +284,8 @@ export class LogInvariants {
     if (this.#decided.excuses(fact)) return this.#excuse(name, excuse('decided-slot'));
     if (event.mayBeStale && rule.value === 'candidate')
       return this.#excuse(name, excuse('stale-grant', event.node));
+    const field = event.message?.unexplained ?? earlier.event.message?.unexplained;
+    if (field !== undefined) return this.#excuse(name, excuse('unexplained-field', field));
     const erasure = rule.per !== 'cluster' && this.#erasureBefore(event);
     if (erasure) return this.#excuse(name, excuse('damaged-disk', erasure.kind));
     const explanation = `${rule.explain(events[0], event)}${role}${tieNote(earlier, fact)}${inGroup(event)}`;

@@ -161,8 +161,15 @@ export class RuleChecker {
       if (assumed.size === 0) count(tally, found);
       else this.#excuse(tally, ...assumed.values());
     } else if (undecoded !== undefined) this.#excuse(tally, excuse('undecoded-message', undecoded));
+    else this.#hold({ rule, step, found }, tally);
+  }
+
+  #hold(violated: Violated, tally: RuleTally): void {
+    const { rule, step, found } = violated;
+    const field = [step, ...found.evidence].find((one) => one?.unexplained)?.unexplained;
+    if (field !== undefined) this.#excuse(tally, excuse('unexplained-field', field));
     else if (this.#violated.size < this.#violated.add(`${rule.name} ${step.from}`).size)
-      this.#held.push({ rule, step, found });
+      this.#held.push(violated);
   }
 
   #excuse(tally: RuleTally, ...more: Excuse[]): void {

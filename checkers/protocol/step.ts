@@ -74,6 +74,8 @@ export interface Step extends Omit<Content, 'entries'> {
   readonly request: Step | undefined;
   /** False for an `appended` whose mapping may also match a rejection. */
   readonly isSuccess: boolean;
+  /** A field that an inferred mapping omits, and that may change its meaning. */
+  readonly unexplained?: string | undefined;
   /** How many messages had been sent when its first copy arrived. */
   arrivedAfter: number | undefined;
   /** Of an acknowledgement: the highest index that it can mean. */

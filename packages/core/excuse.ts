@@ -44,6 +44,10 @@ export const excuseTable = {
     cause: "a second vote in a term may have granted a later request, with its voter's old term",
     remedy: 'let a vote state the term of its request',
   },
+  'unexplained-field': {
+    cause: 'a response that violates the inferred mapping has a field that may change its meaning',
+    remedy: 'run `dissent adapter --save-mapping`; if the field does, exclude it with `when`',
+  },
   'unprepared-ballot': {
     cause: 'a proposal replaced the value of a lower ballot without a `prepare` of its own',
     remedy: 'map every message that asks for a promise, and omit `slot` if it covers later slots',

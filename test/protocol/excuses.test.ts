@@ -264,6 +264,24 @@ const rows: Record<
     'I26 promise-respected: stale-grant (n3)',
     'I26 promise-respected',
   ],
+  'unexplained-field': [
+    (isBug) => {
+      const messages = {
+        prepare: { type: 'prepare', ballot: 'n' },
+        promise: { when: { ok: true } },
+        accept: { type: 'accept', ballot: 'n', slot: 'slot', value: 'value' },
+        accepted: { when: { ok: true } },
+      };
+      const { send, result } = scriptedCluster({ messages, isInferred: true });
+      const reply = { ok: true, from: 'n3' };
+      send('n1', 'n3', 'accept', { n: 1, slot: 1, value: 'a' })(reply);
+      send('n2', 'n3', 'prepare', { n: 2 })(reply);
+      send('n1', 'n3', 'accept', { n: 1, slot: 2, value: 'b' })({ ...reply, chosen: !isBug });
+      return outcomeOf(Object(result())).filter((one) => one.includes('I26'));
+    },
+    'I26 promise-respected: unexplained-field (chosen)',
+    'I26 promise-respected',
+  ],
   'unprepared-ballot': [
     (isBug) =>
       playedPaxos((send) => {

@@ -6,6 +6,7 @@ import { logMonitor } from '#checkers/invariants/log-monitor';
 import { patternsOf } from '#src/system-kind/events/patterns';
 import { EventRecorder } from '#src/system-kind/events/recorder';
 import { eventProblems } from '#src/system-kind/events/schema';
+import { inferredMappings } from '#src/system-kind/messages/inferred';
 import { mappedIn } from '#src/system-kind/messages/mapping';
 
 export function scriptedCluster(declared, size = 3) {
@@ -16,7 +17,7 @@ export function scriptedCluster(declared, size = 3) {
   let timeNs = 0;
   const recorder = new EventRecorder({
     patterns: patternsOf(declared),
-    mapped: mappedIn(declared),
+    mapped: declared.isInferred ? inferredMappings(declared) : mappedIn(declared),
     reported: declared.reported,
     skipRules,
     toleratesMinority,
