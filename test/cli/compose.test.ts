@@ -233,6 +233,7 @@ describe('init beside a Compose file', () => {
   for (const [text, cause] of [
     ['services: [', /not YAML/],
     [services(() => '{ build: ., hostname: kv, expose: [80] }'), /host kv to several nodes/],
+    [services(() => '{ build: ., entrypoint: [gone] }'), /no program .* recognized in "gone"/],
     ['services: { a: { extends: b }, b: { extends: a } }', /extends itself/],
     ['services: { a: { extends: { file: gone.yml, service: a } } }', /gone.yml, which is missing/],
   ] as const) {

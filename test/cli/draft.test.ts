@@ -259,6 +259,30 @@ const cases: readonly (readonly [title: string, Files, expected: object, folder?
     },
   ],
   [
+    'a factory that only the web server calls',
+    {
+      'requirements.txt': '',
+      'kv/__init__.py': '',
+      'kv/web.py': 'def create_app(config: Config | None = None) -> FastAPI:\n  pass\n',
+      'kv/admin.py': 'def admin_app(store, port=1) -> FastAPI:\n  pass\n',
+      'tests/fixtures.py': 'client = Client(create_app())\n',
+    },
+    {
+      command:
+        'python3 -m uvicorn --factory kv.web:create_app --host {client.host} --port {client.port}',
+      others: 0,
+    },
+  ],
+  [
+    'a factory that the program calls',
+    {
+      'requirements.txt': '',
+      'server.py': 'def make_app():\n  return Flask(__name__)\n',
+      'run.py': 'make_app().run()\n',
+    },
+    { program: 'python3 run.py', others: 0 },
+  ],
+  [
     'a Flask application',
     { 'requirements.txt': '', 'kv/web.py': 'app = Flask(__name__)\n' },
     {

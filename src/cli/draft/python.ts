@@ -2,7 +2,7 @@
 
 import { basename, dirname, join, relative } from 'node:path';
 import { environmentOf, manifest, manifestIn } from './python-environment.ts';
-import { webServerFor } from './python-web.ts';
+import { type WebProject, webServerFor } from './python-web.ts';
 import {
   type Candidate,
   has,
@@ -65,14 +65,14 @@ const moduleOf = (source: string, base: string): string =>
     .replace(/(?:\/__main__)?\.py$/, '')
     .replaceAll('/', '.');
 
-function webApplication(tree: Tree, source: string, dependencies: string): Candidate | undefined {
+function webApplication(tree: Tree, source: string, project: WebProject): Candidate | undefined {
   const text = sourceText(tree, source);
   const [top = ''] = source.split('/');
   // A package needs no __init__.py.
   const importsFromRoot = text.includes(`from ${top}.`) || /^from \./m.test(text);
   const packageBase = baseOf(tree, dirname(source));
   const base = packageBase === dirname(source) && importsFromRoot ? '.' : packageBase;
-  const server = webServerFor(moduleOf(source, base), text, dependencies);
+  const server = webServerFor(moduleOf(source, base), text, project);
   return server && { ...launched(tree, source, base, server.words), args: server.args };
 }
 
@@ -136,12 +136,18 @@ export const python: Toolchain = {
       .filter((file) => manifests.includes(basename(file)))
       .map((file) => sourceText(tree, file))
       .join('\n');
-    const scripts = tree.files
-      .filter((file) => /^(?!setup\.py|test).*(?<!_test)\.py$/.test(basename(file)))
+    const sources = tree.files.filter((file) =>
+      /^(?!setup\.py|(?:conf)?test).*(?<!_test)\.py$/.test(basename(file)),
+    );
+    const calls = (name: string): boolean =>
+      sources
+        .filter((file) => !/(?:^|\/)(?:test|script|tool|example)s?\//.test(file))
+        .some((file) => new RegExp(`(?<!def )\\b${name}\\(`).test(sourceText(tree, file)));
+    const scripts = sources
       .filter((file) => !declared.some(({ source }) => source === file))
       .flatMap(
         (file) =>
-          webApplication(tree, file, dependencies) ??
+          webApplication(tree, file, { dependencies, calls }) ??
           (isScript(tree, file) ? scriptAt(tree, file) : []),
       );
     return { name: project['name'], candidates: [...declared, ...scripts] };

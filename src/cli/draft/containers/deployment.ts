@@ -9,7 +9,7 @@ import { type Addresses, addressesOf } from './addresses.ts';
 import { type Container, containerOf, containersOf, textAt } from './compose.ts';
 import { type Image, imageOf, kindOf } from './dockerfile.ts';
 import { fieldsOf } from './fields.ts';
-import { type Program, programOf } from './program.ts';
+import { isOwn, type Program, programOf } from './program.ts';
 import { configFile, type Place, settingsOf } from './settings.ts';
 
 export interface Deployment {
@@ -156,7 +156,14 @@ function deploymentOf(
   };
 }
 
-/** A cluster is preferred to one container. `problems` are the files that could not be read. */
+const whyUnused = (own: readonly Container[]): string => {
+  const command = own.slice(0, 1).flatMap(({ entrypoint, cmd }) => [...entrypoint, ...cmd]);
+  return own.length > maxNodes
+    ? `it has more than ${maxNodes} nodes`
+    : `no program of this project was recognized in "${command.join(' ')}"`;
+};
+
+/** A cluster is preferred to one container. `problems` are the files that could not be used. */
 export function findDeployment(given: Sought): {
   readonly deployment?: Deployment | undefined;
   readonly problems: readonly string[];
@@ -176,7 +183,10 @@ export function findDeployment(given: Sought): {
       const containers = dockerfiles.includes(file)
         ? [containerOf('', {}, imageAt(file, root))]
         : containersOf(file, imageNamed);
-      return deploymentOf(file, containers, sought, around.at(-1) ?? root) ?? [];
+      const deployment = deploymentOf(file, containers, sought, around.at(-1) ?? root);
+      const own = containers.filter((one) => isOwn(one) && !isTool.test(one.name));
+      if (deployment === undefined && own.length > 1) throw new BadInput(whyUnused(own));
+      return deployment ?? [];
     } catch (error) {
       if (!(error instanceof BadInput)) throw error;
       problems.push(`${relative(root, file)} was not used: ${error.message}`);

@@ -26,7 +26,7 @@ const after = (words: readonly string[], ...flags: readonly string[]): string | 
   words.find((_, i) => flags.includes(words[i - 1] ?? ''));
 
 /** Whether the image has any of the project's files, as a database beside the nodes does not. */
-const isOwn = ({ copies }: Image): boolean => copies.length > 0;
+export const isOwn = ({ copies }: Image): boolean => copies.length > 0;
 
 const stagesOf = (image: Image): readonly Image[] => [
   image,
