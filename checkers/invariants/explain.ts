@@ -98,6 +98,23 @@ function assumedIn({ name, events }: Conflict, all: readonly Assumption[]): stri
   return all.flatMap(({ kind, type, text }) => (kind === counts || isCited(type) ? text : []));
 }
 
+/** The other events of the cited nodes, from the first cited event to the last. */
+function eventsBetween(cited: readonly LogEvent[], all: readonly LogEvent[]): readonly LogEvent[] {
+  const [first, last] = [cited[0], cited.at(-1)] as [LogEvent, LogEvent];
+  return all
+    .filter((one) => cited.some(({ node }) => node === one.node) && !cited.includes(one))
+    .filter(({ timeNs }) => timeNs >= first.timeNs && timeNs <= last.timeNs)
+    .filter((one) =>
+      [first, last].every(
+        ({ node, timeNs, seq, line }, i) =>
+          one.node !== node ||
+          (one.line !== line &&
+            (!one.message || one.timeNs !== timeNs) &&
+            (one.timeNs !== timeNs || one.seq > seq === (i === 0))),
+      ),
+    );
+}
+
 /** `assumptions`: the mapping of messages, if it is inferred. */
 export function anomalyOf(
   conflict: Conflict,
@@ -123,19 +140,7 @@ export function anomalyOf(
         text: `${kind} (${nodes.join(', ')})${since}${until}`,
       };
     });
-  const own = context
-    .filter((one) => isInvolved(one.node) && !events.includes(one))
-    .filter(({ timeNs }) => timeNs >= first.timeNs && timeNs <= second.timeNs)
-    .filter((one) =>
-      [first, second].every(
-        ({ node, timeNs, seq, line }, i) =>
-          one.node !== node ||
-          (one.line !== line &&
-            (!one.message || one.timeNs !== timeNs) &&
-            (one.timeNs !== timeNs || one.seq > seq === (i === 0))),
-      ),
-    )
-    .map((one) => ({ ns: one.timeNs, text: textOf(one) }));
+  const own = eventsBetween(events, context).map((one) => ({ ns: one.timeNs, text: textOf(one) }));
   const between = [...faults, ...own]
     .sort((a, b) => a.ns - b.ns)
     .map(({ ns, text }) => ({ ns, line: step(ns, `  ${text}`) }));

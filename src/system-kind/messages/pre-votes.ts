@@ -16,7 +16,7 @@ export function preVoteMatcher(type: string, all: readonly Mapped[]): Matcher | 
   const { when, ...fields } = request.mapping;
   const { lastIndex, lastTerm } = fields;
   // A pre-vote without those fields would seem to state an empty log.
-  if (when || !lastIndex || `${lastIndex}${lastTerm}`.includes('?')) return undefined;
+  if (when || !lastIndex || JSON.stringify([lastIndex, lastTerm]).includes('?')) return undefined;
   if (request.traffic.stateless?.includes(type)) return undefined;
   return new Matcher({ ...request, kind: 'preVote', mapping: { ...fields, type } });
 }

@@ -118,12 +118,7 @@ export class StepLoopCluster implements LoopCluster {
       lateNs: () => batchGapNsOf(options),
       onEvent: (one) => this.#onEvent(one),
     });
-    this.#recorder = new EventRecorder({
-      ...sourcesWith(stepped.sources, spec.inferred),
-      persistMs: spec.episode ? episodePersistMs : persistMsOf(options, this.#electionTimeoutMs),
-      nowNs,
-      openTrace: (node, incarnation) => this.#events.openTrace(node, incarnation),
-    });
+    this.#recorder = this.#createRecorder();
     this.#hasLeader = this.#recorder.logsLeaders;
     this.#observer = new NodeObserver({
       ...context,
@@ -166,6 +161,18 @@ export class StepLoopCluster implements LoopCluster {
     this.#clients = this.#createClients(open, world);
     this.#pool = this.#createPool();
     this.system = this.#createSystem(world, open(nodes[0] ?? ''));
+  }
+
+  #createRecorder(): EventRecorder {
+    const { spec, timeline } = this.#context;
+    return new EventRecorder({
+      ...sourcesWith(this.#stepped.sources, spec.inferred),
+      persistMs: spec.episode
+        ? episodePersistMs
+        : persistMsOf(this.#options, this.#electionTimeoutMs),
+      nowNs: () => timeline.nowNs(),
+      openTrace: (node, incarnation) => this.#events.openTrace(node, incarnation),
+    });
   }
 
   async start(): Promise<void> {
