@@ -55,7 +55,13 @@ function eventsOfProgram(event: LoggedEvent): RunEvent[] {
     case 'fault':
     case 'operation':
       return [];
-    default:
+    case 'request':
+    case 'late-call':
+    case 'disconnect':
+    case 'applied':
+    case 'return':
+    case 'client-fault':
+    case 'client-crash':
       return [clientEvent({ ...event, kind })];
   }
 }

@@ -125,7 +125,7 @@ export class ClientPool {
   #openCalls(): OpenCall[] {
     return this.#abandoned.flatMap(({ name: client, call }) => {
       if (call === undefined) return [];
-      return { client, f: call.request.f, key: `${call.request['key']}`, sinceNs: call.sinceNs };
+      return { client, f: call.request.f, key: String(call.request['key']), sinceNs: call.sinceNs };
     });
   }
 

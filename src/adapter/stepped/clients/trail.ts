@@ -83,10 +83,11 @@ export class ClientTrail {
   }
 
   #requested(client: string, request: Request): void {
-    const { id, f, key, from, value } = request;
+    const { id, f } = request;
+    const { key = '', from, value } = request as Partial<Record<string, string>>;
     this.#latest.set(client, request);
-    if (value) this.#updates.set(`${key}`, [...(this.#updates.get(`${key}`) ?? []), request]);
-    const words = [f, key, from, value].flatMap((word) => (word === undefined ? [] : `${word}`));
+    if (value) this.#updates.set(key, [...(this.#updates.get(key) ?? []), request]);
+    const words = [f, key, from, value].filter((word) => word !== undefined);
     const text = JSON.stringify(words.map((word) => shorten(word, 60)));
     this.#write(client, 'request', text, undefined, id);
   }

@@ -113,7 +113,7 @@ export class OwnClients {
   }
 
   /** An action that names a node goes to a client that has last heard from it, if one is idle. */
-  #invoke({ queued: _, ...action }: ActionOf<'invoke'>): boolean | Action {
+  #invoke(action: ActionOf<'invoke'>): boolean | Action {
     const { idle } = this;
     const near = idle.filter(({ server }) => server?.name === action.node);
     const choices = near.length > 0 ? near : idle;
@@ -126,7 +126,7 @@ export class OwnClients {
     this.#note({ kind: 'requested', client: client.name, request });
     this.#run(client);
     this.#stepping.add({ type: 'request', node: client.name, now: client.lastNow, body: request });
-    return { ...action, node: client.name };
+    return { do: 'invoke', id: action.id, node: client.name, op: action.op };
   }
 
   #start(client: WorldClient): void {

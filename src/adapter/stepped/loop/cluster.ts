@@ -120,16 +120,7 @@ export class StepLoopCluster implements LoopCluster {
     });
     this.#recorder = this.#createRecorder();
     this.#hasLeader = this.#recorder.logsLeaders;
-    this.#observer = new NodeObserver({
-      ...context,
-      recorder: this.#recorder,
-      sink: this.#recorder.readMessages(),
-      hasClients: stepped.clientNetwork !== undefined,
-      roleIn: roleReaderFor(stepped.sources, spec.inferred),
-      printsEvents: context.record !== undefined,
-      electionTimeoutMs: this.#electionTimeoutMs,
-      nowNs,
-    });
+    this.#observer = this.#createObserver(nowNs);
     this.#conditions = { ...options.network };
     this.#network = this.#createNetwork(all);
     const output = new ProgramOutput({
@@ -302,6 +293,21 @@ export class StepLoopCluster implements LoopCluster {
       this.#context.timeline.soon(() => this.#clients.onNewLeader(event.node));
     if (!event.message && event.line) this.#context.hash.number(crc32(event.line));
     this.#context.onEvent(event);
+  }
+
+  #createObserver(nowNs: () => number): NodeObserver {
+    const [stepped, context] = [this.#stepped, this.#context];
+    const { spec } = context;
+    return new NodeObserver({
+      ...context,
+      recorder: this.#recorder,
+      sink: this.#recorder.readMessages(),
+      hasClients: stepped.clientNetwork !== undefined,
+      roleIn: roleReaderFor(stepped.sources, spec.inferred),
+      printsEvents: context.record !== undefined,
+      electionTimeoutMs: this.#electionTimeoutMs,
+      nowNs,
+    });
   }
 
   #createNetwork(nodes: readonly string[]): Network<PeerMessage> {
