@@ -46,9 +46,21 @@ function raft({
 }
 
 describe('proposed positions in a log', () => {
+  it('do not count a response that its handler has voided', () => {
+    const { appended } = propose(raft({ ack: () => ({ valid: true }) }));
+    assert.deepEqual(appended.when, { success: true, valid: true });
+  });
+
+  it('take a numeric state for the status of a response', () => {
+    const { appended } = propose(raft({ ack: () => ({ success: undefined, state: 0 }) }));
+    assert.deepEqual(appended.when, { state: 0 });
+  });
+
   it('do not apply to an append that doubles as a snapshot', () => {
     const previous = (prevLogIndex) => ({ prevLogIndex, hasSnapshot: false });
-    assert.deepEqual(propose(raft({ previous })).appendEntries.when, { hasSnapshot: false });
+    const { appendEntries, text } = propose(raft({ previous }));
+    assert.deepEqual([appendEntries.term, appendEntries.entries], ['term', undefined]);
+    assert.match(text, /with hasSnapshot, it is a snapshot/);
   });
 
   it("tell a candidate's last index from a length, and omit one that has another base", () => {

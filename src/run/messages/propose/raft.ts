@@ -175,12 +175,15 @@ function withEtcdName(type: MessageType): MessageType {
 
 function appendMapping(type: MessageType, note: NoteField): MessageMapping {
   const term = termIn(type);
-  // With a compound term, an index and a term do not identify an entry.
-  const log = typeof term === 'string' && logIn(type, term, note);
-  // Some appends double as snapshots, and their entries and indexes then mean something else.
   const flag = fieldNamed(type.fields, [/^(has|is|with)snap(shot)?$/], isBoolean);
-  const selector = selected(type, flag === undefined ? undefined : { [flag]: false });
-  return { ...selector, group: groupIn(type), term, ...log };
+  if (flag !== undefined)
+    note(
+      'appendEntries.entries',
+      `with ${flag}, it is a snapshot, whose indexes mean something else`,
+    );
+  // With a compound term, an index and a term do not identify an entry.
+  const log = typeof term === 'string' && flag === undefined && logIn(type, term, note);
+  return { ...type.selector, group: groupIn(type), term, ...log };
 }
 
 /** Only a leader sends an append. A snapshot may have the entries after it. */
@@ -197,7 +200,8 @@ function responsesWithPositions(
 ): MessageMappings {
   const flagged = positions.rejection(appended);
   const others = (flagged ? [] : types)
-    .filter((one) => termIn(one) !== undefined)
+    // A leader may go back in its log after the response to a snapshot too.
+    .filter((one) => termIn(one) !== undefined && !one.name.includes('snap'))
     .map((one) => ({ ...one.selector, group: groupIn(one), term: termIn(one) }));
   const typed = sole(others.flatMap((one) => positions.rejectionOfType(one, appended) ?? []));
   const success = typed?.appended ?? appended;

@@ -271,8 +271,11 @@ export function consentIn({ fields }: MessageType): MessageMapping['when'] {
     fieldNamed(fields, [/grant/, /^(ok|success)$/], (value) => value === 1);
   if (field !== undefined) {
     const value = fields.map((one) => valueIn(one, field)).find(says) ?? 1;
+    // A handler may void its response after it has set the other fields.
+    const valid = fieldNamed(fields, [/^(is)?valid$/], (one) => one === true);
     return {
       [field.replace(/\?$/, '')]: value === true || value === 1 ? value : String(scalarText(value)),
+      ...(valid && { [valid.replace(/\?$/, '')]: true }),
     };
   }
   const refusal = fieldNamed(fields, [refusalFlag], isBoolean);

@@ -19,7 +19,8 @@ import {
 type Condition = NonNullable<MessageMapping['when']>;
 
 const statusesMax = 6;
-const statusName = /(status|code|result|outcome|verdict)$|^(type|reply|response|vote|err(or|no)?)$/;
+const statusName =
+  /(status|code|result|outcome|verdict)$|^(type|state|reply|response|vote|err(or|no)?)$/;
 const positionName = /term|epoch|ballot|round|index|idx|len|slot|val|accepted|^[nv]a$|id$/;
 
 const nameOf = (path: string): string => normalized(path.split('.').at(-1) ?? '');
