@@ -21,6 +21,8 @@ export interface Suspicion {
   readonly startsMs: readonly number[];
   /** Whether a call has never returned. */
   readonly isStuck: boolean;
+  /** The client that has panicked, if that is the failure. */
+  readonly panicked?: string | undefined;
 }
 
 interface Followed {
@@ -176,9 +178,12 @@ function endSteps(request: Followed, { atMs }: Suspicion): EvidenceStep[] {
 /** Empty if the program has no own client. */
 export function requestSteps(list: readonly RunEvent[], suspicion: Suspicion): EvidenceStep[] {
   const all = requestsIn(list, suspicion.atMs);
-  const request = suspicion.isStuck
+  const { isStuck, panicked } = suspicion;
+  const request = isStuck
     ? all.find(isOpen)
-    : all.toSorted((a, b) => scoreOf(a, suspicion) - scoreOf(b, suspicion)).at(-1);
+    : panicked
+      ? all.findLast(({ begun }) => begun.node === panicked)
+      : all.toSorted((a, b) => scoreOf(a, suspicion) - scoreOf(b, suspicion)).at(-1);
   if (request === undefined) return [];
   return [
     ...tellingAttempts(request).flatMap((attempt) => attemptSteps(request, attempt)),

@@ -37,6 +37,7 @@ type Start struct {
 	Records []json.RawMessage
 	Options map[string]any
 	Seed    int64
+	Network string // Only for a client: "rpc", "stream" or "datagram".
 }
 
 type Request struct {
@@ -527,6 +528,8 @@ func parseInput(line []byte, first int) (input steppedInput, end int) {
 			input.Timers = string(value) == "true"
 		case `"client"`:
 			input.Client = string(value) == "true"
+		case `"network"`:
+			input.Network = steppedWord(value)
 		case `"seed"`:
 			input.Seed = integer(value)
 		case `"nodes"`:

@@ -24,9 +24,12 @@ type labClerk struct {
 	attempts atomic.Int64 // Of the Clerk's current method.
 }
 
-func newLabClerk(a *Async, nodes []string, makeClerk reflect.Value) *labClerk {
-	// The course's Call has no timeout: it returns false once a message is lost.
-	a.CallTimeout = 24 * time.Hour
+func newLabClerk(a *Async, s Start, makeClerk reflect.Value) *labClerk {
+	// The course's Call has no timeout, because its network reports every loss. A real one needs one.
+	if a.CallTimeout = 2 * time.Second; s.Network == "rpc" {
+		a.CallTimeout = 24 * time.Hour
+	}
+	nodes := s.Nodes
 	c := &labClerk{Async: a, servers: int64(len(nodes))}
 	first := makeClerk.Type().In(0)
 	if first.Kind() == reflect.Slice {

@@ -56,7 +56,7 @@ func ServeLabService(makeRaft, startServer, makeClerk any) {
 		me := reflect.ValueOf(slices.Index(s.Nodes, a.Name))
 		n.register(start.Call(append(arguments, me, disk, reflect.ValueOf(int(limit))))[0])
 		return n
-	}, func(a *Async, s Start) AsyncClient { return newLabClerk(a, s.Nodes, reflect.ValueOf(makeClerk)) })
+	}, func(a *Async, s Start) AsyncClient { return newLabClerk(a, s, reflect.ValueOf(makeClerk)) })
 }
 
 // register takes the receivers of RPCs: a list since 2025, and before that a server with a field rf.
@@ -122,7 +122,7 @@ func (n *labService) report(message reflect.Value) {
 		return
 	}
 	index := int(field("CommandIndex").Int())
-	if n.isOffered() && index == n.offeredIndex+1 {
+	if n.isOffered() && index > n.offeredIndex {
 		n.installed(n.offeredIndex)
 	}
 	if !field("CommandValid").Bool() || n.isConditional && index < max(1, n.next) {

@@ -261,7 +261,7 @@ describe('init in a library', () => {
 
   for (const [state, server, expected] of [
     ['a skeleton', '// kv.rf.Start(op)', /glue for MIT's Raft lab/],
-    ['implemented', 'kv.rf.Start(op)', /glue for MIT's key-value lab/],
+    ['implemented', 'kv.rf.StartWithID(id, op)', /glue for MIT's key-value lab/],
   ] as const)
     it(`chooses the layer of MIT's lab if its service is ${state}`, async () => {
       const output = await dissent('init', {

@@ -3,6 +3,7 @@
 import { show } from '#reports/kit/text';
 import { isRecord, parseJson } from '#reports/trace/message-text';
 import type { Goroutines } from '../../sim/options.ts';
+import type { ClientNetwork } from '../../system-kind/step-loop.ts';
 import { isClientName, misplaced } from './clients/contract.ts';
 import { ContractError, problemField } from './contract-error.ts';
 import type { StackCounts } from './go/stacks.ts';
@@ -41,6 +42,8 @@ export type Input = { readonly node: string; readonly now: number } & (
       readonly timers?: boolean;
       /** Whether it is one of the program's own clients. */
       readonly client?: true;
+      /** For a client: the guarantees of its links. */
+      readonly network?: ClientNetwork;
     }
   | { readonly type: 'tick' | 'wake' | 'synced' }
   | { readonly type: 'message'; readonly from: string; readonly body: unknown }
@@ -220,9 +223,9 @@ export function inputText(input: Input, cluster?: number): string {
     case 'schedule':
       return `${head},"body":${JSON.stringify(input.body)}}`;
     case 'start': {
-      const { version, nodes, records, options, seed, timers, client } = input;
+      const { version, nodes, records, options, seed, timers, client, network } = input;
       const stored = `"records":[${records.map(textOf).join()}]`;
-      return `${head},"version":${version},"nodes":${JSON.stringify(nodes)},${stored},"options":${JSON.stringify(options)},"seed":${seed}${timers ? ',"timers":true' : ''}${client ? ',"client":true' : ''}}`;
+      return `${head},"version":${version},"nodes":${JSON.stringify(nodes)},${stored},"options":${JSON.stringify(options)},"seed":${seed}${timers ? ',"timers":true' : ''}${client ? `,"client":true,"network":"${network}"` : ''}}`;
     }
     case 'synced':
     case 'tick':

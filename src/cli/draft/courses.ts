@@ -22,7 +22,8 @@ const codeIn = (tree: Tree, folder: string): string =>
     .join('\n');
 
 /** The packages have the suffix 1 since 2025. */
-const labPackage = (tree: Tree, name: string): string => (has(tree, `${name}1`) ? `${name}1` : name);
+const labPackage = (tree: Tree, name: string): string =>
+  has(tree, `${name}1`) ? `${name}1` : name;
 
 /** The whole node, which imports these packages. Throws BadInput outside the lab's module. */
 export function labMain(tree: Tree, packages: readonly string[], call: string): string {
@@ -42,7 +43,7 @@ export function hasLabService(tree: Tree): boolean {
   const tester = /\/(?:config|test|proxy|rsm\/server)\.go$/;
   const files = tree.files.filter((file) => !tester.test(file));
   const code = codeIn({ ...tree, files }, labPackage(tree, 'kvraft'));
-  return code.includes('.Call(') && code.includes('.Start(');
+  return code.includes('.Call(') && /\.Start\w*\(/.test(code);
 }
 
 /** Whether `Put` takes a version, and there is no `Append`. */

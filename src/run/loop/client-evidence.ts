@@ -16,7 +16,7 @@ export interface ClientEvidence {
 
 /**
  * Without a mapping, only the roles and the applied entries are checked. `isOfRequest`: the failure
- * is an anomaly, or a call that has not returned.
+ * is an anomaly, a client's panic, or a call that has not returned.
  */
 function layerOf(
   { spec }: Recorded,
@@ -64,13 +64,18 @@ export function clientEvidence(
   const list = events.filter(({ timeMs }) => timeMs <= atMs);
   const isStuck = failure?.name === 'calls-return';
   const key = recorded.history[harm.observed?.index ?? -1]?.key;
+  const clients = new Set(list.filter(({ stage }) => stage === 'request').map(({ node }) => node));
+  const exit =
+    failure?.by === 'crash' ? recorded.history.find(({ f }) => f === 'node-exit') : undefined;
+  const panicked = clients.has(exit?.node ?? '') ? exit?.node : undefined;
   const suspicion = {
+    panicked,
     atMs,
     isStuck,
     key: key === undefined ? undefined : String(key),
     startsMs: (operations ?? []).map(({ time }) => time / 1e6),
   };
-  const isOfRequest = isStuck || failure?.by === 'checker';
+  const isOfRequest = isStuck || panicked !== undefined || failure?.by === 'checker';
   return {
     steps: isOfRequest ? requestSteps(list, suspicion) : [],
     advice: `${layerOf(recorded, results, list, isOfRequest)} ${networkOf(network, list)}`,

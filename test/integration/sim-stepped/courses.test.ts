@@ -72,7 +72,7 @@ describe('the labs of courses', () => {
     const { dissent, edit } = await lab('lab-versioned');
     const test = 'test --seed 1 --nodes 1 --time 1 --rate 20 --sim-options {"stepLoop":{}}';
     edit('kvraft1/kvraft.go', 'call.Version + 1', 'call.Version + 2');
-    assert.match(await dissent(test, 1), /Clerk\.Get returned version 2/);
+    assert.match(await dissent(test, 1), /Clerk\.Get returned version 2.*c\d+ sent “/s);
     edit('kvraft1/kvraft.go', 'call.Version + 2', 'call.Version + 1');
     edit('raft1/raft.go', 'len(rf.log)}', 'len(rf.log)%3 + 1}');
     assert.match(await dissent(test, 1), /no-gap/);

@@ -222,6 +222,7 @@ export class ClientPool {
       seed: mix(seed, -this.started) >>> 1,
       timers: true,
       client: true,
+      network: this.#parts.network,
     });
     return caller;
   }

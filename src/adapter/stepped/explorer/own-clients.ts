@@ -146,6 +146,7 @@ export class OwnClients {
       seed: bits >>> 1,
       timers: true,
       client: true,
+      network: this.network,
     });
   }
 
