@@ -102,7 +102,7 @@ function slowerTestLines({ fallbacks = {}, runs, explored }: HuntSummary): strin
       `${plural(fallbacks.unrepeatable.tests, 'test')} ran as ordinary processes and will not repeat, nor will their repros: the program depends on random numbers, the real time or the order of a map, and this platform cannot simulate those; use a Linux container or virtual machine, and see \`dissent doctor\``,
     difference !== undefined && `the first effect that differs between two runs: ${difference}`,
     outside > 0 &&
-      `${plural(outside, 'test')} ran outside the step loop, in the slower simulator${why}`,
+      `${plural(outside, 'test')} ran outside the step loop, in the precise simulator${why}`,
     Boolean(explored?.suspects) &&
       `in ${plural(explored?.suspects ?? 0, 'test')} the search suspected a failure that the full checks did not confirm`,
     longer > 0 &&

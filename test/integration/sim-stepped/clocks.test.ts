@@ -37,7 +37,7 @@ describe('the clocks of stepped nodes', () => {
 
   for (const [where, options, slackMs] of [
     ['the step loop', '{"stepLoop":{}}', 10],
-    ['the slower simulator', '{}', 0],
+    ['the precise simulator', '{}', 0],
   ] as const) {
     it(`agree and wake a node at its timer in ${where}, except in a test of 0.9.0`, async () => {
       const { cwd, dissent } = project();

@@ -88,7 +88,7 @@ describe('a single-decree Paxos', () => {
 
   for (const [simulator, test, fault, label] of [
     ['step loop', inLoop, { kind: 'loss', loss: 1 }, 'messages dropped'],
-    ['slower simulator', `test ${small}`, { kind: 'partition', shape: 'each' }, 'messages held'],
+    ['precise simulator', `test ${small}`, { kind: 'partition', shape: 'each' }, 'messages held'],
   ] as const) {
     it(`decides nothing new without its Accepted messages, in the ${simulator}`, async () => {
       const { cwd, dissent, schedule } = project();

@@ -1,4 +1,4 @@
-/** One of a program's own clients in the step loop or the slower simulator. */
+/** One of a program's own clients in the step loop or the precise simulator. */
 
 import type { ClientNetwork } from '../../../system-kind/step-loop.ts';
 import { commonStartMs, missedTimeoutsMax } from '../clock.ts';

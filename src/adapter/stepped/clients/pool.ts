@@ -1,5 +1,5 @@
 /**
- * A program's own clients in the step loop and the slower simulator. After an operation's timeout,
+ * A program's own clients in the step loop and the precise simulator. After an operation's timeout,
  * its client goes on trying, and an idle or a new one takes over.
  */
 

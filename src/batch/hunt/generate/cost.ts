@@ -28,7 +28,7 @@ export const runCost = (test: TestSpec): number =>
   fixedCost +
   costOf(test.operations ? { ...test, rate: test.operations.length / test.time } : test);
 
-/** A seed's search and test take about as long as this many units in the slower simulator. */
+/** A seed's search and test take about as long as this many units in the precise simulator. */
 export const loopTestCost = 150;
 
 /** What a test of scale 1 may cost. */

@@ -78,7 +78,7 @@ function interleaved<T>(round: readonly T[]): T[] {
     .map(({ name }) => name);
 }
 
-/** The foci of the slower simulator. Disk errors come first, because only it can inject them. */
+/** The foci of the precise simulator. Disk errors come first, because only it can inject them. */
 function roundBeside(owed: readonly SituationName[]): SituationName[] {
   const hasErrors = (name: SituationName): number =>
     Number(situations[name].focus?.disks === 'errors');
@@ -128,7 +128,7 @@ export interface Plan {
   readonly turn: number;
   /** Whether the test is an episode, which needs no plan. */
   readonly isEpisode?: true;
-  /** Set for a test of the slower simulator beside the explorer. See `runCost`. */
+  /** Set for a test of the precise simulator beside the explorer. See `runCost`. */
   readonly costMax?: number;
   /** Whether that situation joins this test. */
   has(other: SituationName): boolean;
