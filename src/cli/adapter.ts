@@ -181,7 +181,7 @@ async function run(
     const { failed, ...outcome } = await check(shell, kind, { ...flags, nodes }, folder);
     const { checks } = outcome.result;
     const hasFailed = outcome.exitCode === exitCodes.violation;
-    const next = failed ? undefined : nextStep(checks, !isNode(kind));
+    const next = failed ? undefined : nextStep(checks, !isNode(kind) && !kind.leaderless);
     if (next !== undefined) shell.line(withPages(next));
     keepsLogs = flags.out !== undefined || (hasFailed && failed?.suspect !== 'node');
     if (flags.saveMapping) shell.line(savedMapping(kind, checks, hasFailed));

@@ -79,7 +79,8 @@ const asDecisions = (requests: Requests): Requests => ({
  * register that ignores keys.
  */
 export const usesOneKey = ({ workloadOptions, rate, time }: TestSpec): boolean =>
-  workloadOptions['activeKeys'] === 1 && Number(workloadOptions['operationsPerKey']) >= rate * time;
+  workloadOptions['activeKeys'] === 1 &&
+  Number(workloadOptions['operationsPerKey'] ?? workloadOptions['proposalsPerKey']) >= rate * time;
 
 type System = Pick<Stage['system'], 'world' | 'connect' | 'marker' | 'mayBeWriteOnce'>;
 

@@ -12,7 +12,7 @@ import {
 import { mergedSimOptions, warnOfIgnoredOptions } from '../../../run/spec/sim-options.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { adapterOf, algorithmOf, systems } from '../../../systems/index.ts';
-import { fixedPartsOf, type HuntSubject, type ProbedSubject } from '../subject.ts';
+import { defaultsOf, fixedPartsOf, type HuntSubject, type ProbedSubject } from '../subject.ts';
 import { declaredSpace } from './declared.ts';
 
 /** The user's `--time` may be too short for one fault of each kind that the seed has chosen. */
@@ -24,6 +24,16 @@ function withFittingKinds(request: TestRequest): TestRequest {
   return { ...request, nemesis: nemesis.filter((_, i) => fits(i + 1)) };
 }
 
+/** The workload's options that no seed varies. A user's adapter may declare a limit in its own. */
+export const fixedOptions = (
+  subject: HuntSubject,
+  { workload = '' }: Pick<TestRequest, 'workload'>,
+): Readonly<Record<string, unknown>> => ({
+  ...(systems.get(subject.system)?.file !== undefined &&
+    defaultsOf(subject)?.workloadOptions?.[workload]),
+  ...subject.workloadOptions,
+});
+
 /**
  * Fixed parts win. Options of the workload and the simulator are merged by name. Throws BadInput.
  */
@@ -32,7 +42,7 @@ export function buildTest(
   seed: number,
   generated: Omit<TestRequest, 'system'>,
 ): TestSpec {
-  const { system, workloadOptions, sim, inferred } = subject;
+  const { system, sim, inferred } = subject;
   const request = {
     ...generated,
     ...(generated.opTimeoutMs !== undefined && {
@@ -40,7 +50,7 @@ export function buildTest(
     }),
     ...fixedPartsOf(subject),
     system,
-    workloadOptions: { ...generated.workloadOptions, ...workloadOptions },
+    workloadOptions: { ...generated.workloadOptions, ...fixedOptions(subject, generated) },
     ...(sim !== undefined && { sim: mergedSimOptions(generated.sim, sim) }),
   };
   const { independentFaults: _, ...spec } = buildGeneratedSpec(withFittingKinds(request), seed);

@@ -15,6 +15,7 @@ import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { adapterOf, hasOwnIo, systems } from '../../../systems/index.ts';
 import type { SituationName } from '../situations/table.ts';
 import { type HuntSubject, takesStrings } from '../subject.ts';
+import { fixedOptions } from './build.ts';
 import { scaleOf } from './cost.ts';
 import { planOf } from './plan.ts';
 import { logUniform } from './sequence.ts';
@@ -96,7 +97,7 @@ export const hasLightClients = ({ system }: HuntSubject): boolean =>
  */
 const manyClients: Variation = (spec, random, subject) => {
   const { clients, workloadOptions: options } = spec;
-  const isFixed = (subject.clients ?? subject.workloadOptions?.['activeKeys']) !== undefined;
+  const isFixed = (subject.clients ?? fixedOptions(subject, spec)['activeKeys']) !== undefined;
   if (
     isFixed ||
     !hasLightClients(subject) ||
