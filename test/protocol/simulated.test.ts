@@ -234,7 +234,11 @@ ${leads}`,
     const { checks } = await checkSimulation(kind, {}, new AbortController().signal, folder);
     assert.deepEqual(
       checks.filter(({ problem }) => problem).map(({ name }) => name),
-      ['events.commit matches no line'],
+      // The fixture does not replicate its data.
+      [
+        'even this short test shows an anomaly (checker linearizable: stale-read)',
+        'events.commit matches no line',
+      ],
     );
     assert.match(
       JSON.stringify(checks),

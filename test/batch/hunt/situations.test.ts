@@ -168,7 +168,7 @@ describe('the situations of a hunt', () => {
       tested: eachCounted(searchSpace(subject, strategyOf('bare', 'sim')), 0),
       omittedFaults: omittedKinds(subject, 'sim'),
     });
-    assert.match(huntSummary(resultWith([]))[1], /^not tested/);
+    assert.match(huntSummary(resultWith([]))[2], /^not tested/);
     const report = huntReportText(resultWith([]));
     assert.match(report, /`add`.*`append`.*`delete`.*: declare|`delete`.*`append`.*: declare/);
     assert.match(report, /a completed shutdown: .* within 30 s/);
@@ -178,7 +178,7 @@ describe('the situations of a hunt', () => {
       observation: { kind: 'missed', cause },
     });
     const long = huntSummary(resultWith(seeds(40).map(missed)));
-    assert.equal(long.length, 6);
+    assert.equal(long.length, 7);
     assert.match(long.join(), /not tested \(\d+ more in the report\):.*,tested:/);
   });
 });
