@@ -162,7 +162,10 @@ export const glues: readonly Glue[] = [
     page: 'courses.md',
     evidence: /\[\]\*labrpc\.ClientEnd/,
     electionTimeoutMs: 300,
-    draft: (tree) => ({ ...goDraft('dissent_lab.go', labMain(tree, ['raft'], 'ServeLab(raft.Make)')), options: snapshotOption(-1) }),
+    draft: (tree) => ({
+      ...goDraft('dissent_lab.go', labMain(tree, ['raft'], 'ServeLab(raft.Make)')),
+      options: snapshotOption(-1),
+    }),
   },
   {
     name: 'go-tinykv',
