@@ -1,6 +1,4 @@
-/**
- * Drops the lines that two threads may have written, of the nodes where that is known to happen.
- */
+/** Ignores log lines that may be interleaved, for nodes that have printed such a line. */
 
 import type { EventMonitor } from './check-events.ts';
 import type { LogEvent } from './log-event.ts';

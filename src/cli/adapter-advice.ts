@@ -1,6 +1,6 @@
 /** The next step after `dissent adapter` has failed. */
 
-import type { AdapterCheck } from '../run/doctor/adapter-check.ts';
+import type { AdapterCheck } from '../run/validate/adapter-check.ts';
 
 /**
  * Undefined if no check failed, or if the first that did names its own. `mayRefuse`: the system

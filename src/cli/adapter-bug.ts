@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { failureLinesAfter, foundLines } from '#reports/hunt/failure-lines';
-import type { FailedTest } from '../run/doctor/bug-check.ts';
+import type { FailedTest } from '../run/validate/bug-check.ts';
 import { keepRepro } from './project-repros.ts';
 import { resultsFolder } from './results-folder.ts';
 import type { Shell } from './shell.ts';

@@ -3,9 +3,9 @@
 import type { Command } from 'commander';
 import { exitCodes, messageOf } from '#packages/core/errors';
 import { systemsGiven } from '../batch/system-argument.ts';
-import { type Diagnosis, diagnose } from '../run/doctor/diagnosis.ts';
 import { known } from '../run/spec/known.ts';
 import { registerSystemFile } from '../run/spec/system-files.ts';
+import { type Diagnosis, diagnose } from '../run/validate/diagnosis.ts';
 import { systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { findProjectFile } from './project.ts';

@@ -7,9 +7,9 @@ import { shortPath } from '#packages/core/short-path';
 import { readUserText } from '#packages/core/user-files/text';
 import { exampleFile } from '../batch/example-file.ts';
 import { maelstromWorkloads } from '../maelstrom/workloads/index.ts';
-import { proposeEvents, proveEvents } from '../run/doctor/maelstrom-proposal.ts';
 import { runTest } from '../run/run-test.ts';
 import { buildSpec, type TestRequest } from '../run/spec/build-spec.ts';
+import { proposeEvents, proveEvents } from '../run/validate/maelstrom-proposal.ts';
 import type { Outcome, Shell } from './shell.ts';
 
 export interface Flags {

@@ -5,7 +5,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { execa } from 'execa';
-import { runOnExit } from './afterwards.ts';
+import { runOnExit } from './exit-cleanup.ts';
 import type { RunningProcess } from './machine.ts';
 
 export interface Container {

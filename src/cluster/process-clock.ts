@@ -28,7 +28,7 @@ import { eventually } from '#packages/process-clock/proc';
 import { watchReads } from '#packages/process-clock/reads';
 import type { Clocks } from '#packages/process-clock/state';
 import { descendantsOf } from '#packages/process-clock/tree';
-import { runOnExit } from './afterwards.ts';
+import { runOnExit } from './exit-cleanup.ts';
 import type { Environment, ExternalClock } from './outer-clock.ts';
 
 /** CLOCK_REALTIME, rounded down to ms. */

@@ -15,7 +15,7 @@ import { exitCodes } from '#packages/core/errors';
 import { useBudgetClock } from '#src/batch/budget-clock';
 import { compare, planRounds } from '#src/batch/compare/compare';
 import { concludeAgain } from '#src/batch/compare/conclude-again';
-import { budgetSeconds } from '#src/batch/compare/looks';
+import { budgetSeconds } from '#src/batch/compare/round-count';
 import { compareStored, storedRun } from '#src/batch/compare/stored';
 import { hasUnknownLeader } from '#src/batch/unknown-leader';
 import { runTest } from '#src/run/run-test';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { leaderFigures, roleEventsOf } from '#packages/core/metrics/leaderships';
 import { strikesOf } from '#packages/core/metrics/strikes';
-import { leaderTermsOf } from '#reports/kit/viewer/charts/reigns';
+import { leaderTermsOf } from '#reports/kit/viewer/charts/leader-terms';
 
 describe('the leaders of several shards', () => {
   const elected = (node, timeMs, term, shard) => [

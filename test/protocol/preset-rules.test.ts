@@ -1,9 +1,9 @@
 /** Each preset lets the rules find a false acknowledgement, a lost entry and a false candidacy. */
 
 import assert from 'node:assert/strict';
-import { proofChecks } from '#src/run/doctor/message-check';
 import { unprovenRules } from '#src/run/messages/propose/proof';
 import { recordingOf } from '#src/run/messages/propose/recording';
+import { proofChecks } from '#src/run/validate/message-check';
 import { mappedIn } from '#src/system-kind/messages/mapping';
 import { contrastFor, scriptedCluster } from './support/scripted-cluster.ts';
 

@@ -5,11 +5,11 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { checkSimulation } from '#src/run/doctor/simulation-check';
 import { runInMemory } from '#src/run/run-in-memory';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { checkSimulation } from '#src/run/validate/simulation-check';
 import { type SystemKind, systems } from '#src/systems/index';
 import { useWarmWorker } from '#test/support/warm-worker';
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { harnessSentences } from '#reports/compare/harness-effects';
 import { cutShortFailovers, harnessEffects } from '#src/batch/compare/harness-effects';
-import { storageChecks } from '#src/run/doctor/measured-check';
+import { storageChecks } from '#src/run/validate/measured-check';
 import { File } from '#src/sim/runtime/fs/inodes';
 import { rewrittenFile } from '#src/sim/runtime/fs/rewritten-file';
 import { Volume } from '#src/sim/runtime/fs/volume';

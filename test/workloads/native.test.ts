@@ -1,7 +1,7 @@
 /** Every shipped workload passes a correct native client and fails a broken one. */
 
 import assert from 'node:assert/strict';
-import { checkNativeClient, nativeWorkloadNamed } from '#src/run/doctor/native-check';
+import { checkNativeClient, nativeWorkloadNamed } from '#src/run/validate/native-check';
 import { shippedWorkloads } from '#workloads/index';
 import { withValueSize } from '#workloads/value-size';
 import { Broker } from '../checkers/ack-queue/broker.ts';

@@ -15,7 +15,7 @@ export interface ClockSetup {
   readonly hasTimers: boolean;
 }
 
-/** Returns clocks with a common start and timers or, with `bootClocks`, with neither. */
+/** `bootClocks` serves the repros of older releases, whose nodes had no common start or timers. */
 export const clockSetupOf = ({ bootClocks }: SimOptions): ClockSetup =>
   bootClocks
     ? { startMs: undefined, hasTimers: false }

@@ -5,10 +5,10 @@ import { exitCodes, Interrupted } from '#packages/core/errors';
 import { shortPath } from '#packages/core/short-path';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { Results } from '#reports/run/results';
-import { diagnoseTest } from '../../run/doctor/diagnosis.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
 import { type RunOptions, runTest } from '../../run/run-test.ts';
 import { buildSpec, type TestRequest } from '../../run/spec/build-spec.ts';
+import { diagnoseTest } from '../../run/validate/diagnosis.ts';
 import type { KnownFinding } from './finding.ts';
 
 export interface FindingRun {

@@ -11,7 +11,7 @@ import type { Explored } from '../../system-kind/episode.ts';
 import type { Fallbacks } from '../formats/hunt-coverage.ts';
 import type { ElectionTimeout } from './protocol-depth.ts';
 import type { Repro } from './repro/repro.ts';
-import type { TestFacts } from './tested.ts';
+import type { TestFacts } from './search-coverage.ts';
 
 /** A test of a hunt: `spec`, or else the one that the seed generates. */
 export interface Origin {

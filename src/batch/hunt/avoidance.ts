@@ -5,7 +5,7 @@
 
 import { independentStream, pick } from '#packages/core/random/random';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import type { TestFacts } from './tested.ts';
+import type { TestFacts } from './search-coverage.ts';
 
 /** For each frequent failure, the traits that all its tests had. */
 export type Avoided = readonly (readonly string[])[];

@@ -9,8 +9,8 @@ import {
 } from '#packages/core/errors';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Attempt } from './attempt.ts';
+import { factsOf } from './search-coverage.ts';
 import type { HuntSubject } from './subject.ts';
-import { factsOf } from './tested.ts';
 
 /**
  * Whether an error ends only its own test. BadInput, Undecided and Interrupted concern the whole

@@ -39,10 +39,10 @@ import {
   runReal,
 } from './run-real.ts';
 import type { Run, RunTest } from './runner.ts';
+import { factsOf, searchSpace } from './search-coverage.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
 import { refusalIn, refusalOf } from './situations/refusal.ts';
 import type { HuntSubject } from './subject.ts';
-import { factsOf, searchSpace } from './tested.ts';
 import { isUnexplained, unexplainedKeptMax, withReplay } from './unexplained.ts';
 
 export interface RealSettings {

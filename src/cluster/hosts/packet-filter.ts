@@ -7,7 +7,7 @@ import { connect, isIPv4, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { execa } from 'execa';
 import type { Address } from '#packages/core/address';
-import { runOnExit } from '../afterwards.ts';
+import { runOnExit } from '../exit-cleanup.ts';
 import type { Blocked, ConnectResult } from '../network/packet-links.ts';
 
 export interface PacketFilter {

@@ -8,7 +8,7 @@ import { mkdir, mkdtemp, open, readdir, symlink, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { createInterface } from 'node:readline';
-import { runOnExit } from '../afterwards.ts';
+import { runOnExit } from '../exit-cleanup.ts';
 import { startGuardian } from '../guardian.ts';
 import { type Machine, type NodeCommand, type RunningProcess, thisMachine } from '../machine.ts';
 import { startToxiproxy } from '../toxiproxy/discover.ts';

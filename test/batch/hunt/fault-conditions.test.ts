@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { factsOf } from '#src/batch/hunt/tested';
+import { factsOf } from '#src/batch/hunt/search-coverage';
 import { buildSpec } from '#src/run/spec/build-spec';
 
 const fault = (f: string, index: number, observation: object) =>

@@ -7,10 +7,10 @@ import { electionSpace } from '#src/batch/hunt/generate/election-test';
 import { isElectionLayout } from '#src/batch/hunt/generate/focus';
 import { withHeldMessages } from '#src/batch/hunt/generate/held-messages';
 import { agendaOf, planOf } from '#src/batch/hunt/generate/plan';
+import { eachCounted, factsOf, searchSpace } from '#src/batch/hunt/search-coverage';
 import { openingSeeds, seedsInOrder } from '#src/batch/hunt/seed-order';
 import { owedClaims } from '#src/batch/hunt/situations/claims';
 import { drawTest, strategyOf } from '#src/batch/hunt/strategies';
-import { eachCounted, factsOf, searchSpace } from '#src/batch/hunt/tested';
 import { addSystem } from '#src/systems/index';
 import { huntReportText } from '#test/support/hunt-report';
 

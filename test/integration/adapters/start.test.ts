@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { refused, type System } from '#src/adapter/system';
-import { checkAdapter } from '#src/run/doctor/adapter-check';
+import { checkAdapter } from '#src/run/validate/adapter-check';
 import { addSystem, type RunningSystem } from '#src/systems/index';
 
 const file = 'examples/systems/kv.ts';

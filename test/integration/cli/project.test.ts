@@ -18,8 +18,8 @@ import { join } from 'node:path';
 import { knownFailuresOf } from '#src/batch/hunt/known/file';
 import { keepRepro } from '#src/cli/project-repros';
 import { buildSpec, loadSystemFile, runTest, systems } from '#src/index';
-import { checkSimulation } from '#src/run/doctor/simulation-check';
 import { loadPartsIfPresent } from '#src/run/spec/parts';
+import { checkSimulation } from '#src/run/validate/simulation-check';
 import { dissentInProcess } from '#test/support/command';
 import { useWarmWorker } from '#test/support/warm-worker';
 

@@ -1,8 +1,8 @@
 /** The self-test of `dissent doctor`. */
 
 import assert from 'node:assert/strict';
-import { routeToLinux } from '#src/run/doctor/linux-route';
-import { problemsIn, runSelfTest, type SelfTestRuns } from '#src/run/doctor/self-test';
+import { routeToLinux } from '#src/run/validate/linux-route';
+import { problemsIn, runSelfTest, type SelfTestRuns } from '#src/run/validate/self-test';
 import { needCompiler } from './support.ts';
 
 describe('the self-test of the native simulator', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { diagnoseTest } from '#src/run/doctor/diagnosis';
 import { buildSpec } from '#src/run/spec/build-spec';
+import { diagnoseTest } from '#src/run/validate/diagnosis';
 import { skip } from '#test/support/skip';
 import { documentedTest, servers, simulateServer } from '../../../bench/sim-cost/servers.ts';
 

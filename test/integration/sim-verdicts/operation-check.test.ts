@@ -3,7 +3,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadSystemFile } from '#src/index';
-import { checkOperations } from '#src/run/doctor/operation-check';
+import { checkOperations } from '#src/run/validate/operation-check';
 import { useWarmWorker } from '#test/support/warm-worker';
 
 describe("the check of an adapter's operations", () => {

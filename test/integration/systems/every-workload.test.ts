@@ -1,9 +1,9 @@
 /** No false alarms: without faults, every client of every shipped server passes. */
 
 import assert from 'node:assert/strict';
-import { diagnoseTest } from '#src/run/doctor/diagnosis';
 import { runTest } from '#src/run/run-test';
 import { buildSpec, type TestRequest } from '#src/run/spec/build-spec';
+import { diagnoseTest } from '#src/run/validate/diagnosis';
 import { adapterOf } from '#src/systems/index';
 import { skip } from '#test/support/skip';
 import { temporaryStore } from '../../safety/support.ts';

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { checkAdapter } from '#src/run/doctor/adapter-check';
+import { checkAdapter } from '#src/run/validate/adapter-check';
 import { systems } from '#src/systems/index';
 import { skip } from '#test/support/skip';
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { eventSourcesIn } from '#src/maelstrom/events';
 import { Journal } from '#src/maelstrom/journal';
 import { sampleFile } from '#src/maelstrom/run-files';
-import { proposeEvents, proveEvents } from '#src/run/doctor/maelstrom-proposal';
+import { proposeEvents, proveEvents } from '#src/run/validate/maelstrom-proposal';
 
 describe('a mapping in --events', () => {
   it('is proven by edited messages, or names the type that blinds it', () => {

@@ -1,10 +1,10 @@
 /** The proposal compares a field with the run before it trusts its name. */
 
 import assert from 'node:assert/strict';
-import { proposalChecks } from '#src/run/doctor/message-check';
 import { matchesOf } from '#src/run/messages/propose/matches';
 import { proposalFor } from '#src/run/messages/propose/propose';
 import { sampleOf } from '#src/run/messages/propose/samples';
+import { proposalChecks } from '#src/run/validate/message-check';
 
 /** Each pair is a request of n1 and the response of n2. */
 function propose(pairs, isPaired = true) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { saveMapping, withProposal } from '#src/run/doctor/save-mapping';
+import { saveMapping, withProposal } from '#src/run/validate/save-mapping';
 
 describe('saving a proposed mapping', () => {
   const messages = '  messages:\n    vote: { term: t }\n';

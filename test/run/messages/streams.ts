@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import { proposalChecks } from '#src/run/doctor/message-check';
-import { withProposal } from '#src/run/doctor/save-mapping';
 import { proposalFor } from '#src/run/messages/propose/propose';
+import { proposalChecks } from '#src/run/validate/message-check';
+import { withProposal } from '#src/run/validate/save-mapping';
 import { eventProblems } from '#src/system-kind/events/schema';
 
 export type Sent = readonly [from: string, to: string, body: object];

@@ -3,7 +3,7 @@
 import type { Leadership } from '#packages/core/metrics/types';
 import { duration } from '../../text.ts';
 import { key, s } from '../dom.ts';
-import { leaderTermsOf } from './reigns.ts';
+import { leaderTermsOf } from './leader-terms.ts';
 import { n, textPx } from './svg.ts';
 import { texturePattern } from './textures.ts';
 

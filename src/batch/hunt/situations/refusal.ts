@@ -9,8 +9,8 @@ import type { Outcome } from '../../../run/outcome.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Attempt } from '../attempt.ts';
 import { declaredSpace } from '../generate/declared.ts';
+import { factsOf } from '../search-coverage.ts';
 import type { HuntSubject } from '../subject.ts';
-import { factsOf } from '../tested.ts';
 
 const hasGuessedSize = ({ focus }: TestSpec, subject: HuntSubject): boolean =>
   focus === 'even-cluster' && (subject.nodes ?? declaredSpace(subject)?.nodes) === undefined;

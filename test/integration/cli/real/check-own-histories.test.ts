@@ -1,7 +1,7 @@
 /** `dissent check` accepts the histories of the workloads that need a real server. */
 
 import { buildSpec } from 'dissent';
-import { diagnoseTest } from '#src/run/doctor/diagnosis';
+import { diagnoseTest } from '#src/run/validate/diagnosis';
 import { skip } from '#test/support/skip';
 import { assertValid } from '../own-histories.ts';
 

@@ -30,7 +30,7 @@ const timeoutMs = 120_000;
 const sleptSeconds = 3600n;
 
 async function simulate(cases: readonly SelfTestCase[]): Promise<SelfTestRun[]> {
-  const main = fileURLToPath(import.meta.resolve('#src/run/doctor/self-test-main'));
+  const main = fileURLToPath(import.meta.resolve('#src/run/validate/self-test-main'));
   const { stdout, stderr, failed, timedOut, signal } = await execa(
     process.execPath,
     ['--no-warnings', main, JSON.stringify(cases)],
