@@ -223,10 +223,12 @@ describe('the step loop', () => {
     for (const driver of ['', ` ${inLoop}`]) assert.match(await dissent(test + driver), /✓/);
   });
 
-  it('rejects nodes that never report a leader', async () => {
+  it('rejects nodes that never report a leader, unless their messages show one', async () => {
     const { dissent, schedule, edit } = project('typescript');
     schedule();
     edit('raft.ts', 'this.io.role(', 'if (false) $&');
+    assert.match(await dissent(`${hunt} --seed 1 --runs 1`), /inferred: who leads/);
+    edit('dissent.yaml', /^events:.*/ms, 'events: { messages: none }\n');
     for (const line of [`${hunt} --seed 1 --runs 1`, `${test} --time 1`])
       assert.match(await dissent(line, 254), /no node became the leader.*\n.*a `role` effect/);
   });
