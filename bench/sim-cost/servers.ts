@@ -4,8 +4,8 @@ import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { executableIn } from '#packages/core/executable';
+import { simulatedAdapterFile } from '#src/systems/adapter-files';
 import { systems } from '#src/systems/index';
-import { simulatedAdapterFile } from '#src/systems/simulated';
 import { withCpuTime } from '../tree-cpu.ts';
 
 const root = join(import.meta.dirname, '..', '..');

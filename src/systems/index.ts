@@ -13,9 +13,9 @@ import { checkedMachine, isMachine } from '../builtin/machine/machine.ts';
 import { ownSystem } from '../builtin/own.ts';
 import type { ProgramSimulator } from '../system-kind/simulator.ts';
 import type { SystemKind } from '../system-kind/system.ts';
+import { simulatedAdapterFile } from './adapter-files.ts';
 import * as all from './all.ts';
 import { maelstromAdapter } from './maelstrom/adapter.ts';
-import { simulatedAdapterFile } from './simulated.ts';
 
 // These need no registered system: they read the traces of any run folder, also after a state
 // machine's file is gone.

@@ -4,7 +4,7 @@ import { measure } from '#packages/core/metrics/measure';
 import { commonThresholdMs } from '#packages/core/metrics/outage-threshold';
 import { overall } from '#reports/compare/text';
 import { runThresholdText } from '#reports/kit/availability-text';
-import { atCommonThreshold, downtimeByThreshold } from '#src/batch/formats/campaign-threshold';
+import { atCommonThreshold, downtimeByThreshold } from '#src/batch/chaos/summary/threshold';
 
 /** A read or a write every 10 ms for 10 s, each from a client of its own. */
 const historyOf = (respondsAt) =>

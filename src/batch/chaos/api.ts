@@ -10,11 +10,11 @@ import { refuseNetworkInSimulation } from '../../run/spec/network-of.ts';
 import { adapterOf } from '../../systems/index.ts';
 import type { BatchResult, WithDefaults } from '../batch-folder.ts';
 import { commandFor } from '../command-for.ts';
-import { renderCampaign, summaryIn } from '../formats/write-campaign.ts';
 import { systemsGiven } from '../system-argument.ts';
 import { type Campaigned, runCampaign } from './chaos.ts';
 import type { CampaignWorld } from './fault-groups.ts';
 import type { CampaignCommands, CampaignHooks, CampaignRequest, CampaignTest } from './options.ts';
+import { renderCampaign, summaryIn } from './summary/write.ts';
 
 export type ChaosInput = WithDefaults<CampaignRequest, 'systems'> & {
   /** Default: `both`, which simulates only the built-in algorithms. */

@@ -23,7 +23,6 @@ import {
   campaignReplaySchema,
   campaignRunSchema,
 } from '../formats/campaign.ts';
-import { madeUpFor, outcomeOf } from '../formats/campaign-outcome.ts';
 import { earlierCampaigns } from '../formats/earlier-campaigns.ts';
 import { knownFailuresOf } from '../hunt/known/file.ts';
 import { loadCustomParts } from '../hunt/subject.ts';
@@ -41,6 +40,7 @@ import {
   testDigestOf,
   testOf,
 } from './options.ts';
+import { madeUpFor, outcomeOf } from './outcome.ts';
 import {
   everything,
   firstOverheadSeconds,

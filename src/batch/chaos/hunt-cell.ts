@@ -10,9 +10,9 @@ import { foundLines } from '#reports/hunt/failure-lines';
 import { printableLines, shorten } from '#reports/kit/text';
 import { algorithmOf } from '../../systems/index.ts';
 import type { CampaignHunt } from '../formats/campaign.ts';
-import { doubtsOf } from '../formats/campaign-doubts.ts';
 import { noCounts, resultOf } from '../formats/hunt-result.ts';
 import { type HuntContext, type HuntOptions, hunt } from '../hunt/hunt.ts';
+import { doubtsOf } from './inconclusive-hunts.ts';
 import { type CampaignOptions, type CampaignTest, testOf } from './options.ts';
 import { everything, type HuntCell } from './plan.ts';
 

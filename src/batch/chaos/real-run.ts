@@ -21,7 +21,6 @@ import { runUnbypassed } from '../../run/run-unbypassed.ts';
 import { buildSpec } from '../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { CampaignFault, CampaignRun } from '../formats/campaign.ts';
-import { downtimeByThreshold, phasesIn } from '../formats/campaign-threshold.ts';
 import { signaturesOf } from '../formats/hunt-coverage.ts';
 import { fittingNodes } from '../hunt/generate/build.ts';
 import { obstacleTo } from '../hunt/generate/check-obstacles.ts';
@@ -37,6 +36,7 @@ import { randomTestsName } from './fault-groups.ts';
 import type { CampaignTest } from './options.ts';
 import type { RealCell } from './plan.ts';
 import { reproFile, reproOfRun } from './repro.ts';
+import { downtimeByThreshold, phasesIn } from './summary/threshold.ts';
 
 /** Which run folders are kept. */
 export type Keep = 'all' | 'failures';

@@ -1,7 +1,7 @@
 /** Dumps the threads of simulated nodes into a run folder. */
 
 import { outside } from '../../sim/runtime/kernel/running.ts';
-import { simulatedThreads } from '../../sim/runtime/threads/simulated.ts';
+import { simulatedThreads } from '../../sim/runtime/threads/of-node.ts';
 import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import type { DumpThreads } from '../../system-kind/stage.ts';
 import { writeThreads } from './file.ts';

@@ -122,7 +122,7 @@ function kindOf(adapter: MaelstromAdapter, system: System, file: string): System
       triggers: durable ? ['log', 'disk'] : ['log'],
       messageFormat: async () => ({ library: libraryOf(Object(adapter.events).messages) }),
       async load() {
-        const { startMaelstrom } = await import('../../maelstrom/simulated.ts');
+        const { startMaelstrom } = await import('../../maelstrom/simulated-cluster.ts');
         return (context) =>
           startMaelstrom({ ...context, options: settingsOf(context.options as Options) });
       },

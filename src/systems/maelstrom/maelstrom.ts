@@ -213,6 +213,6 @@ export const maelstrom: SystemKind<Settings> = {
     runs: 'in-worker',
     models: modelledOptions.Maelstrom,
     triggers: ['log', 'disk'],
-    load: async () => (await import('../../maelstrom/simulated.ts')).startMaelstrom,
+    load: async () => (await import('../../maelstrom/simulated-cluster.ts')).startMaelstrom,
   },
 };

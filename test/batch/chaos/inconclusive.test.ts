@@ -4,7 +4,7 @@ import { campaignMarkdown } from '#reports/campaign/markdown';
 import { campaignConsole } from '#reports/campaign/text';
 import { commandsOf } from '#src/batch/chaos/api';
 import { failedHunt } from '#src/batch/chaos/hunt-cell';
-import { summaryOf } from '#src/batch/formats/campaign-summary';
+import { summaryOf } from '#src/batch/chaos/summary/summary';
 import { rebased } from '#src/batch/formats/merge-campaigns';
 import { runInMemory } from '#src/run/run-in-memory';
 import { buildSpec } from '#src/run/spec/build-spec';

@@ -6,7 +6,7 @@ import { campaignSheet } from '#reports/campaign/sheet';
 import { campaignConsole } from '#reports/campaign/text';
 import { openRepros } from '#src/batch/chaos/open-repros';
 import { testDigestOf } from '#src/batch/chaos/options';
-import { summaryOf } from '#src/batch/formats/campaign-summary';
+import { summaryOf } from '#src/batch/chaos/summary/summary';
 import { mergeCampaigns, rebased } from '#src/batch/formats/merge-campaigns';
 import { campaign, huntOf, run } from './support.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
 import { renderCampaignHtml } from '#reports/campaign/html';
+import { summaryOf } from '#src/batch/chaos/summary/summary';
 import type { Campaign } from '#src/batch/formats/campaign';
-import { summaryOf } from '#src/batch/formats/campaign-summary';
 import { campaign, fault, huntOf, run } from '#test/batch/chaos/support';
 import { pagesInBrowser } from '../../reports/support/browser.ts';
 

@@ -4,9 +4,9 @@ import type { CampaignFailure } from '#reports/campaign/types';
 import { activeTestsNeeded, missingEvidence } from '#reports/hunt/coverage';
 import { plural } from '#reports/kit/text';
 import { withoutNumbers } from '../../run/analyze/verdict.ts';
-import type { CampaignHunt } from './campaign.ts';
-import { huntOutcome } from './campaign-outcome.ts';
-import type { HuntResult } from './hunt-result.ts';
+import type { CampaignHunt } from '../formats/campaign.ts';
+import type { HuntResult } from '../formats/hunt-result.ts';
+import { huntOutcome } from './outcome.ts';
 
 /** What the tests of a hunt lack together, one sentence each. */
 function gapsOf(result: HuntResult): string[] {

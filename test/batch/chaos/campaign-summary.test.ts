@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { renderCampaignHtml } from '#reports/campaign/html';
 import { campaignMarkdown } from '#reports/campaign/markdown';
 import { campaignConsole } from '#reports/campaign/text';
+import { exitCodeOf } from '#src/batch/chaos/outcome';
+import { contestOf } from '#src/batch/chaos/summary/paired-comparison';
+import { summaryOf } from '#src/batch/chaos/summary/summary';
 import { campaignSchema } from '#src/batch/formats/campaign';
-import { exitCodeOf } from '#src/batch/formats/campaign-outcome';
 import { presentAndMissing } from '#src/batch/formats/campaign-shards';
-import { summaryOf } from '#src/batch/formats/campaign-summary';
 import { mergeCampaigns, rebased } from '#src/batch/formats/merge-campaigns';
-import { contestOf } from '#src/batch/formats/paired-comparison';
 import { campaign, fault, huntOf, run } from '../chaos/support.ts';
 
 describe('campaign: exit code', () => {

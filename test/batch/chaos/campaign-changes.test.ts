@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { campaignSheet } from '#reports/campaign/sheet';
 import { campaignConsole } from '#reports/campaign/text';
-import { summaryOf } from '#src/batch/formats/campaign-summary';
-import { summaryIn } from '#src/batch/formats/write-campaign';
+import { summaryOf } from '#src/batch/chaos/summary/summary';
+import { summaryIn } from '#src/batch/chaos/summary/write';
 import { campaign, fault, huntOf, run } from '#test/batch/chaos/support';
 
 /** Five runs in which the leader is killed. */

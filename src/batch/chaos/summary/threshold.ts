@@ -16,8 +16,8 @@ import {
 } from '#packages/core/metrics/outage-threshold';
 import { downtimeByPhase, type Milestones } from '#packages/core/metrics/phases';
 import type { Span } from '#packages/core/metrics/waits';
-import { workloadEndNs } from '../../run/folder/recorded.ts';
-import type { Campaign, CampaignFault, CampaignRun } from './campaign.ts';
+import { workloadEndNs } from '../../../run/folder/recorded.ts';
+import type { Campaign, CampaignFault, CampaignRun } from '../../formats/campaign.ts';
 
 /** Of all operations, of reads or of writes, whichever had the most downtime in the span. */
 export function phasesIn(

@@ -4,8 +4,8 @@ import type { Parts } from '#packages/core/metrics/phases';
 import { meanOf } from '#packages/core/metrics/student';
 import { shortestOutageMs } from '#packages/core/metrics/waits';
 import type { Share } from '#reports/campaign/types';
-import type { CampaignRun } from './campaign.ts';
-import { measuredFaults } from './campaign-downtime.ts';
+import type { CampaignRun } from '../../formats/campaign.ts';
+import { measuredFaults } from './downtime.ts';
 
 interface Failover {
   /** Of one that is not over: the time waited. */

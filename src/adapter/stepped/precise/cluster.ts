@@ -1,31 +1,31 @@
 /** Stepped nodes on the driver, network and write-ahead log of the built-in algorithms. */
 
 import { BadInput } from '#packages/core/errors';
-import type { ReplicaSetup } from '../../builtin/consensus/replica.ts';
-import { fatalMarks } from '../../builtin/node/error-message.ts';
-import { PortableCluster } from '../../builtin/sim/cluster.ts';
-import { nodeParts } from '../../builtin/sim/node-parts.ts';
-import type { SimEvent } from '../../sim/events.ts';
-import { mixName } from '../../sim/mix.ts';
-import type { NodeEnd } from '../../sim/process.ts';
-import type { SimOptions } from '../../sim/test-options.ts';
-import { SimulatedEvents } from '../../system-kind/events/simulated-events.ts';
-import type { SimulatedContext, SimulatedNode } from '../../system-kind/simulated-system.ts';
-import { shortStepMs } from '../../system-kind/step-loop.ts';
-import type { Options } from '../system.ts';
-import { ClientPool } from './clients/pool.ts';
-import { serverOf } from './clients/server.ts';
-import { type ClockSetup, clockSetupOf } from './clock.ts';
-import { messageTypesIn } from './message-types.ts';
-import { NodeObserver } from './observer.ts';
-import { ProgramOutput } from './output.ts';
-import { summaryOf } from './panic.ts';
-import { testErrorOf } from './program.ts';
-import { type ReplicaParts, SteppedReplica } from './replica.ts';
-import { roleReaderFor } from './sent-roles.ts';
-import { SimulatedProgram } from './simulated-program.ts';
-import type { SteppedSystem } from './system.ts';
-import { type TraceRecorder, traceRecorder } from './trace/recorder.ts';
+import type { ReplicaSetup } from '../../../builtin/consensus/replica.ts';
+import { fatalMarks } from '../../../builtin/node/error-message.ts';
+import { PortableCluster } from '../../../builtin/sim/cluster.ts';
+import { nodeParts } from '../../../builtin/sim/node-parts.ts';
+import type { SimEvent } from '../../../sim/events.ts';
+import { mixName } from '../../../sim/mix.ts';
+import type { NodeEnd } from '../../../sim/process.ts';
+import type { SimOptions } from '../../../sim/test-options.ts';
+import { SimulatedEvents } from '../../../system-kind/events/simulated-events.ts';
+import type { SimulatedContext, SimulatedNode } from '../../../system-kind/simulated-system.ts';
+import { shortStepMs } from '../../../system-kind/step-loop.ts';
+import type { Options } from '../../system.ts';
+import { ClientPool } from '../clients/pool.ts';
+import { serverOf } from '../clients/server.ts';
+import { type ClockSetup, clockSetupOf } from '../clock.ts';
+import { messageTypesIn } from '../message-types.ts';
+import { NodeObserver } from '../observer.ts';
+import { ProgramOutput } from '../output.ts';
+import { summaryOf } from '../panic.ts';
+import { testErrorOf } from '../program.ts';
+import { type ReplicaParts, SteppedReplica } from '../replica.ts';
+import { roleReaderFor } from '../sent-roles.ts';
+import { SimulatedProgram } from '../simulated-program.ts';
+import type { SteppedSystem } from '../system.ts';
+import { type TraceRecorder, traceRecorder } from '../trace/recorder.ts';
 
 /** So that time passes while a node keeps sending messages to itself. */
 const shortestStepNs = 1000;

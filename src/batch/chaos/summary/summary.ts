@@ -20,24 +20,24 @@ import { missingEvidence } from '#reports/hunt/coverage';
 import { reproSize } from '#reports/hunt/failure-lines';
 import { titled } from '#reports/kit/fault-sentence';
 import { failureText } from '#reports/verdict/failure-title';
-import { groupNames, isOverlapping } from '../chaos/fault-groups.ts';
-import { shrinkingSaid } from '../chaos/repro.ts';
-import { pageOf } from '../hunt/repro/repro-page.ts';
 import type {
   Campaign,
   CampaignFault,
   CampaignHunt,
   CampaignReplay,
   CampaignRun,
-} from './campaign.ts';
-import { trendOf } from './campaign-changes.ts';
-import { distinctDoubts } from './campaign-doubts.ts';
-import { downtimeRows } from './campaign-downtime.ts';
-import { exitCodeOf, madeUpFor, outcomeOf, rankOf } from './campaign-outcome.ts';
-import { leftOut, presentAndMissing } from './campaign-shards.ts';
-import { atCommonThreshold } from './campaign-threshold.ts';
-import { type HuntCoverage, sumOfCoverage } from './hunt-coverage.ts';
+} from '../../formats/campaign.ts';
+import { leftOut, presentAndMissing } from '../../formats/campaign-shards.ts';
+import { type HuntCoverage, sumOfCoverage } from '../../formats/hunt-coverage.ts';
+import { pageOf } from '../../hunt/repro/repro-page.ts';
+import { groupNames, isOverlapping } from '../fault-groups.ts';
+import { distinctDoubts } from '../inconclusive-hunts.ts';
+import { exitCodeOf, madeUpFor, outcomeOf, rankOf } from '../outcome.ts';
+import { shrinkingSaid } from '../repro.ts';
+import { trendOf } from './changes.ts';
+import { downtimeRows } from './downtime.ts';
 import { comparedFigures, contestOf, invalidSystems } from './paired-comparison.ts';
+import { atCommonThreshold } from './threshold.ts';
 
 /** The report lists this many; campaign.json has all. */
 const failuresMax = 100;

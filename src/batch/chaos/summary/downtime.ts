@@ -3,8 +3,8 @@
 import { meanParts } from '#packages/core/metrics/phases';
 import { meanOf } from '#packages/core/metrics/student';
 import type { DowntimeRow, MeanDowntime } from '#reports/campaign/types';
-import { isOverlapping } from '../chaos/fault-groups.ts';
-import type { Campaign, CampaignFault, CampaignRun } from './campaign.ts';
+import type { Campaign, CampaignFault, CampaignRun } from '../../formats/campaign.ts';
+import { isOverlapping } from '../fault-groups.ts';
 
 /**
  * What a campaign's report calls the downtime of a fault: that of all operations, of reads or of

@@ -11,11 +11,11 @@ import { renderCampaignHtml } from '#reports/campaign/html';
 import { campaignMarkdown } from '#reports/campaign/markdown';
 import { campaignConsole } from '#reports/campaign/text';
 import type { CampaignReportData } from '#reports/campaign/types';
-import { writeWhole } from '../../run/folder/folder.ts';
-import { runFiles } from '../../run/folder/run-files.ts';
-import type { Campaign } from './campaign.ts';
-import { summaryOf } from './campaign-summary.ts';
-import { earlierCampaigns } from './earlier-campaigns.ts';
+import { writeWhole } from '../../../run/folder/folder.ts';
+import { runFiles } from '../../../run/folder/run-files.ts';
+import type { Campaign } from '../../formats/campaign.ts';
+import { earlierCampaigns } from '../../formats/earlier-campaigns.ts';
+import { summaryOf } from './summary.ts';
 
 export const summaryIn = (folder: string, campaign: Campaign): CampaignReportData =>
   summaryOf(

@@ -4,9 +4,9 @@ import { isMissed, sumOfClaims } from '#packages/core/claim';
 import { exitCodes } from '#packages/core/errors';
 import type { Outcome } from '#reports/campaign/types';
 import { exitCodesBySeverity, worstExitCode } from '../../run/analyze/verdict.ts';
-import type { Campaign, CampaignHunt, CampaignRun } from './campaign.ts';
-import { presentAndMissing } from './campaign-shards.ts';
-import { huntExitCode } from './hunt-result.ts';
+import type { Campaign, CampaignHunt, CampaignRun } from '../formats/campaign.ts';
+import { presentAndMissing } from '../formats/campaign-shards.ts';
+import { huntExitCode } from '../formats/hunt-result.ts';
 
 const outcomes = new Map<number, Outcome>([
   [exitCodes.valid, 'valid'],

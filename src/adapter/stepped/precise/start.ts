@@ -5,16 +5,15 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { World } from '#nemesis/world/world';
 import { HarnessFailure } from '#packages/core/errors';
-import { PortableCluster } from '../../builtin/sim/cluster.ts';
-import type { SimOptions } from '../../sim/test-options.ts';
-import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
-import { awaitsRequest, electionTimeoutOf } from '../events.ts';
-import { isLeaderless } from '../groups.ts';
-import { keyValueSession } from '../session.ts';
-import type { Options, System } from '../system.ts';
-import type { Access } from './client.ts';
-import { SteppedCluster } from './simulated-cluster.ts';
-import type { SteppedSystem } from './system.ts';
+import { PortableCluster } from '../../../builtin/sim/cluster.ts';
+import type { SimOptions } from '../../../sim/test-options.ts';
+import type { SimulatedContext, SimulatedSystem } from '../../../system-kind/simulated-system.ts';
+import { awaitsRequest, electionTimeoutOf } from '../../events.ts';
+import { isLeaderless } from '../../groups.ts';
+import { keyValueSession } from '../../session.ts';
+import type { Options, System } from '../../system.ts';
+import type { Access } from '../client.ts';
+import type { SteppedSystem } from '../system.ts';
 import {
   atOf,
   firstElectionTimeout,
@@ -22,7 +21,8 @@ import {
   noLeader,
   steppedWorld,
   touching,
-} from './world.ts';
+} from '../world.ts';
+import { SteppedCluster } from './cluster.ts';
 
 /** In election timeouts. */
 const poll = 0.1;

@@ -10,10 +10,10 @@ import { fewestRounds, significanceOf } from '#packages/core/metrics/significanc
 import { meanOf } from '#packages/core/metrics/student';
 import { shortestOutageMs } from '#packages/core/metrics/waits';
 import type { Change, TestedFigure, Trend } from '#reports/campaign/types';
-import type { Campaign, CampaignRun } from './campaign.ts';
-import { meanDowntime, measuredFaults } from './campaign-downtime.ts';
-import { failoversOf, overdueMsOf, totalOf, unfinishedFailovers } from './campaign-failovers.ts';
-import { measuredAt } from './campaign-threshold.ts';
+import type { Campaign, CampaignRun } from '../../formats/campaign.ts';
+import { meanDowntime, measuredFaults } from './downtime.ts';
+import { failoversOf, overdueMsOf, totalOf, unfinishedFailovers } from './failovers.ts';
+import { measuredAt } from './threshold.ts';
 
 /** The probability of any false change in a campaign, shared by its figures. */
 const level = 0.05;

@@ -9,9 +9,9 @@ import { type ComparedMetric, compareEpisodes } from '#packages/core/metrics/com
 import type { Episode } from '#packages/core/metrics/episodes';
 import { comparePairs, minPairs, significanceLevel } from '#packages/core/metrics/paired';
 import type { ContestRow } from '#reports/campaign/types';
-import { stormName } from '../chaos/fault-groups.ts';
-import type { Campaign, CampaignFault, CampaignRun } from './campaign.ts';
-import { downtimeOf } from './campaign-downtime.ts';
+import type { Campaign, CampaignFault, CampaignRun } from '../../formats/campaign.ts';
+import { stormName } from '../fault-groups.ts';
+import { downtimeOf } from './downtime.ts';
 
 /** One fault injection, and the downtime of each system under it. */
 interface Firing {
