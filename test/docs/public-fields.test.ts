@@ -19,9 +19,9 @@ import { regenerated } from '../../tools/docs/pages.ts';
 /** The page of each field that is new since `surface.txt`. */
 const documented: Readonly<Record<string, string>> = {
   episode: 'formats.md',
-  explored: 'stepped-nodes.md',
+  explored: 'hunt-reference.md',
   independentFaults: 'formats.md',
-  indeterminate: 'sdk-typescript.md',
+  indeterminate: 'own-clients.md',
   inferred: 'formats.md',
   replayed: 'nightly.md',
   stableLeader: 'liveness.md',

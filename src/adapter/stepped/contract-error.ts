@@ -4,7 +4,7 @@
 export class ContractError extends Error {
   readonly parts: readonly [problem: string, next: string];
 
-  constructor(problem: string, next = 'see docs/stepped-nodes.md') {
+  constructor(problem: string, next = 'see docs/stepped-contract.md') {
     super(`the stepped program ${problem}\nnext: ${next}`);
     this.parts = [problem, next];
   }

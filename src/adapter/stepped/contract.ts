@@ -1,4 +1,4 @@
-/** The inputs and effects of a stepped node, as docs/stepped-nodes.md defines them. */
+/** The inputs and effects of a stepped node, as docs/stepped-contract.md defines them. */
 
 import { show } from '#reports/kit/text';
 import { isRecord, parseJson } from '#reports/trace/message-text';
