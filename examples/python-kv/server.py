@@ -1,4 +1,4 @@
-"""An in-memory key-value store on PySyncObj, with a bug that docs/quick-start-python.md finds.
+"""An in-memory key-value store on PySyncObj, with a bug that docs/quick-start.md finds.
 
 Arguments: CLIENT_ADDRESS PEER_ADDRESS OTHER_PEER_ADDRESS...
 """

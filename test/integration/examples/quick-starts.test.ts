@@ -4,7 +4,13 @@ import assert from 'node:assert/strict';
 import { Reader } from './reader.ts';
 import { installed, unpacked } from './unpacked.ts';
 
-const toolsByLanguage = { go: ['go'], java: ['javac', 'mvn'], python: ['python3'] };
+const toolsByLanguage = { Go: ['go'], Java: ['javac', 'mvn'], Python: ['python3'] };
+
+/** Removes the tabs whose heading does not name the language. */
+const withTabsOf = (language: string, markdown: string): string =>
+  markdown.replace(/^### (.*)\n[\s\S]*?(?=^### |^<!-- end of tabs)/gm, (tab, heading: string) =>
+    heading.includes(language) ? tab : '',
+  );
 
 /** A few operations on one key show a stale read soonest. */
 const smallTests = `--workers 1 --time 4s --rate 40 --clients 6 --workload register --workload-options '{"activeKeys":1,"operationsPerKey":200}'`;
@@ -22,8 +28,8 @@ for (const [language, tools] of Object.entries(toolsByLanguage)) {
       reader = new Reader(folder, {
         MAVEN_OPTS: `${process.env['MAVEN_OPTS'] ?? ''} -XX:TieredStopAtLevel=1`,
       });
-      await reader.follow(`docs/quick-start-${language}.md`, (markdown) =>
-        markdown
+      await reader.follow('docs/quick-start.md', (markdown) =>
+        withTabsOf(language, markdown)
           .split(/^## /m)
           .filter((section) => !omitted.includes(section.split('\n')[0]))
           .join('')

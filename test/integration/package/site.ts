@@ -13,10 +13,10 @@ import { chromiumPath, launch } from '../../reports/support/browser.ts';
 
 const pagesByQuery = {
   fsync: 'disks.html',
-  Java: 'quick-start-java.html',
+  Java: 'quick-start.html',
   inconclusive: 'troubleshooting.html',
   deadlock: 'liveness.html',
-  I26: 'invariants.html',
+  I26: 'protocol-rules.html',
 };
 
 /** Part of the archive's suite, so that the site is built once. */
@@ -61,8 +61,8 @@ export function describeSite(folder: () => string): void {
       await page.locator('.tabbed-labels').getByText('Go').click();
       await goTest.waitFor();
       await page.locator('header [for=__drawer]').click();
-      await page.locator('.md-nav--primary').getByText('Python quick start').click();
-      await page.waitForURL(/quick-start-python\.html/);
+      await page.locator('.md-nav--primary').getByText('JavaScript quick start').click();
+      await page.waitForURL(/quick-start-javascript\.html/);
     });
 
     it('is not built with a dead link', async () => {

@@ -5,7 +5,7 @@
  *                              +-> createCoverage(...).observe(event)   ---> how often each coverage point was reached
  *
  * Pure and incremental: no I/O, no clock, constant work per event, and memory proportional to the
- * longest log. docs/invariants.md states each invariant and its source.
+ * longest log. README.md states each invariant and its source.
  */
 
 export { catalogue, type InvariantId } from '#packages/core/invariant-catalogue';

@@ -6,9 +6,7 @@ import { catalogue, corners, createCoverage } from '#src/builtin/consensus/invar
 import { members, recordedTrace } from './support/recorded.ts';
 import { PaxosScript, RaftScript } from './support/script.ts';
 
-const page = ['docs/invariants.md', 'src/builtin/consensus/invariants/README.md']
-  .map((file) => readFileSync(file, 'utf8'))
-  .join('');
+const page = readFileSync('src/builtin/consensus/invariants/README.md', 'utf8');
 const tests = [...algorithms.values()]
   .filter(traceKindOf)
   .map(({ name }) => readFileSync(new URL(`./${name}.test.ts`, import.meta.url), 'utf8'));

@@ -13,7 +13,7 @@ import java.util.concurrent.*;
 import java.util.function.Consumer;
 
 /**
- * An in-memory key-value store on MicroRaft, with a bug that docs/quick-start-java.md finds.
+ * An in-memory key-value store on MicroRaft, with a bug that docs/quick-start.md finds.
  *
  * <p>Arguments: NAME CLIENT_ADDRESS PEER_ADDRESS NAME=ADDRESS...
  */
