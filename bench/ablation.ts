@@ -10,11 +10,12 @@
 
 import { parseArgs } from 'node:util';
 import { crashPointSearchOf } from '#src/batch/hunt/crash-points/search';
-import { upTo } from '#src/batch/hunt/generate/deal';
+import { upTo } from '#src/batch/hunt/generate/sampling';
 import { familyOf, sequences } from '#src/batch/hunt/generate/sequences';
 import { measuredMs, planProtocol } from '#src/batch/hunt/protocol-depth';
 import { runAttempts } from '#src/batch/hunt/run-attempts';
 import { inconclusive, runSimulated } from '#src/batch/hunt/run-simulated';
+import { situations } from '#src/batch/hunt/situations/table';
 import { drawTest } from '#src/batch/hunt/strategies';
 import type { HuntSubject } from '#src/batch/hunt/subject';
 import { simulatedTrial } from '#src/run/programs/simulate-program';
@@ -33,7 +34,10 @@ const { values, positionals } = parseArgs({
 const [adapter, ...bugs] = positionals;
 if (adapter === undefined) throw new RangeError('usage: node bench/ablation.ts ADAPTER [BUG...]');
 const only = values.only?.split(',');
-const unknown = only?.find((name) => !(name in sequences));
+const ofSituations = Object.entries(situations).flatMap(([name, { faults, sequence = name }]) =>
+  faults ? sequence : [],
+);
+const unknown = only?.find((name) => !(name in sequences || ofSituations.includes(name)));
 if (unknown !== undefined) throw new RangeError(`unknown sequence: ${unknown}`);
 
 /** Each bug has its own seeds, so that one lucky test cannot count for many. */
@@ -70,7 +74,7 @@ async function neededBy(spec: TestSpec): Promise<string> {
 }
 
 async function ablate(subject: HuntSubject, firstSeed: number): Promise<string> {
-  const usesPoints = familyOf('exposure').some((name) => only?.includes(name) ?? true);
+  const usesPoints = familyOf('crash-point').some((name) => only?.includes(name) ?? true);
   const points = usesPoints ? crashPointSearchOf(subject, 'sim', {}) : undefined;
   const options = { findsPoints: points !== undefined, endsEarly: true };
   const found: string[] = [];

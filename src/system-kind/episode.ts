@@ -125,10 +125,16 @@ export type Episode = z.infer<typeof episodeSchema>;
 /** No key of a generated test lives longer. */
 export const longestKeyLife = 150;
 
-/** Whether these options of a workload are those of a node with a single register. */
-export const keepsOneKey = (options: Readonly<Record<string, unknown>>): boolean =>
+/**
+ * Whether a workload with these options stays on one key for this many operations. By default that
+ * is more than in any generated test, so the options are those of a node with a single register.
+ */
+export const keepsOneKey = (
+  options: Readonly<Record<string, unknown>>,
+  operations = longestKeyLife + 1,
+): boolean =>
   options['activeKeys'] === 1 &&
-  Number(options['operationsPerKey'] ?? options['proposalsPerKey']) > longestKeyLife;
+  Number(options['operationsPerKey'] ?? options['proposalsPerKey']) >= operations;
 
 /** How much a test's search and its own episode have executed. */
 export interface Explored {

@@ -3,8 +3,9 @@ import { mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
+import { sequences } from '#src/batch/hunt/generate/sequences';
 import { situations } from '#src/batch/hunt/situations/table';
-import { catalogue, writeProject } from '../../bench/catalogue/all.ts';
+import { bugNamed, catalogue, writeProject } from '../../bench/catalogue/all.ts';
 import type { Variant } from '../../bench/catalogue/bug.ts';
 import { asyncGoBugs } from '../../bench/catalogue/bugs/async-go.ts';
 import { chunkedRaftBugs } from '../../bench/catalogue/bugs/chunked-raft.ts';
@@ -35,13 +36,18 @@ describe('the catalogue of bugs', () => {
     assert.deepEqual(names, [...new Set(names)]);
   });
 
-  it('has a bug for each situation that a hunt reports', () => {
-    for (const { title, bug } of Object.values(situations))
-      assert.equal(
-        catalogue.some(({ name }) => name === bug),
-        title !== undefined,
-        title,
-      );
+  it('has a bug for each situation that a hunt reports or gives its own faults', () => {
+    for (const [situation, { title, faults, bugs = [] }] of Object.entries(situations)) {
+      assert.equal(bugs.length > 0, (title ?? faults) !== undefined, situation);
+      for (const bug of bugs) bugNamed(bug);
+    }
+  });
+
+  it('has the bug of each fault sequence, unless that is one of a released server', () => {
+    const others = Object.values(sequences)
+      .map(({ bug }) => bug)
+      .filter((bug) => !catalogue.some(({ name }) => name.endsWith(`-${bug}`)));
+    assert.deepEqual(others, ['sim-hashicorp-696', 'sim-hashicorp-695', 'etcd-15271']);
   });
 
   it('does not pass a twin whose tests were nearly all idle', () => {

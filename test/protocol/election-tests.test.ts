@@ -257,7 +257,7 @@ describe('election tests', () => {
 
   it('count every sequence that fits towards the coverage', () => {
     const { sequences } = searchSpace({ system: 'elect' }, strategyOf('elect', 'sim'));
-    const expected = [...familyOf('election'), ...familyOf('exposure'), 'long-outage'];
+    const expected = [...familyOf('election'), ...familyOf('crash-point'), 'long-outage'];
     assert.deepEqual(
       expected.filter((name) => !sequences.includes(name)),
       ['interrupted-operation'],

@@ -3,8 +3,8 @@
 import { mostTargets } from '#nemesis/schedule/targets';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { fixedCost, runCost } from './generate/cost.ts';
-import { isElectionLayout } from './generate/focus.ts';
 import { crashKinds } from './generate/sequence.ts';
+import { isElectionLayout } from './situations/situation.ts';
 
 /** As many as the first job of any hunt may have. */
 const candidates = 4;

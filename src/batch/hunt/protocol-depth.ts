@@ -5,9 +5,9 @@ import type { TestSpec } from '../../run/spec/spec.ts';
 import { offerIn } from '../../run/triggers/offer.ts';
 import type { ProtocolDepth } from '../formats/hunt-coverage.ts';
 import { electionTimeoutFor, type HistoryOf } from './election-timeout.ts';
-import { isElectionLayout } from './generate/focus.ts';
 import { isUsers } from './inference.ts';
 import type { Run } from './runner.ts';
+import { isElectionLayout } from './situations/situation.ts';
 import type { ProbedSubject } from './subject.ts';
 
 /** Whether the test's system reports when a node becomes leader. */

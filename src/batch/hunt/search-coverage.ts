@@ -14,18 +14,18 @@ import { type OperationCounts, type SeedLine, signaturesOf } from '../formats/hu
 import { type HuntCounts, noCounts } from '../formats/hunt-result.ts';
 import type { Attempt } from './attempt.ts';
 import { hasCrashPoints } from './crash-points/search.ts';
-import { upTo } from './generate/deal.ts';
+import { impossibleChecks } from './generate/check-obstacles.ts';
 import { declaredSpace } from './generate/declared.ts';
 import { electionSpace } from './generate/election-test.ts';
-import { familyOf, fits, sequences } from './generate/sequences.ts';
+import { upTo } from './generate/sampling.ts';
+import { type Family, families, familyOf, fits } from './generate/sequences.ts';
 import type { Strategy } from './generate/strategy.ts';
 import { workloadChoices } from './generate/workload.ts';
 import { newSymptoms } from './known/match.ts';
 import { operationCounts } from './operation-counts.ts';
 import { showsElections } from './protocol-depth.ts';
 import type { Run } from './runner.ts';
-import { isSupersededBySign, shownClaims } from './situations/claims.ts';
-import { impossibleChecks, isLeftToOthers } from './situations/final-checks.ts';
+import { isLeftToOthers, isSuperseded, shownClaims } from './situations/claims.ts';
 import { knownVariations, variationsIn } from './situations/option-values.ts';
 import type { HuntSubject } from './subject.ts';
 import { claimsOfTest, type TestClaims } from './test-claims.ts';
@@ -72,10 +72,12 @@ function possibleSequences(
     declaredSpace(subject) || tests.some(({ focus }) => focus)
       ? electionSpace(largest, subject, kinds)
       : strategy.faultSpace(subject, largest);
-  const used = Object.entries(sequences).filter(([name]) => sampled.includes(name));
-  const families = new Set(used.map(([, { family }]) => family));
-  if (hasCrashPoints(subject, kinds)) families.add('exposure');
-  const members = [...families].flatMap(familyOf).filter((name) => fits(name, space));
+  const used = (Object.keys(families) as Family[]).filter((family) =>
+    family === 'crash-point'
+      ? hasCrashPoints(subject, kinds)
+      : sampled.some((name) => name in families[family]),
+  );
+  const members = used.flatMap(familyOf).filter((name) => fits(name, space));
   return distinct([...sampled, ...members]).sort();
 }
 
@@ -126,7 +128,7 @@ export function factsOf({ spec, outcome }: Run, subject: HuntSubject): TestFacts
     outcomes: operationCounts(spec, history),
     claims: sumOfClaims([
       ...claims
-        .filter((claim) => !(hasSituations && isSupersededBySign(claim, outcome)))
+        .filter((claim) => !(hasSituations && isSuperseded(claim, outcome)))
         .filter((claim) => !isLeftToOthers(claim, spec))
         .map((claim) => (isUnrequested(claim, subject) ? asOptional(claim) : claim)),
       ...(isConclusive && hasSituations ? shownClaims({ spec, outcome }, subject, faults) : []),

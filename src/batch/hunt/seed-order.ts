@@ -2,9 +2,9 @@
 
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { type Shard, seedsOf } from '../run-batch.ts';
-import { upTo } from './generate/deal.ts';
-import { isElectionLayout } from './generate/focus.ts';
-import { agendaOf, planOf } from './generate/plan.ts';
+import { huntPlanOf, planOf } from './generate/plan.ts';
+import { upTo } from './generate/sampling.ts';
+import { isElectionLayout } from './situations/situation.ts';
 import { strategyOf } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
 
@@ -27,20 +27,20 @@ export function openingSeeds(
   world: TestSpec['world'],
   { seed, shard, runs = Infinity }: SeedRange,
 ): readonly number[] {
-  const { round, space, loop } = agendaOf(subject, world);
+  const { round, space, loop } = huntPlanOf(subject, world);
   if (space === undefined || loop !== undefined) return [];
-  const foci = upTo(Math.min(runs, 2 * round.length)).map(
+  const names = upTo(Math.min(runs, 2 * round.length)).map(
     (offset) => planOf(subject, world, seed + offset).name,
   );
   const isOwn = (offset: number): boolean => offset % shard.of === shard.index - 1;
   const strategy = strategyOf(subject.system, world);
-  const elections = foci
+  const elections = names
     .keys()
-    .filter((offset) => isOwn(offset) && isElectionLayout(foci[offset]))
+    .filter((offset) => isOwn(offset) && isElectionLayout(names[offset]))
     .filter((offset) => !isPostponed(strategy.generate(subject, seed + offset)));
   return [...new Set(round)]
-    .filter((name) => foci.includes(name) && !isElectionLayout(name))
-    .map((name) => foci.indexOf(name))
+    .filter((name) => names.includes(name) && !isElectionLayout(name))
+    .map((name) => names.indexOf(name))
     .filter(isOwn)
     .flatMap((offset) => [offset, elections.next().value ?? []].flat())
     .map((offset) => seed + offset);

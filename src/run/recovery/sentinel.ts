@@ -9,6 +9,7 @@ import { lateProposal } from '#workloads/consensus';
 import type { Marker } from '#workloads/native';
 import type { Step } from '#workloads/operations';
 import type { Workload } from '#workloads/workload';
+import { keepsOneKey } from '../../system-kind/episode.ts';
 import type { Stage } from '../../system-kind/stage.ts';
 import { alwaysWrites } from '../rules/activity.ts';
 import { sentinelKey, sentinelValue } from '../rules/old-data.ts';
@@ -79,8 +80,7 @@ const asDecisions = (requests: Requests): Requests => ({
  * register that ignores keys.
  */
 export const usesOneKey = ({ workloadOptions, rate, time }: TestSpec): boolean =>
-  workloadOptions['activeKeys'] === 1 &&
-  Number(workloadOptions['operationsPerKey'] ?? workloadOptions['proposalsPerKey']) >= rate * time;
+  keepsOneKey(workloadOptions, rate * time);
 
 type System = Pick<Stage['system'], 'world' | 'connect' | 'marker' | 'mayBeWriteOnce'>;
 

@@ -12,7 +12,7 @@ import { callName } from '#packages/faulty-folder/model/calls';
 import { Catalog, cheapest } from '#src/batch/hunt/crash-points/catalog';
 import { crashPointSearchOf } from '#src/batch/hunt/crash-points/search';
 import { costOf } from '#src/batch/hunt/generate/cost';
-import { agendaOf, planOf } from '#src/batch/hunt/generate/plan';
+import { huntPlanOf, planOf } from '#src/batch/hunt/generate/plan';
 import { drawTest } from '#src/batch/hunt/strategies';
 
 const subject = { system: 'etcd', workload: 'register', nodes: 3, nemesis: ['kill'] };
@@ -89,7 +89,7 @@ describe('the crash point search', () => {
 
   it('leaves each focus its first test, and further ones until its situation is shown', async () => {
     const of = { system: 'etcd', workload: 'register' };
-    const { round } = agendaOf(of, 'sim');
+    const { round } = huntPlanOf(of, 'sim');
     const spec = drawTest(of, 1);
     const generatedWith = async (claims) => {
       await using search = crashPointSearchOf(of, 'sim', {});

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { usualKinds } from '#src/batch/hunt/generate/declared';
 import { realStrategy } from '#src/batch/hunt/generate/real';
-import { usualKinds } from '#src/batch/hunt/generate/schedule';
 
 const subject = {
   system: 'raft',

@@ -28,7 +28,7 @@ function shows(name, faults, requests, more = {}) {
     ];
   });
   const system = { kinds: ['partition'], showsLeaders: true, electedNs: [0], snapshots: [] };
-  return situations[name].sign({
+  return situations[name].isReached({
     spec,
     history,
     faults,

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { huntSummary } from '#reports/hunt/console';
 import { noCounts } from '#src/batch/formats/hunt-result';
 import { isStartCostly } from '#src/batch/hunt/costly-start';
+import { withHeldMessages } from '#src/batch/hunt/generate/added-faults';
 import { omittedKinds } from '#src/batch/hunt/generate/declared';
 import { electionSpace } from '#src/batch/hunt/generate/election-test';
-import { isElectionLayout } from '#src/batch/hunt/generate/focus';
-import { withHeldMessages } from '#src/batch/hunt/generate/held-messages';
-import { agendaOf, planOf } from '#src/batch/hunt/generate/plan';
+import { huntPlanOf, planOf } from '#src/batch/hunt/generate/plan';
 import { eachCounted, factsOf, searchSpace } from '#src/batch/hunt/search-coverage';
 import { openingSeeds, seedsInOrder } from '#src/batch/hunt/seed-order';
 import { owedClaims } from '#src/batch/hunt/situations/claims';
+import { isElectionLayout } from '#src/batch/hunt/situations/situation';
 import { drawTest, strategyOf } from '#src/batch/hunt/strategies';
 import { addSystem } from '#src/systems/index';
 import { huntReportText } from '#test/support/hunt-report';
@@ -33,28 +33,28 @@ describe('the situations of a hunt', () => {
   });
 
   it('each have a test before any has a second, and in every round', () => {
-    const foci = [...new Set(agendaOf(full, 'sim').round)];
-    const fociOf = (...range) => seeds(...range).map((seed) => planOf(full, 'sim', seed).name);
-    assert.equal(foci.length, 28);
-    assert.deepEqual(fociOf(foci.length), foci);
-    const { length } = agendaOf(full, 'sim').round;
+    const owed = [...new Set(huntPlanOf(full, 'sim').round)];
+    const owedOf = (...range) => seeds(...range).map((seed) => planOf(full, 'sim', seed).name);
+    assert.equal(owed.length, 28);
+    assert.deepEqual(owedOf(owed.length), owed);
+    const { length } = huntPlanOf(full, 'sim').round;
     for (const from of [0, 117, 2 ** 40])
-      assert.deepEqual(new Set(fociOf(length, from)), new Set(foci));
+      assert.deepEqual(new Set(owedOf(length, from)), new Set(owed));
     for (const from of seeds(length, 1000)) {
-      const names = fociOf(16, from);
+      const names = owedOf(16, from);
       assert.ok(new Set(names).size >= 7 && names.includes('elections'), names.join());
     }
   });
 
   it('alternate with election tests from any seed, and shards still run each seed once', () => {
-    const foci = [...new Set(agendaOf(full, 'sim').round)];
+    const owed = [...new Set(huntPlanOf(full, 'sim').round)];
     const orderOf = (seed, runs, index = 1, of = 1) => {
       const range = { seed, runs, shard: { index, of } };
       return [...seedsInOrder(openingSeeds(full, 'sim', range), range)];
     };
     for (const from of [0, 1, 24, 1000, 2 ** 40]) {
       const names = orderOf(from, 200).map((seed) => planOf(full, 'sim', seed).name);
-      const others = foci.filter((name) => !isElectionLayout(name));
+      const others = owed.filter((name) => !isElectionLayout(name));
       assert.deepEqual(
         names.slice(0, 2 * others.length).map((name) => isElectionLayout(name) || name),
         others.flatMap((name) => [name, true]),
@@ -111,7 +111,7 @@ describe('the situations of a hunt', () => {
     );
   });
 
-  it('join one test of each block, whatever its focus', () => {
+  it('join one test of each block, whatever its situation', () => {
     const plans = seeds(1600).map((seed) => planOf(full, 'sim', seed));
     const joined = plans.filter((plan) => plan.has('failover'));
     assert.deepEqual(

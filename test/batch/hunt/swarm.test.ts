@@ -4,11 +4,10 @@ import type { System } from '#src/adapter/system';
 import { chosenGroups } from '#src/batch/chaos/options';
 import { specOf } from '#src/batch/chaos/real-run';
 import { noCounts } from '#src/batch/formats/hunt-result';
-import { omittedKinds, toleratedKinds } from '#src/batch/hunt/generate/declared';
-import { agendaOf } from '#src/batch/hunt/generate/plan';
+import { omittedKinds, toleratedKinds, usualKinds } from '#src/batch/hunt/generate/declared';
+import { huntPlanOf } from '#src/batch/hunt/generate/plan';
 import { programStrategy } from '#src/batch/hunt/generate/program';
 import { realStrategy } from '#src/batch/hunt/generate/real';
-import { usualKinds } from '#src/batch/hunt/generate/schedule';
 import type { HuntSubject } from '#src/batch/hunt/subject';
 import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
@@ -19,7 +18,7 @@ const tests = (subject: HuntSubject, count = 40): readonly TestSpec[] =>
   Array.from({ length: count }, (_, seed) => realStrategy.generate(subject, seed));
 
 function roundsOf(subject: HuntSubject, strategy, world): TestSpec[][] {
-  const { round } = agendaOf(subject, world);
+  const { round } = huntPlanOf(subject, world);
   return [1, 1 + round.length].map((from) =>
     round.map((_, i) => strategy.generate(subject, from + i)),
   );

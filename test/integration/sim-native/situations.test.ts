@@ -8,7 +8,7 @@ import { executableIn } from '#packages/core/executable';
 import { stream } from '#packages/core/random/random';
 import { huntSummary } from '#reports/hunt/console';
 import { compose, place } from '#src/batch/hunt/generate/compose';
-import { agendaOf } from '#src/batch/hunt/generate/plan';
+import { huntPlanOf } from '#src/batch/hunt/generate/plan';
 import { programStrategy } from '#src/batch/hunt/generate/program';
 import { hunt } from '#src/batch/hunt/hunt';
 import { factsOf } from '#src/batch/hunt/search-coverage';
@@ -21,7 +21,7 @@ import { skip } from '#test/support/skip';
 import { useWarmWorker } from '#test/support/warm-worker';
 
 function seedOf(subject, situation, rounds = 0) {
-  const { round, laterRound } = agendaOf(subject, 'sim');
+  const { round, laterRound } = huntPlanOf(subject, 'sim');
   return 1 + (rounds > 0 ? laterRound : round).indexOf(situation) + rounds * round.length;
 }
 

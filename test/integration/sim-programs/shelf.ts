@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { focusFor } from '#src/batch/hunt/generate/swarm';
+import { planOf } from '#src/batch/hunt/generate/plan';
 import { huntIn } from '#src/batch/hunt/hunt';
 import { readRepro } from '#src/batch/hunt/repro/repro';
 import { loadSystemFile } from '#src/run/spec/system-files';
@@ -35,7 +35,7 @@ export const limits = {
 export async function failuresWithCache(world: 'sim' | 'real', system: string, out: string) {
   const small = { nemesis: ['partition'], time: 0.5, rate: 1 };
   const subject = { system, systemOptions: { cache: true }, ...fixed, ...small };
-  const seed = [1, 2, 3, 4].find((one) => focusFor(subject, world, one) === 'elections');
+  const seed = [1, 2, 3, 4].find((one) => planOf(subject, world, one).name === 'elections');
   const { failures } = await huntIn(world, { ...subject, ...limits, out, seed, runs: 1 });
   return failures.map(({ invariant, repro }) => `${invariant} in ${readRepro(repro).spec.name}`);
 }

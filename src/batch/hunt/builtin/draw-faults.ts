@@ -1,11 +1,13 @@
 /** The schedule and the duration of a simulated test of a built-in algorithm. */
 
 import { faultsOf } from '#nemesis/index';
+import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { compose } from '../generate/compose.ts';
 import { layered, triggered } from '../generate/layouts.ts';
-import { between, crash, isolate, type Slot } from '../generate/sequence.ts';
+import { between } from '../generate/sampling.ts';
+import { crash, isolate } from '../generate/sequence.ts';
 import type { FaultSpace } from '../generate/space.ts';
 import type { HuntSubject } from '../subject.ts';
 
@@ -16,7 +18,11 @@ import type { HuntSubject } from '../subject.ts';
 const quiet = { afterFaults: 4, afterLosses: 8 } as const;
 
 /** The survivors must make progress, whatever the earlier faults have left in their logs. */
-const permanentCrashes = (random: Random, { t, spare }: FaultSpace, untilMs: number): Slot[] =>
+const permanentCrashes = (
+  random: Random,
+  { t, spare }: FaultSpace,
+  untilMs: number,
+): ScheduleEntry[] =>
   Array.from({ length: spare }, () => ({
     at: between(random, Math.max(0, untilMs - 2 * t), untilMs),
     for: Infinity,
@@ -26,7 +32,12 @@ const permanentCrashes = (random: Random, { t, spare }: FaultSpace, untilMs: num
   }));
 
 /** An isolated leader with a slow clock trusts its lease for too long. */
-function slowLeader(random: Random, { t }: FaultSpace, at: number, minRate: number): Slot[] {
+function slowLeader(
+  random: Random,
+  { t }: FaultSpace,
+  at: number,
+  minRate: number,
+): ScheduleEntry[] {
   const rate = Math.max(minRate, pick(random, [0.1, 0.3, 0.5]));
   const leader = { target: 'leader', sequence: 'slow-leader' };
   return [

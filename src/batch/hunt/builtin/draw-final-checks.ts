@@ -8,8 +8,7 @@ import { isFast } from '../../../builtin/harness/final-checks.ts';
 import { streamIn, type TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import { algorithmOf } from '../../../systems/index.ts';
-import type { Turn } from '../generate/check-turns.ts';
-import { finalCheckTurns } from '../generate/final-checks.ts';
+import { finalCheckTurns, type Turn } from '../generate/final-checks.ts';
 
 /**
  * Caps the entries and sessions that simulated nodes retain. Only with small retention limits can a

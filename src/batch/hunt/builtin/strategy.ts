@@ -2,7 +2,7 @@
 
 import { independentStream } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { withTurns } from '../generate/check-turns.ts';
+import { withTurns } from '../generate/final-checks.ts';
 import type { SimulatedStrategy } from '../generate/strategy.ts';
 import type { HuntSubject } from '../subject.ts';
 import { drawDenseTest } from './dense.ts';

@@ -5,7 +5,7 @@ import { type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { phases, type Sighting } from '../../../run/triggers/observer.ts';
 import { costOf } from '../generate/cost.ts';
-import { isElectionLayout } from '../generate/focus.ts';
+import { isElectionLayout } from '../situations/situation.ts';
 import { recurringOnly } from './recurring.ts';
 
 /** A test that reached a point, and where. */

@@ -9,15 +9,9 @@ import { pick, type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { compose, place } from '../generate/compose.ts';
-import { crashAt } from '../generate/exposures.ts';
-import {
-  type Anchor,
-  afterwards,
-  between,
-  endOf,
-  powerLoss,
-  type Slot,
-} from '../generate/sequence.ts';
+import { crashAt } from '../generate/recovery-sequences.ts';
+import { between } from '../generate/sampling.ts';
+import { type Anchor, afterwards, endOf, powerLoss } from '../generate/sequence.ts';
 import { chooseSequence, fits } from '../generate/sequences.ts';
 import type { FaultSpace } from '../generate/space.ts';
 import { type Aim, followsReturn, type Route } from './catalog.ts';
@@ -43,7 +37,7 @@ const crashOf = (random: Random, { kind }: Aim): FaultSpec =>
  * Only this one call fails. The node runs on with whatever it makes of that, and then has to
  * recover from its disk.
  */
-function failedCall(random: Random, anchor: Anchor, space: FaultSpace): readonly Slot[] {
+function failedCall(random: Random, anchor: Anchor, space: FaultSpace): readonly ScheduleEntry[] {
   const [operation] = anchor.on?.before?.split(' ') ?? [];
   const code = operation === 'create' ? 'ENOSPC' : pick(random, ['EIO', 'ENOSPC']);
   const error = operation === 'fsync' ? { code: 'EIO', only: 'fsync' } : { code };
@@ -64,10 +58,10 @@ const anchorOf = ({ point }: Aim, { sinceMs }: Route): Anchor => ({
   target: triggerTarget,
 });
 
-function aimedSlots(random: Random, { aim, route, space }: Derivation): readonly Slot[] {
+function aimedSlots(random: Random, { aim, route, space }: Derivation): readonly ScheduleEntry[] {
   const anchor = anchorOf(aim, route);
   if (aim.kind === 'disk') return failedCall(random, anchor, space);
-  const name = chooseSequence(random, 'exposure', space);
+  const name = chooseSequence(random, 'crash-point', space);
   return place(name, random, { ...space, anchor, fault: crashOf(random, aim) });
 }
 
@@ -146,7 +140,7 @@ export function deriveChain(random: Random, derivation: Derivation): TestSpec {
  * `endMs`.
  */
 export function testWith(
-  slots: readonly Slot[],
+  slots: readonly ScheduleEntry[],
   { route, space }: { readonly route: Pick<Route, 'spec' | 'ms'>; readonly space: FaultSpace },
   endMs: number,
 ): TestSpec {

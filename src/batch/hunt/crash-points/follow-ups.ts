@@ -1,17 +1,18 @@
 /** Repeats a test up to a suspicious response, and injects the faults that would expose it. */
 
+import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { pick, type Random } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { isHarmful } from '../../../run/triggers/observer.ts';
 import type { Suspicion } from '../../../run/triggers/suspicions.ts';
-import { endOf, isolate, type Slot } from '../generate/sequence.ts';
+import { endOf, isolate } from '../generate/sequence.ts';
 import type { FaultSpace } from '../generate/space.ts';
 import { testWith } from './derive.ts';
 
 interface FollowUp {
   /** The fault kinds that the hunt must allow. */
   readonly needs: readonly string[];
-  slots(suspicion: Suspicion, space: FaultSpace): readonly Slot[];
+  slots(suspicion: Suspicion, space: FaultSpace): readonly ScheduleEntry[];
 }
 
 /** The response has reached its client. */

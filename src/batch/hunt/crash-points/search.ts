@@ -15,11 +15,11 @@ import type { Suspicion } from '../../../run/triggers/suspicions.ts';
 import { hasOwnIo } from '../../../systems/index.ts';
 import type { CrashPointCoverage } from '../../formats/hunt-coverage.ts';
 import { declaredSpace, kindsOf } from '../generate/declared.ts';
-import { isElectionLayout } from '../generate/focus.ts';
-import { agendaOf } from '../generate/plan.ts';
+import { huntPlanOf, planOf } from '../generate/plan.ts';
 import { programStrategy } from '../generate/program.ts';
-import { adapterFaultSpace, focusFor } from '../generate/swarm.ts';
+import { adapterFaultSpace } from '../generate/swarm.ts';
 import { newSymptoms } from '../known/match.ts';
+import { isElectionLayout } from '../situations/situation.ts';
 import type { SituationName } from '../situations/table.ts';
 import { strategyOf } from '../strategies.ts';
 import type { HuntSubject, ProbedSubject } from '../subject.ts';
@@ -42,7 +42,7 @@ export interface Observed {
 
 /** Tests that only observe, unless points are stored. */
 const warmUp = 6;
-/** The other crashes get an exposure, without which peers may repair their damage. */
+/** The other crashes get a sequence, without which peers may repair their damage. */
 const chainOneIn = 2;
 const saveEveryMs = 60_000;
 /** A test with more entries at crash points has too much of a history to extend. */
@@ -90,7 +90,7 @@ export class CrashPointSearch {
     this.#subject = subject;
     this.#kinds = kinds;
     this.#store = store;
-    this.#turns = new Turns(agendaOf(subject, world).round.length);
+    this.#turns = new Turns(huntPlanOf(subject, world).round.length);
     this.#followUps = new FollowUps(kinds);
     const stored = store?.load(kinds);
     const repeats = !worldKindOf({ world }).hasHosts;
@@ -109,7 +109,7 @@ export class CrashPointSearch {
     run: (spec: TestSpec | undefined) => Promise<T>,
   ): Promise<T> {
     const started = await this.#inOrder('', async () => {
-      const name = focusFor(this.#subject, this.#world, seed);
+      const name = planOf(this.#subject, this.#world, seed).name;
       const derived = (await this.#yields(seed, name)) ? this.#derive(seed, name) : undefined;
       if (derived === undefined) this.#turns.noteGenerated(name);
       const result = derived ? runDerived(derived, run) : run(undefined);

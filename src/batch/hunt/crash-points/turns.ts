@@ -32,13 +32,13 @@ export class Turns {
    * A test with megabytes of values costs as much as several others, so it runs only while owed.
    */
   wants(seed: number, name: SituationName): boolean {
-    return this.isDue(seed) || this.#postponed > 0 || situations[name].focus?.bytes !== undefined;
+    return this.isDue(seed) || this.#postponed > 0 || situations[name].test?.bytes !== undefined;
   }
 
   /** A seed whose situation is still owed keeps its test, and a later one gives up its own. */
   take(seed: number, name: SituationName): boolean {
-    const isUnshown = situations[name].sign !== undefined && !this.#shown.has(name);
-    // Crash points are owed too, and get the one focus that aims at nothing.
+    const isUnshown = situations[name].isReached !== undefined && !this.#shown.has(name);
+    // Crash points are owed too, and get the one situation that aims at nothing.
     const isOwed = name !== 'anything' && (this.#tries.get(name) ?? 0) < (isUnshown ? triesMax : 1);
     const postponed = this.#postponed + Number(this.isDue(seed)) - Number(!isOwed);
     this.#postponed = Math.max(0, Math.min(postponedMax, postponed));

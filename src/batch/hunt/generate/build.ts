@@ -24,13 +24,12 @@ function withFittingKinds(request: TestRequest): TestRequest {
   return { ...request, nemesis: nemesis.filter((_, i) => fits(i + 1)) };
 }
 
-/** The workload's options that no seed varies. A user's adapter may declare a limit in its own. */
+/** The workload's options that no seed varies. An adapter may declare a limit in its own. */
 export const fixedOptions = (
   subject: HuntSubject,
   { workload = '' }: Pick<TestRequest, 'workload'>,
 ): Readonly<Record<string, unknown>> => ({
-  ...(systems.get(subject.system)?.file !== undefined &&
-    defaultsOf(subject)?.workloadOptions?.[workload]),
+  ...defaultsOf(subject)?.workloadOptions?.[workload],
   ...subject.workloadOptions,
 });
 

@@ -1,4 +1,4 @@
-/** Says why a generated test cannot have a final check. */
+/** Says why a generated test, or every test of a hunt, cannot have a final check. */
 
 import { membership, transfer } from '#nemesis/index';
 import { type Miss, notApplicable } from '#packages/core/observation';
@@ -12,9 +12,12 @@ import { nodesOf } from '../../../run/spec/build-spec.ts';
 import { isExcluded } from '../../../run/spec/possible-faults.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import type { FinalCheck } from '../../../system-kind/tolerance.ts';
+import { type FinalCheck, finalChecks } from '../../../system-kind/tolerance.ts';
 import { algorithmOf } from '../../../systems/index.ts';
+import type { HuntSubject } from '../subject.ts';
+import { upTo } from './sampling.ts';
 import { electionTimeoutOf } from './space.ts';
+import type { Strategy } from './strategy.ts';
 
 const tooFewNodes: Miss = { cause: 'the cluster is too small', remedy: 'test more nodes' };
 
@@ -72,5 +75,22 @@ export function obstacleTo(
     outageObstacle(spec) ??
     (kinds.includes(outageFaultOf(spec, outage) ?? '') ? undefined : lacksFault) ??
     (check === 'survivors' ? survivorsObstacle(spec) : undefined)
+  );
+}
+
+/** These tests have all cluster sizes. */
+const sampledSeeds = 12;
+
+/** Returns the checks that no test of the hunt can have, each with the reason. */
+export function impossibleChecks(subject: HuntSubject, strategy: Strategy): Map<FinalCheck, Miss> {
+  const kinds = subject.nemesis ?? strategy.defaultKinds(subject);
+  const tests = upTo(sampledSeeds)
+    .map((seed) => strategy.generate(subject, seed))
+    .toSorted((a, b) => b.nodes - a.nodes);
+  return new Map(
+    finalChecks.flatMap((check) => {
+      const [first, ...others] = tests.map((spec) => obstacleTo(check, spec, kinds));
+      return first && others.every(Boolean) ? [[check, first]] : [];
+    }),
   );
 }

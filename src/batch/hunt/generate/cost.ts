@@ -23,7 +23,7 @@ export function costOf({ nodes, time, rate, workloadOptions }: TestSpec): number
 /** The cost of starting a cluster and of the final phase, in the units of `costOf`. */
 export const fixedCost = 200;
 
-/** Estimates the work of a whole run. For a scripted test, it counts the script's operations. */
+/** Estimates the work of a whole run. It counts a test's written operations, if any. */
 export const runCost = (test: TestSpec): number =>
   fixedCost +
   costOf(test.operations ? { ...test, rate: test.operations.length / test.time } : test);

@@ -7,6 +7,7 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { HostInputs } from '../../../system-kind/simulated-system.ts';
 import { adapterOf } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
+import type { Plan } from './plan.ts';
 
 const restartsPerTest = 12;
 const maxRestartMs = 10_000;
@@ -24,19 +25,12 @@ export const hasJvm = (host: HostInputs | undefined): boolean =>
 export const startsJvms = ({ system }: HuntSubject, host: HostInputs | undefined): boolean =>
   adapterOf(system)?.clientProgram !== undefined && hasJvm(host);
 
-type Generate = (subject: HuntSubject, seed: number) => TestSpec;
-
-/**
- * Wraps a generator so that a system with costly clients gets about one per node, and few restarts
- * of them. Keeps what the user has set.
- */
-export const withAffordableClients =
-  (generate: Generate): Generate =>
-  (subject, seed) => {
-    const usual = generate(subject, seed);
-    if (subject.hasCostlyClients !== true) return usual;
-    const clients = subject.clients ?? Math.max(minClients, usual.nodes);
-    const spec = generate({ ...subject, clients }, seed);
-    const clientRestartMs = Math.min(maxRestartMs, Math.ceil((1000 * spec.time) / restartsPerTest));
-    return { ...spec, ...(spec.sim && { sim: { clientRestartMs, ...spec.sim } }) };
-  };
+/** Gives a system with costly clients about one per node, and few restarts of them. */
+export function withAffordableClients(plan: Plan, generate: (plan: Plan) => TestSpec): TestSpec {
+  const [{ subject }, usual] = [plan, generate(plan)];
+  if (subject.hasCostlyClients !== true) return usual;
+  const clients = subject.clients ?? Math.max(minClients, usual.nodes);
+  const spec = generate({ ...plan, subject: { ...subject, clients } });
+  const clientRestartMs = Math.min(maxRestartMs, Math.ceil((1000 * spec.time) / restartsPerTest));
+  return { ...spec, ...(spec.sim && { sim: { clientRestartMs, ...spec.sim } }) };
+}

@@ -16,9 +16,9 @@ import {
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { adapterOf, systems } from '../../../systems/index.ts';
+import type { TestSettings } from '../situations/situation.ts';
 import type { HuntSubject } from '../subject.ts';
-import { deal, upTo } from './deal.ts';
-import { usualKinds, usualKindsOf } from './schedule.ts';
+import { stratified, upTo } from './sampling.ts';
 
 type World = TestSpec['world'];
 
@@ -39,6 +39,23 @@ export function declaredSpace({ system, systemOptions = {} }: HuntSubject): Hunt
 /** Whether the system declares 1 as its only cluster size. */
 export const isSingleNode = (subject: HuntSubject): boolean =>
   declaredSpace(subject)?.nodes?.every((count) => count === 1) === true;
+
+/** The fault kinds that need no privileges, and that every system must tolerate. */
+export const usualKinds: readonly string[] = shippedKinds.filter(
+  (kind) => faults.get(kind)?.isUsual,
+);
+
+/** Those of the usual kinds that this system can have. Throws BadInput for an unknown system. */
+export function usualKindsOf({ system, systemOptions = {}, nodes }: HuntSubject) {
+  const kind = known(systems, 'system', system);
+  const options = kind.options.safeParse(systemOptions);
+  const running = options.success ? kind.running?.(options.data) : undefined;
+  const possible = (running?.faults ?? possibleKinds(kind)).filter(
+    (one) => !isExcluded(one, [system]),
+  );
+  if (running !== undefined) return possible;
+  return usualKinds.filter((one) => possible.includes(one) && !(nodes === 1 && needsPeers(one)));
+}
 
 /** To declare an operation is to say that it is safe. */
 const operationKinds = ['maintenance', 'membership', 'transfer'];
@@ -128,12 +145,6 @@ export const freeLimits = (subject: HuntSubject, { limits = {} }: HuntSpace) =>
   );
 
 /**
- * `default`: the server's own thresholds decide how a node catches up. `lowest`: even a few writes
- * cross them. If omitted, they take turns.
- */
-export type Limits = 'default' | 'lowest';
-
-/**
  * A number sets every limit to its value of that index. One limit can keep a test from reaching
  * another, so `some` leaves several or all at their defaults.
  */
@@ -149,17 +160,16 @@ export const optionTurns = (subject: HuntSubject, space: HuntSpace): number =>
     ...Object.values(space.options ?? {}).map(({ length }) => length),
   );
 
-/** `deck` names an independent series of turns. */
-interface Variation {
+/** `series` names an independent series of turns. */
+interface Variation extends Pick<TestSettings, 'limits'> {
   readonly turn: number;
-  readonly deck?: number;
-  readonly limits?: Limits | undefined;
+  readonly series?: number;
 }
 
 function drawLimits(subject: HuntSubject, space: HuntSpace, variation: Variation): Options {
-  const { turn, deck = 0, limits } = variation;
-  const mode = limits ?? deal(limitModes(subject, space), turn, `limits/${deck}`);
-  const random = independentStream(turn, `limits/${deck}`);
+  const { turn, series = 0, limits } = variation;
+  const mode = limits ?? stratified(limitModes(subject, space), turn, `limits/${series}`);
+  const random = independentStream(turn, `limits/${series}`);
   const quarters = mode === 'some' ? pick(random, [0, 0, 2, 2]) : 4;
   const drawn = freeLimits(subject, space)
     .filter(() => mode !== 'default' && random.below(4) < quarters)
@@ -180,7 +190,7 @@ export function variedOptions(
   space: HuntSpace,
   variation: Variation,
 ): Options {
-  const { turn, deck = 0, limits } = variation;
+  const { turn, series = 0, limits } = variation;
   const adapter = adapterOf(subject.system);
   const defaults = limits === 'default' && adapter ? defaultOptions(adapter) : {};
   const preferred = (name: string, values: readonly Options[string][]) =>
@@ -189,7 +199,7 @@ export function variedOptions(
       : values.find((value) => value === defaults[name]);
   const varied = Object.entries(space.options ?? {}).map(([name, values]) => [
     name,
-    preferred(name, values) ?? deal(values, turn, `${name}/${deck}`),
+    preferred(name, values) ?? stratified(values, turn, `${name}/${series}`),
   ]);
   const lowered = drawLimits(subject, space, variation);
   return { ...Object.fromEntries(varied), ...lowered, ...subject.systemOptions };

@@ -3,42 +3,33 @@
  * protocol events that the system shows, and otherwise come at the times when those are likely.
  */
 
-import type { FaultSpec } from '#nemesis/schedule/schedule';
+import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
+import { between } from './sampling.ts';
 import {
   type Anchor,
   afterwards,
-  between,
   crash,
-  type Generate,
+  hold,
   isolate,
+  noClients,
   type Placement,
-  type Slot,
+  sequence,
 } from './sequence.ts';
-import { allowedOf, canCrash, type FaultSpace } from './space.ts';
+import { allowedOf, canCrash, type FaultSpace, has, triggerOf } from './space.ts';
 
-/** A Paxos proposer promises its own ballot first. */
-const campaigns = ['becomeCandidate', 'promised'];
-const votes = ['voteGranted', 'promised'];
-const commits = ['apply', 'chosen', 'commit'];
-
-const eventAmong = (names: readonly string[], { triggers }: FaultSpace): Trigger | undefined =>
-  triggers.find(({ event = '' }) => names.includes(event));
-
-/** The trigger for the start of a candidacy, if the system has such an event. */
-export const campaignOf = (space: FaultSpace): Trigger | undefined => eventAmong(campaigns, space);
-
-/** The trigger for a vote, if the system has such an event. */
-export const voteOf = (space: FaultSpace): Trigger | undefined => eventAmong(votes, space);
+/** The trigger for the start of a candidacy. A Paxos proposer promises its own ballot first. */
+export const campaignOf = (space: FaultSpace): Trigger | undefined =>
+  triggerOf(space, 'becomeCandidate', 'promised');
 
 /** The trigger for a node that becomes the leader. */
 export const elected: Trigger = { event: 'becomeLeader' };
 
 /** Whether faults can be triggered by the election of a leader. */
 export const seesElections = (space: FaultSpace): boolean =>
-  !space.isLeaderless && space.triggers.some(({ event }) => event === elected.event);
+  !space.isLeaderless && triggerOf(space, 'becomeLeader') !== undefined;
 
 /** A fault that waits for an election ends after this many timeouts if none comes. */
 const longestWait = 7;
@@ -52,9 +43,7 @@ const statusMs = 4;
 /** The usual time from the loss of a leader to the next election. */
 const electionMs = ({ t, hopMs = 0 }: FaultSpace): number => 1.75 * t + 4 * hopMs;
 
-/**
- * How long a new leader is left alone: not at all, for its first messages, or until it has served.
- */
+/** A new leader is left alone not at all, for its first messages, or until it has served. */
 function tenureMs(random: Random, { t, hopMs = 1 }: FaultSpace): number {
   return weighted(random, [
     [0, 3],
@@ -75,11 +64,8 @@ function deposition(random: Random, space: FaultSpace, style = styleOf(random)):
 }
 
 /** The node is back before any timer of its peers expires, with only what it had persisted. */
-const restart = (
-  random: Random,
-  space: FaultSpace,
-  where: Anchor & Pick<Slot, 'except'>,
-): Slot[] => (canCrash(space) ? [{ ...where, for: 1, fault: crash(random) }] : []);
+const restart = (random: Random, space: FaultSpace, where: Anchor): ScheduleEntry[] =>
+  canCrash(space) ? [{ ...where, for: 1, fault: crash(random) }] : [];
 
 /** The `count`th election after the start of a sequence, and its winner. */
 function election(random: Random, placement: Placement, count: number, delay: number): Anchor {
@@ -90,221 +76,223 @@ function election(random: Random, placement: Placement, count: number, delay: nu
   return { at: at + between(random, aroundMs, aroundMs + placement.t), target: 'leader' };
 }
 
-/** A fault that lasts until the next leader has had its tenure. */
-const untilElection = (space: FaultSpace, delay: number): Pick<Slot, 'for' | 'until'> =>
+/** A fault that lasts until this long after the next election. */
+const untilElection = (space: FaultSpace, delay: number): Pick<ScheduleEntry, 'for' | 'until'> =>
   seesElections(space)
     ? { for: longestWait * space.t + delay, until: { ...elected, delay } }
     : { for: Math.ceil(electionMs(space) + space.t / 2 + delay) };
 
-/**
- * Each new leader is deposed in turn, and its predecessor returns at that moment. The logs get
- * conflicting tails from several terms, as in figure 8 of the Raft paper. Sometimes the other nodes
- * restart in between, and must remember what they have promised and acknowledged.
- */
-export const successiveLeaders: Generate = (random, placement) => {
-  const { anchor, endMs = 0, isAlone } = placement;
-  const length = isAlone
-    ? Math.max(2, Math.ceil((endMs - anchor.at) / electionMs(placement)))
-    : between(random, 2, 3);
-  const tenures = Array.from({ length }, () => tenureMs(random, placement));
-  // In half of the sequences the first leader is still isolated while its successor serves.
-  if (random.below(2) === 0) tenures[0] = between(random, placement.t, 3 * placement.t);
-  const style = styleOf(random);
-  const hasRestart = random.below(3) === 0;
-  const restartMs = hasRestart ? statusMs : 0;
-  const slots = tenures.map((tenure, i) => ({
-    ...(i === 0 ? anchor : election(random, placement, i, (tenures[i - 1] ?? 0) + restartMs)),
-    ...untilElection(placement, tenure + restartMs),
-    fault: deposition(random, placement, style),
-  }));
-  if (!hasRestart) return slots;
-  const count = between(random, 1, tenures.length - 1);
-  const handover = election(random, placement, count, tenures[count - 1] ?? 0);
-  return [
-    ...slots,
-    ...restart(random, placement, { ...handover, target: 'followers', except: 'faulty' }),
-  ];
-};
+const untilSuccessor = (random: Random, space: FaultSpace) =>
+  untilElection(space, tenureMs(random, space));
 
-/**
- * Two leaders are isolated with entries that no quorum has. The third is deposed as soon as it has
- * committed any of them, and the second returns to contest that.
- */
-export const contestedCommit: Generate = (random, placement) => {
-  const { anchor, t, nodes, hopMs = 1 } = placement;
-  const cut = { ...isolate, shape: nodes.length > 3 ? 'halves' : 'isolate' };
-  const commit = eventAmong(commits, placement);
-  // In some systems a follower applies an entry before the leader does.
-  const third = commit
-    ? { at: anchor.at + t, on: commit, target: 'leader' }
-    : election(random, placement, 2, between(random, 2 * hopMs, 7 * hopMs));
-  const { count: _, ...ends } = third.on ?? {};
-  return [
-    { ...anchor, ...untilElection(placement, 0), fault: cut },
-    { ...election(random, placement, 1, 0), for: longestWait * t, until: ends, fault: isolate },
-    { ...third, ...untilElection(placement, t), fault: isolate },
-  ];
-};
-
-/**
- * Two sides that cannot hear each other campaign for the same term, and one node has the deciding
- * vote. It restarts once it has voted, and the winner is silenced before it can announce itself.
- */
-export const splitVote: Generate = (random, placement) => {
-  const { anchor, t, nodes, isLeaderless } = placement;
-  const voter = pick(random, nodes);
-  const won = election(random, placement, 1, 0);
-  return [
-    { ...anchor, for: 4 * t, fault: { ...isolate, shape: 'bridge' }, target: voter },
-    ...restart(random, placement, isLeaderless ? { ...anchor, target: 'all' } : anchor),
-    {
-      ...won,
-      ...untilElection(placement, tenureMs(random, placement)),
-      fault: isolate,
-      except: voter,
-    },
-    ...restart(random, placement, { ...won, target: voter }),
-  ];
-};
-
-/**
- * The leader is down during the next election, whose winner is silenced. It restarts before the
- * voters do, and so is the first to time out: it asks them for a second vote in the same term.
- */
-export const secondVote: Generate = (random, placement) => {
-  const { anchor, t } = placement;
-  const won = election(random, placement, 1, 0);
-  const voters = { target: 'followers', except: 'faulty' };
-  return [
-    { ...anchor, ...untilElection(placement, statusMs), fault: { kind: 'kill' } },
-    { ...won, ...voters, for: between(random, t / 4, 0.7 * t), fault: crash(random) },
-    {
-      ...afterwards(won, statusMs),
-      ...untilElection(placement, tenureMs(random, placement)),
-      fault: isolate,
-    },
-  ];
-};
-
-/**
- * A candidate is isolated between its requests and their responses, and the votes arrive during a
- * later candidacy.
- */
-export const lateVotes: Generate = (random, placement) => {
-  const { anchor, t, nodes, hopMs = 1 } = placement;
-  const hold = { ...isolate, style: 'hold' };
-  const heldMs = between(random, 3 * t, 5 * t);
-  const held = (start: Anchor, sendsMs: number): Slot[] => [
-    { ...start, for: sendsMs + heldMs, fault: { ...hold, direction: 'in' } },
-    { ...afterwards(start, sendsMs), for: heldMs, fault: { ...hold, direction: 'out' } },
-  ];
-  const on = campaignOf(placement);
-  if (on === undefined || random.below(2) === 0) {
-    // A node that receives nothing campaigns. Without clients, its log stays up to date.
-    const start = { at: anchor.at + t / 4 + 2 * hopMs, target: pick(random, nodes) };
-    const quiet = { ...anchor, for: 2.5 * t, fault: { kind: 'client-cut' }, target: 'all' };
-    return [quiet, ...held(start, 2 * t + 2 * hopMs)];
-  }
-  // It may have to connect first, or to win a pre-vote.
-  const delay = pick(random, [0, between(random, 2 * hopMs, 7 * hopMs)]);
-  const sendsMs = 2 * hopMs + syncMs;
-  return [
-    // The old leader returns to nodes that have just voted against it.
-    { ...anchor, for: 3 * t, until: { ...on, delay: delay + sendsMs }, fault: hold },
-    ...held({ at: anchor.at + 0.6 * t, on: { ...on, delay }, target: triggerTarget }, sendsMs),
-  ];
-};
-
-/**
- * The leader commits on a bare quorum, and is silenced before it can announce that. The next quorum
- * has one node with these entries, and otherwise nodes that lag behind.
- */
-export const unannouncedCommit: Generate = (random, placement) => {
-  const { anchor, t, hopMs = 1 } = placement;
-  const lagMs = between(random, t, 3 * t);
-  const heldMs = between(random, t / 2, t);
-  const handover = afterwards(anchor, lagMs);
-  const lagging = { target: 'minority', withLeader: false };
-  return [
-    { ...anchor, ...lagging, for: lagMs + 2 * hopMs, fault: isolate },
-    {
-      ...afterwards(anchor, lagMs - heldMs),
-      for: heldMs + hopMs,
-      fault: { ...isolate, direction: 'in', style: 'hold' },
-    },
-    {
-      ...handover,
-      for: electionMs(placement) + between(random, t, 2 * t),
-      fault: { ...isolate, direction: 'out' },
-    },
-    ...(random.below(3) > 0
-      ? []
-      : restart(random, placement, { ...afterwards(handover, 3 * hopMs), target: 'followers' })),
-  ];
-};
-
-/**
- * Each round splits the cluster into a bare quorum and the rest, as in Twins (OPODIS 2021). Some
- * nodes change sides between the rounds, and one that stays in the quorum may restart.
- */
-export const shiftingQuorums: Generate = (random, placement) => {
-  const { nodes, spare, t } = placement;
-  const outside = Math.max(1, spare);
-  const hasRestarts = random.below(3) === 0;
-  const slots: Slot[] = [];
-  let order = shuffle(random, nodes);
-  let { at } = placement.anchor;
-  for (let rounds = between(random, 3, 4); rounds > 0; rounds -= 1) {
-    const [absent, quorum] = [order.slice(0, outside), shuffle(random, order.slice(outside))];
-    const durationMs = between(random, t, electionMs(placement) + 1.5 * t);
-    const fault = { ...isolate, style: styleOf(random) };
-    slots.push({ at, for: durationMs, fault, target: absent.toSorted().join() });
-    at += durationMs;
-    if (hasRestarts && rounds > 1)
-      slots.push(...restart(random, placement, { at, target: quorum.at(-1) ?? 'one' }));
-    const staying = random.below(outside);
-    order = [...absent.slice(0, staying), ...quorum, ...absent.slice(staying)];
-  }
-  return slots;
-};
-
-/**
- * The leader is deposed during a leadership transfer or a membership change, which must not outlive
- * its term. Half of the operations concern a node that is unreachable, and so have time to expire
- * and to be retried.
- */
-export const interruptedOperation: Generate = (random, placement) => {
-  const { anchor, t, nodes, hopMs = 1 } = placement;
-  const target = pick(random, nodes);
-  const change = pick(random, ['add', 'remove', 'replace']);
-  const operations = allowedOf([{ kind: 'transfer' }, { kind: 'membership', change }], placement);
-  const start = afterwards(anchor, t);
-  const isUnreachable = random.below(2) === 0;
-  const lastsMs = statusMs + between(random, 0, isUnreachable ? 3 * t : 4 * hopMs);
-  const hold = { ...isolate, style: 'hold' };
-  return [
-    ...(isUnreachable ? [{ ...anchor, for: 2 * t + lastsMs, fault: hold, target }] : []),
-    { ...start, for: t, fault: pick(random, operations), target },
-    {
-      ...afterwards(start, lastsMs),
-      ...untilElection(placement, tenureMs(random, placement)),
-      fault: deposition(random, placement),
-    },
-  ];
-};
-
-/**
- * When the faults of a sequence will probably have ended. Most end at an election, before their
- * limit.
- */
-export function expectedEndOf(slots: readonly Slot[], space: FaultSpace): number {
-  const chained = slots.filter(({ until }) => until !== undefined);
+/** When a sequence will probably have ended. Most faults end at an election, before their limit. */
+export function expectedEndOf(entries: readonly ScheduleEntry[], space: FaultSpace): number {
+  const chained = entries.filter(({ until }) => until !== undefined);
   const chainMs = chained.reduce(
     (sum, { until }) => sum + (until?.count ?? 1) * electionMs(space) + (until?.delay ?? 0),
     0,
   );
-  const timed = slots
+  const timed = entries
     .filter(({ until }) => until === undefined)
     .map(({ at, on, ...one }) => at + one.for + (on ? space.t : 0));
   return Math.ceil(Math.max((chained[0]?.at ?? 0) + chainMs, ...timed));
 }
+
+export const electionSequences = {
+  /**
+   * Each new leader is deposed in turn, and its predecessor returns at that moment. The logs get
+   * conflicting tails from several terms, as in figure 8 of the Raft paper. Sometimes the other
+   * nodes restart in between, and must remember what they have promised and acknowledged.
+   */
+  'successive-leaders': sequence(
+    { bug: 'stale-leader-appends', weight: 2 },
+    (random, placement) => {
+      const { anchor, endMs = 0, isAlone } = placement;
+      const length = isAlone
+        ? Math.max(2, Math.ceil((endMs - anchor.at) / electionMs(placement)))
+        : between(random, 2, 3);
+      const tenures = Array.from({ length }, () => tenureMs(random, placement));
+      // In half of the sequences the first leader is still isolated while its successor serves.
+      if (random.below(2) === 0) tenures[0] = between(random, placement.t, 3 * placement.t);
+      const style = styleOf(random);
+      const hasRestart = random.below(3) === 0;
+      const restartMs = hasRestart ? statusMs : 0;
+      const entries = tenures.map((tenure, i) => ({
+        ...(i === 0 ? anchor : election(random, placement, i, (tenures[i - 1] ?? 0) + restartMs)),
+        ...untilElection(placement, tenure + restartMs),
+        fault: deposition(random, placement, style),
+      }));
+      if (!hasRestart) return entries;
+      const count = between(random, 1, tenures.length - 1);
+      const handover = election(random, placement, count, tenures[count - 1] ?? 0);
+      return [
+        ...entries,
+        ...restart(random, placement, { ...handover, target: 'followers', except: 'faulty' }),
+      ];
+    },
+  ),
+  /**
+   * Two leaders are isolated with entries that no quorum has. The third is deposed as soon as it
+   * has committed any of them, and the second returns to contest that.
+   */
+  'contested-commit': sequence(
+    { bug: 'figure-8', needs: [seesElections], weight: 2 },
+    (random, placement) => {
+      const { anchor, t, nodes, hopMs = 1 } = placement;
+      const cut = { ...isolate, shape: nodes.length > 3 ? 'halves' : 'isolate' };
+      const commit = triggerOf(placement, 'apply', 'chosen', 'commit');
+      // In some systems a follower applies an entry before the leader does.
+      const third = commit
+        ? { at: anchor.at + t, on: commit, target: 'leader' }
+        : election(random, placement, 2, between(random, 2 * hopMs, 7 * hopMs));
+      const { count: _, ...ends } = third.on ?? {};
+      return [
+        { ...anchor, ...untilElection(placement, 0), fault: cut },
+        { ...election(random, placement, 1, 0), for: longestWait * t, until: ends, fault: isolate },
+        { ...third, ...untilElection(placement, t), fault: isolate },
+      ];
+    },
+  ),
+  /**
+   * Two sides that cannot hear each other campaign for the same term, and one node has the deciding
+   * vote. It restarts once it has voted, and the winner is silenced before it can announce itself.
+   */
+  'split-vote': sequence(
+    { bug: 'promise-not-persisted', needs: [canCrash], weight: 2 },
+    (random, placement) => {
+      const { anchor, t, nodes, isLeaderless } = placement;
+      const voter = pick(random, nodes);
+      const won = election(random, placement, 1, 0);
+      return [
+        { ...anchor, for: 4 * t, fault: { ...isolate, shape: 'bridge' }, target: voter },
+        ...restart(random, placement, isLeaderless ? { ...anchor, target: 'all' } : anchor),
+        { ...won, ...untilSuccessor(random, placement), fault: isolate, except: voter },
+        ...restart(random, placement, { ...won, target: voter }),
+      ];
+    },
+  ),
+  /**
+   * The leader is down during the next election, whose winner is silenced. It restarts before the
+   * voters do, and so is the first to time out: it asks them for a second vote in the same term.
+   */
+  'second-vote': sequence(
+    { bug: 'promise-not-persisted', needs: [canCrash, seesElections] },
+    (random, placement) => {
+      const { anchor, t } = placement;
+      const won = election(random, placement, 1, 0);
+      const voters = { target: 'followers', except: 'faulty' };
+      return [
+        { ...anchor, ...untilElection(placement, statusMs), fault: { kind: 'kill' } },
+        { ...won, ...voters, for: between(random, t / 4, 0.7 * t), fault: crash(random) },
+        { ...afterwards(won, statusMs), ...untilSuccessor(random, placement), fault: isolate },
+      ];
+    },
+  ),
+  /**
+   * Each round splits the cluster into a bare quorum and the rest, as in Twins (OPODIS 2021). Some
+   * nodes change sides between the rounds, and one that stays in the quorum may restart.
+   */
+  'shifting-quorums': sequence({ bug: 'vote-for-longer-log', weight: 2 }, (random, placement) => {
+    const { nodes, spare, t } = placement;
+    const outside = Math.max(1, spare);
+    const hasRestarts = random.below(3) === 0;
+    const entries: ScheduleEntry[] = [];
+    let order = shuffle(random, nodes);
+    let { at } = placement.anchor;
+    for (let rounds = between(random, 3, 4); rounds > 0; rounds -= 1) {
+      const [absent, quorum] = [order.slice(0, outside), shuffle(random, order.slice(outside))];
+      const durationMs = between(random, t, electionMs(placement) + 1.5 * t);
+      const fault = { ...isolate, style: styleOf(random) };
+      entries.push({ at, for: durationMs, fault, target: absent.toSorted().join() });
+      at += durationMs;
+      if (hasRestarts && rounds > 1)
+        entries.push(...restart(random, placement, { at, target: quorum.at(-1) ?? 'one' }));
+      const staying = random.below(outside);
+      order = [...absent.slice(0, staying), ...quorum, ...absent.slice(staying)];
+    }
+    return entries;
+  }),
+  /**
+   * A candidate is isolated between its requests and their responses, and the votes arrive during a
+   * later candidacy.
+   */
+  'late-votes': sequence({ bug: 'stale-vote-counted' }, (random, placement) => {
+    const { anchor, t, nodes, hopMs = 1 } = placement;
+    const heldMs = between(random, 3 * t, 5 * t);
+    const held = (start: Anchor, sendsMs: number): ScheduleEntry[] => [
+      { ...start, for: sendsMs + heldMs, fault: { ...hold, direction: 'in' } },
+      { ...afterwards(start, sendsMs), for: heldMs, fault: { ...hold, direction: 'out' } },
+    ];
+    const on = campaignOf(placement);
+    if (on === undefined || random.below(2) === 0) {
+      // A node that receives nothing campaigns. Without clients, its log stays up to date.
+      const start = { at: anchor.at + t / 4 + 2 * hopMs, target: pick(random, nodes) };
+      const quiet = { ...anchor, for: 2.5 * t, fault: noClients, target: 'all' };
+      return [quiet, ...held(start, 2 * t + 2 * hopMs)];
+    }
+    // It may have to connect first, or to win a pre-vote.
+    const delay = pick(random, [0, between(random, 2 * hopMs, 7 * hopMs)]);
+    const sendsMs = 2 * hopMs + syncMs;
+    return [
+      // The old leader returns to nodes that have just voted against it.
+      { ...anchor, for: 3 * t, until: { ...on, delay: delay + sendsMs }, fault: hold },
+      ...held({ at: anchor.at + 0.6 * t, on: { ...on, delay }, target: triggerTarget }, sendsMs),
+    ];
+  }),
+  /**
+   * The leader commits on a bare quorum, and is silenced before it can announce that. The next
+   * quorum has one node with these entries, and otherwise nodes that lag behind.
+   */
+  'unannounced-commit': sequence({ bug: 'shorter-log-adopted', weight: 2 }, (random, placement) => {
+    const { anchor, t, hopMs = 1 } = placement;
+    const lagMs = between(random, t, 3 * t);
+    const heldMs = between(random, t / 2, t);
+    const handover = afterwards(anchor, lagMs);
+    const lagging = { target: 'minority', withLeader: false };
+    return [
+      { ...anchor, ...lagging, for: lagMs + 2 * hopMs, fault: isolate },
+      {
+        ...afterwards(anchor, lagMs - heldMs),
+        for: heldMs + hopMs,
+        fault: { ...hold, direction: 'in' },
+      },
+      {
+        ...handover,
+        for: electionMs(placement) + between(random, t, 2 * t),
+        fault: { ...isolate, direction: 'out' },
+      },
+      ...(random.below(3) > 0
+        ? []
+        : restart(random, placement, { ...afterwards(handover, 3 * hopMs), target: 'followers' })),
+    ];
+  }),
+  /**
+   * The leader is deposed during a leadership transfer or a membership change, which must not
+   * outlive its term. Half of the operations concern a node that is unreachable, and so have time
+   * to expire and to be retried.
+   */
+  'interrupted-operation': sequence(
+    { bug: 'transfer-outlives-term', needs: [has('transfer', 'membership')], weight: 2 },
+    (random, placement) => {
+      const { anchor, t, nodes, hopMs = 1 } = placement;
+      const target = pick(random, nodes);
+      const change = pick(random, ['add', 'remove', 'replace']);
+      const operations = allowedOf(
+        [{ kind: 'transfer' }, { kind: 'membership', change }],
+        placement,
+      );
+      const start = afterwards(anchor, t);
+      const isUnreachable = random.below(2) === 0;
+      const lastsMs = statusMs + between(random, 0, isUnreachable ? 3 * t : 4 * hopMs);
+      return [
+        ...(isUnreachable ? [{ ...anchor, for: 2 * t + lastsMs, fault: hold, target }] : []),
+        { ...start, for: t, fault: pick(random, operations), target },
+        {
+          ...afterwards(start, lastsMs),
+          ...untilSuccessor(random, placement),
+          fault: deposition(random, placement),
+        },
+      ];
+    },
+  ),
+};

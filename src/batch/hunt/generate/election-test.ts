@@ -11,13 +11,16 @@ import { hasSimulatedSockets } from '../../../run/spec/fault-parameters.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
-import { compose, inTimeOrder, place } from './compose.ts';
+import { fixedOptions } from './build.ts';
+import { compose, inTimeOrder } from './compose.ts';
 import { seesElections } from './election-sequences.ts';
-import { interference } from './interference.ts';
-import { type Chain, chain } from './layouts.ts';
+import { oneAfterAnother } from './layouts.ts';
 import { hasLightClients, traitsOf } from './magnitudes.ts';
 import { awaitingAgreement, withAbandonedChange } from './operation-sequences.ts';
-import { between, crashKinds } from './sequence.ts';
+import { overlappingFaults } from './overlapping-faults.ts';
+import type { Plan } from './plan.ts';
+import { between } from './sampling.ts';
+import { crashKinds } from './sequence.ts';
 import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.ts';
 import {
   allows,
@@ -78,38 +81,18 @@ const sources = [
   ['election', 1],
 ] as const;
 
-/** A sequence that fills a test. */
-interface Solo {
-  readonly sequence: SequenceName;
-  readonly durations: readonly number[];
-  readonly hasInterference?: true;
-}
-
-const solos = {
-  // The end of a sequence can only be estimated, so in a chain the next comes late or disturbs it.
-  succession: { sequence: 'successive-leaders', durations: [32], hasInterference: true },
-  // Short, because only the last faults can leave a node stuck.
-  faults: { sequence: 'random-faults', durations: [7, 10, 16] },
-  operations: { sequence: 'random-operations', durations: [8, 16] },
-} satisfies Record<string, Solo>;
-
-/** Undefined for a chain of sequences. */
-const chooseSolo = (random: Random, space: FaultSpace, hasOperations: boolean): Solo | undefined =>
-  weighted<Solo | undefined>(random, [
+/**
+ * A sequence that fills the test alone, and its durations; undefined for several sequences. The end
+ * of `successive-leaders` can only be estimated, so a next one would come late or disturb it.
+ * Random faults are short, because only the last can leave a node stuck.
+ */
+const chooseAlone = (random: Random, space: FaultSpace, hasOperations: boolean) =>
+  weighted<readonly [SequenceName, readonly number[]] | undefined>(random, [
     [undefined, 4],
-    [solos.succession, !hasOperations && seesElections(space) ? 3 : 0],
-    [solos.faults, !hasOperations && fits(solos.faults.sequence, space) ? 4 : 0],
-    [solos.operations, hasOperations && fits(solos.operations.sequence, space) ? 3 : 0],
+    [['successive-leaders', [32]], !hasOperations && seesElections(space) ? 3 : 0],
+    [['random-faults', [7, 10, 16]], !hasOperations && fits('random-faults', space) ? 4 : 0],
+    [['random-operations', [8, 16]], hasOperations && fits('random-operations', space) ? 3 : 0],
   ]);
-
-type Window = readonly [fromMs: number, untilMs: number];
-
-function placeSolo(random: Random, space: FaultSpace, [fromMs, endMs]: Window, solo: Solo): Chain {
-  const { sequence, hasInterference } = solo;
-  const anchor = { at: fromMs, target: 'leader' };
-  const slots = place(sequence, random, { ...space, anchor, endMs, isAlone: true });
-  return { slots, spans: hasInterference ? [{ sequence, fromMs, untilMs: endMs }] : [], endMs };
-}
 
 function scheduleOf(
   random: Random,
@@ -125,8 +108,8 @@ function scheduleOf(
   );
   const space = { ...given, hopMs, faults };
   const isShort = allows(given, 'maintenance') || hasOperations;
-  const solo = chooseSolo(random, space, hasOperations);
-  const duration = pick(random, solo?.durations ?? (isShort ? durations.short : durations.usual));
+  const [alone, own] = chooseAlone(random, space, hasOperations) ?? [];
+  const duration = pick(random, own ?? (isShort ? durations.short : durations.usual));
   const untilMs = fixedMs ?? Math.min(duration * space.t, maxDurationMs);
   const window = [between(random, space.t, 2 * space.t), untilMs] as const;
   // Shrinking tells consecutive sequences apart by their names.
@@ -138,16 +121,23 @@ function scheduleOf(
     if (source !== 'interrupted-operation') return chooseSequence(random, source, space, previous);
     return source === previous ? chooseSequence(random, 'operation', space) : source;
   };
-  const placed = solo
-    ? placeSolo(random, space, window, solo)
-    : chain(random, space, window, next, pauses);
-  const overlapping = placed.spans.flatMap((span) => interference(random, space, span));
-  const endMs = fixedMs ?? placed.endMs;
+  const placed = oneAfterAnother(
+    random,
+    { ...space, isAlone: alone !== undefined },
+    window,
+    alone ? () => alone : next,
+    pauses,
+  );
+  const overlapping = placed
+    .filter(({ sequence }) => !sequence.startsWith('random-'))
+    .flatMap((one) => overlappingFaults(random, space, one));
+  const endMs = fixedMs ?? placed.at(-1)?.nextMs ?? untilMs;
   const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
   const slow: ScheduleEntry = { at: 0, for: endMs, fault, target: 'all' };
   const abandons = hasOperations && random.below(abandonedOneIn) === 0;
-  const slots = abandons ? withAbandonedChange(random, placed.slots, space) : placed.slots;
-  const all = [slow, ...slots.map(awaitingAgreement), ...overlapping];
+  const drawn = placed.flatMap(({ entries }) => entries);
+  const entries = abandons ? withAbandonedChange(random, drawn, space) : drawn;
+  const all = [slow, ...entries.map(awaitingAgreement), ...overlapping];
   const schedule = inTimeOrder(compose(all, space, endMs));
   return { schedule, time: endMs / 1000 };
 }
@@ -159,8 +149,8 @@ function scheduleOf(
 export const clientsPerNode = (subject: HuntSubject): number => (hasLightClients(subject) ? 4 : 2);
 
 function loadOf(spec: TestSpec, subject: HuntSubject, t: number, random: Random) {
-  const defaults = defaultsOf(subject);
-  const isFixed = (subject.opTimeoutMs ?? subject.regions ?? defaults?.opTimeoutMs) !== undefined;
+  const isFixed =
+    (subject.opTimeoutMs ?? subject.regions ?? defaultsOf(subject)?.opTimeoutMs) !== undefined;
   const opTimeoutMs = isFixed
     ? spec.opTimeoutMs
     : Math.max(minRequestTimeoutMs, Math.ceil(requestTimeout * t));
@@ -172,8 +162,7 @@ function loadOf(spec: TestSpec, subject: HuntSubject, t: number, random: Random)
         ...spec.workloadOptions,
         ...keys,
         ...('readShare' in spec.workloadOptions && { readShare: 0.5 }),
-        ...defaults?.workloadOptions?.[spec.workload],
-        ...subject.workloadOptions,
+        ...fixedOptions(subject, spec),
       },
     }),
     clients: subject.clients ?? spec.nodes * clientsPerNode(subject),
@@ -221,27 +210,21 @@ export function electionSpace(
 }
 
 /**
- * Gives a test the load and the faults of an election test. `seconds`: its duration, if that is
- * fixed.
+ * Gives a test the load and the faults of an election test, of these `seconds` if they are fixed.
  */
-export function withElections(
-  spec: TestSpec,
-  subject: HuntSubject,
-  kinds: readonly string[],
-  seconds: number | undefined,
-  focus: 'elections' | 'operations' = 'elections',
-): TestSpec {
-  const random = independentStream(spec.seed, focus);
+export function withElections(spec: TestSpec, plan: Plan, seconds: number | undefined): TestSpec {
+  const { subject, kinds, name } = plan;
+  const random = independentStream(spec.seed, name);
   const space = electionSpace(spec, subject, kinds, seconds);
   const fixedMs = seconds && Math.floor(seconds * 1000);
-  const hasOperations = focus === 'operations' && spec.nodes > 2;
+  const hasOperations = name === 'operations' && spec.nodes > 2;
   const planned = { ...spec, ...scheduleOf(random, space, fixedMs, hasOperations) };
   return {
     ...planned,
     ...loadOf(planned, subject, space.t, random),
     ...(spec.sim && { sim: simulationOf(spec.sim, subject, space.t, random) }),
     oddValues: subject.oddValues === true,
-    focus,
+    focus: name,
     nemesis: [],
   };
 }

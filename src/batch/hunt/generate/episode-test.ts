@@ -15,14 +15,15 @@ import { type Episode, longestKeyLife } from '../../../system-kind/episode.ts';
 import type { StepLoop } from '../../../system-kind/step-loop.ts';
 import { systems } from '../../../systems/index.ts';
 import { defaultsOf, type HuntSubject, takesStrings } from '../subject.ts';
-import { buildTest, evenSize, fittingNodes, takesOddValues } from './build.ts';
-import { deal, upTo } from './deal.ts';
+import { buildTest, evenSize, fittingNodes, fixedOptions, takesOddValues } from './build.ts';
 import { variedOptions } from './declared.ts';
 import { exploredWorkloads, isExploredKind } from './explored.ts';
 import { allowsSurvivors } from './final-checks.ts';
 import { drawStalls } from './goroutine-stalls.ts';
-import { agendaOf } from './plan.ts';
+import { huntPlanOf } from './plan.ts';
+import { stratified, upTo } from './sampling.ts';
 import { electionTimeoutOf } from './space.ts';
+import { competingProposals } from './workload.ts';
 
 /** For a module. The explorer runs fewer of a program whose steps cost more. */
 const episodesPerSeed = 9;
@@ -64,25 +65,26 @@ const between = (random: Random, low: number, high: number): number =>
 /** Two halves of an even cluster, or one voter less, show mistakes in the size of a quorum. */
 function nodeCountOf(subject: HuntSubject, sizes: readonly number[], seed: number): number {
   const even = evenSize(subject);
-  const deck = even === undefined || sizes.includes(even) ? sizes : [...sizes, even];
-  return fittingNodes(subject, deal(deck, seed, 'nodes'));
+  const choices = even === undefined || sizes.includes(even) ? sizes : [...sizes, even];
+  return fittingNodes(subject, stratified(choices, seed, 'nodes'));
 }
 
 function workloadOf(subject: HuntSubject, loop: StepLoop, seed: number, random: Random) {
   const possible = exploredWorkloads(subject, loop);
   const usual = loop.clientNetwork ? ownClients.workloads : workloads;
   const weighted = [...usual, 'consensus'].filter((name) => possible.includes(name));
-  const workload = deal(weighted, seed, 'workload');
+  const workload = stratified(weighted, seed, 'workload');
   const { maxValueSize = Infinity } = systems.get(subject.system) ?? {};
   const isText =
     takesStrings(subject, workload) && takesOddValues(subject) && workload === 'register';
-  const encoding = isText && subject.oddValues === undefined ? deal(upTo(6), seed, 'values') : -1;
+  const encoding =
+    isText && subject.oddValues === undefined ? stratified(upTo(6), seed, 'values') : -1;
   // A later write would hide a lost one, so some keys have a short life.
   const keys = {
     activeKeys: pick(random, [1, 1, 2, 3]),
     operationsPerKey: pick(random, [2, 4, 12, longestKeyLife]),
   };
-  const options: Record<string, object> = {
+  const options: Record<string, Record<string, unknown>> = {
     register: {
       ...keys,
       readShare: pick(random, [0.15, 0.3, 0.5]),
@@ -95,13 +97,9 @@ function workloadOf(subject: HuntSubject, loop: StepLoop, seed: number, random: 
         paddedShare: 0.5,
       }),
     },
-    consensus: { activeKeys: 1, proposalsPerKey: pick(random, [2, 3, 3, 5]) },
+    consensus: competingProposals(random),
   };
-  const declared = defaultsOf(subject)?.workloadOptions?.[workload];
-  const workloadOptions = {
-    ...(options[workload] ?? { activeKeys: keys.activeKeys }),
-    ...declared,
-  };
+  const workloadOptions = options[workload] ?? { activeKeys: keys.activeKeys };
   return { workload, workloadOptions, oddValues: encoding === 1 };
 }
 
@@ -115,11 +113,8 @@ function linksOf(kinds: readonly string[], loop: StepLoop, seed: number): Episod
 /** The other final checks cost more than the search, so they get only their turns. */
 function hasSurvivors(spec: TestSpec, subject: HuntSubject, kinds: readonly string[]): boolean {
   // A drawn number of keys says nothing about the node.
-  const workloadOptions = {
-    ...defaultsOf(subject)?.workloadOptions?.[spec.workload],
-    ...subject.workloadOptions,
-  };
-  const isDue = deal([true, true, true, false], spec.seed, 'survivors');
+  const workloadOptions = fixedOptions(subject, spec);
+  const isDue = stratified([true, true, true, false], spec.seed, 'survivors');
   return isDue && allowsSurvivors({ ...spec, workloadOptions }, kinds);
 }
 
@@ -151,7 +146,7 @@ export function episodeTest(
   seed: number,
 ): TestSpec {
   const random = independentStream(seed, 'episode');
-  const { kinds, sizes } = agendaOf(subject, 'sim');
+  const { kinds, sizes } = huntPlanOf(subject, 'sim');
   const nodes = nodeCountOf(subject, sizes, seed);
   const systemOptions = variedOptions(subject, space, { turn: seed });
   const t = electionTimeoutOf({ system: subject.system, systemOptions });
@@ -167,7 +162,7 @@ export function episodeTest(
     consistencyModels: subject.consistencyModels,
     schedule: [],
     nodes,
-    clients: loop.clientNetwork ? deal(ownClients.counts, seed, 'clients') : 4 * nodes,
+    clients: loop.clientNetwork ? stratified(ownClients.counts, seed, 'clients') : 4 * nodes,
     rate: (1000 * between(random, requestsPerTimeout.fewest, requestsPerTimeout.most)) / t,
     time: (isRecorded ? ms : Math.min(ms, timeouts.own * t)) / 1000,
     opTimeoutMs: defaultsOf(subject)?.opTimeoutMs ?? Math.ceil(timeouts.request * t),
@@ -176,7 +171,8 @@ export function episodeTest(
     sim: simOf(loop, seed, t),
   });
   const changes =
-    kinds.includes('membership') && (kinds.length === 1 || deal([true, false], seed, 'membership'));
+    kinds.includes('membership') &&
+    (kinds.length === 1 || stratified([true, false], seed, 'membership'));
   const spares = changes ? 2 : 0;
   const endsInOutage = !changes && hasSurvivors(spec, subject, kinds);
   const outage = endsInOutage ? outageOf(spec) : undefined;

@@ -6,7 +6,8 @@ import { known } from '../../../run/spec/known.ts';
 import { keepsOneKey } from '../../../system-kind/episode.ts';
 import type { StepLoop } from '../../../system-kind/step-loop.ts';
 import { systems } from '../../../systems/index.ts';
-import { defaultsOf, type HuntSubject } from '../subject.ts';
+import type { HuntSubject } from '../subject.ts';
+import { fixedOptions } from './build.ts';
 import { workloadChoices } from './workload.ts';
 
 /** The kinds of fault for which the explorer has a move. */
@@ -64,7 +65,7 @@ export function exploredWorkloads(subject: HuntSubject, loop: StepLoop): readonl
   if (models && !implies(models, 'linearizable')) return [];
   if (timingOptions.some((name) => name in Object(sim))) return [];
   function isFollowed(name: string): boolean {
-    const options = { ...defaultsOf(subject)?.workloadOptions?.[name], ...subject.workloadOptions };
+    const options = fixedOptions(subject, { workload: name });
     // An episode retires a counter or a set after a few updates.
     if (keepsOneKey(options) && ['counter', 'set-full'].includes(name)) return false;
     return Object.keys(options).every((option) => followedOptions.includes(option));

@@ -5,9 +5,9 @@ import { independentStream } from '#packages/core/random/random';
 import { mayLoseVoters } from '../../../run/recovery/survivors.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type FinalCheck, finalChecks } from '../../../system-kind/tolerance.ts';
+import type { HuntSubject } from '../subject.ts';
 import { obstacleTo } from './check-obstacles.ts';
-import type { Turn } from './check-turns.ts';
-import { agendaOf, planOf } from './plan.ts';
+import type { Plan } from './plan.ts';
 import type { Strategy } from './strategy.ts';
 
 /** Otherwise the cluster has recovered by the end of the workload. */
@@ -36,25 +36,19 @@ export const allowsSurvivors = (spec: TestSpec, kinds: readonly string[]): boole
 const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
   schedule.some(({ sequence }) => sequence === 'random-faults' || sequence === 'random-operations');
 
-/** Wraps a generator so that the seed chooses the final checks of each test. */
-export const withFinalChecks =
-  (generate: Strategy['generate']): Strategy['generate'] =>
-  (subject, seed) => {
-    const { finalChecks: _, ...spec } = generate(subject, seed);
-    const plan = planOf(subject, spec.world, seed);
-    const random = independentStream(seed, 'final-checks');
-    const isDue = (check: FinalCheck): boolean => {
-      const oneIn = spec.focus === undefined ? undefined : plan.focus.finalChecks?.[check];
-      if (oneIn !== undefined && random.below(oneIn) === 0) return true;
-      if (check === 'idle' || check === 'replication' || check === 'survivors') return false;
-      if (!plan.has(check)) return false;
-      return check === 'failover' || !hasRandomFaults(spec);
-    };
-    const { kinds } = agendaOf(subject, spec.world);
-    const chosen = finalChecks.filter((one) => isDue(one) && applies(one, spec, kinds));
-    const schedule = chosen.includes('survivors') ? untilHeal(spec) : spec.schedule;
-    return chosen.length > 0 ? { ...spec, schedule, finalChecks: chosen } : spec;
+/** Gives a test the final checks of its plan. */
+export function withFinalChecks({ finalChecks: _, ...spec }: TestSpec, plan: Plan): TestSpec {
+  const random = independentStream(spec.seed, 'final-checks');
+  const isDue = (check: FinalCheck): boolean => {
+    const oneIn = spec.focus === undefined ? undefined : plan.test.finalChecks?.[check];
+    if (oneIn !== undefined && random.below(oneIn) === 0) return true;
+    if (check === 'idle' || check === 'replication' || check === 'survivors') return false;
+    return plan.has(check) && (check === 'failover' || !hasRandomFaults(spec));
   };
+  const chosen = finalChecks.filter((one) => isDue(one) && applies(one, spec, plan.kinds));
+  const schedule = chosen.includes('survivors') ? untilHeal(spec) : spec.schedule;
+  return chosen.length > 0 ? { ...spec, schedule, finalChecks: chosen } : spec;
+}
 
 /**
  * Checks with the same turn share a test, and so its longer final phase. `idle` is cheap, and comes
@@ -98,3 +92,47 @@ export const finalCheckTurns = (
       add: (spec) => withFinalCheck(spec, check),
     };
   });
+
+/** A check that some tests of every hunt must have, so that no range of 100 seeds lacks it. */
+export interface Turn {
+  /** A turn begins at this seed, and then after `every` seeds. It lasts until a test fits. */
+  readonly at: number;
+  readonly every?: number;
+  readonly fits: (spec: TestSpec) => boolean;
+  readonly add: (spec: TestSpec) => TestSpec;
+}
+
+/** Any 100 seeds then contain the first 26 of a turn. */
+const usualPeriod = 75;
+
+/**
+ * Wraps a generator so that the first test that fits a turn gets its check. Earlier tests are
+ * generated again to find it, because a plan depends only on its seed.
+ */
+export function withTurns(
+  generate: Strategy['generate'],
+  turnsOf: (subject: HuntSubject) => readonly Turn[],
+): Strategy['generate'] {
+  // Seeds usually come in order, so the tests of the last call spare most of that work.
+  const last = new WeakMap<HuntSubject, ReadonlyMap<number, TestSpec>>();
+  return (subject, seed) => {
+    const own = generate(subject, seed);
+    const tests = new Map([[seed, own]]);
+    function testOf(earlier: number): TestSpec {
+      const spec =
+        tests.get(earlier) ?? last.get(subject)?.get(earlier) ?? generate(subject, earlier);
+      tests.set(earlier, spec);
+      return spec;
+    }
+    function isDue({ at, every = usualPeriod, fits }: Turn): boolean {
+      if (seed < at || !fits(own)) return false;
+      const start = seed - ((seed - at) % every);
+      for (let earlier = seed - 1; earlier >= start; earlier -= 1)
+        if (fits(testOf(earlier))) return false;
+      return true;
+    }
+    const due = turnsOf(subject).filter(isDue);
+    last.set(subject, tests);
+    return due.reduce((spec, { add }) => add(spec), own);
+  };
+}

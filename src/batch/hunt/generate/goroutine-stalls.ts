@@ -3,7 +3,7 @@
 import { pick, type Random } from '#packages/core/random/random';
 import type { Goroutines } from '../../../sim/options.ts';
 
-interface Profile {
+interface Stalls {
   /** The probability at a rare site. The glue lowers it for frequent ones. */
   readonly stalls: number;
   /** The mean length of a stall, in steps. */
@@ -14,7 +14,7 @@ interface Profile {
   readonly part?: number;
 }
 
-const profiles: readonly Profile[] = [
+const choices: readonly Stalls[] = [
   // Reorders the work of a few steps.
   { stalls: 0.15, steps: 3, parts: 1 },
   // These two outlast an election.
@@ -31,7 +31,7 @@ const yields = 0.2;
  */
 export function drawStalls(random: Random, stepMs: number): { readonly goroutines?: Goroutines } {
   if (random.below(2) === 0) return {};
-  const { stalls, steps, parts, part = random.below(parts) } = pick(random, profiles);
+  const { stalls, steps, parts, part = random.below(parts) } = pick(random, choices);
   const stallMs = { min: 0, mean: Math.min(60_000, steps * stepMs) };
   const sites = { from: part / parts, to: (part + 1) / parts };
   return { goroutines: { yields, stalls, stallMs, sites } };

@@ -9,52 +9,46 @@ import { pick, type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { compose, inTimeOrder, place } from './compose.ts';
 import { expectedEndOf } from './election-sequences.ts';
-import { type Anchor, between, type FaultSequence, logUniform, type Slot } from './sequence.ts';
-import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.ts';
+import { between, logUniform } from './sampling.ts';
+import type { Anchor, Placement } from './sequence.ts';
+import { chooseSequence, type Family, familyOf, fits, type SequenceName } from './sequences.ts';
 import type { FaultSpace } from './space.ts';
 
-/** The time for which a sequence is expected to last. */
-export interface Span {
+/** A sequence in a test, the time for which it is expected to last, and the start of the next. */
+export interface Placed {
   readonly sequence: SequenceName;
+  readonly entries: readonly ScheduleEntry[];
   readonly fromMs: number;
   readonly untilMs: number;
-}
-
-/** Consecutive sequences: their slots, the time of each, and the end of the last. */
-export interface Chain {
-  readonly slots: readonly Slot[];
-  readonly spans: readonly Span[];
-  readonly endMs: number;
+  readonly nextMs: number;
 }
 
 /**
- * One sequence after another, each aimed at the leader and starting before `untilMs`. `next` gets
- * the name of the previous one. The pauses between them are in election timeouts.
+ * One sequence after another, each aimed at the leader and starting before `endMs`. `next` gets the
+ * name of the previous one. The pauses between them are in election timeouts.
  */
-export function chain(
+export function oneAfterAnother(
   random: Random,
-  space: FaultSpace,
-  [fromMs, untilMs]: readonly [number, number],
+  space: Omit<Placement, 'anchor'>,
+  [fromMs, endMs]: readonly [number, number],
   next: (previous?: string) => SequenceName,
   pauses = { min: 1, max: 2.5 },
-): Chain {
-  const slots: Slot[] = [];
-  const spans: Span[] = [];
-  let at = fromMs;
-  do {
-    const anchor = { at, target: 'leader' };
-    const sequence = next(slots.at(-1)?.sequence);
-    const placed = place(sequence, random, { ...space, anchor, endMs: untilMs });
-    const span = { sequence, fromMs: at, untilMs: Math.max(at, expectedEndOf(placed, space)) };
-    slots.push(...placed);
-    spans.push(span);
-    at = span.untilMs + between(random, pauses.min * space.t, pauses.max * space.t);
-  } while (at < untilMs);
-  return { slots, spans, endMs: at };
+): Placed[] {
+  const placed: Placed[] = [];
+  for (let at = fromMs; at < endMs || placed.length === 0; ) {
+    const sequence = next(placed.findLast(({ entries }) => entries.length > 0)?.sequence);
+    const entries = place(sequence, random, { ...space, anchor: { at, target: 'leader' }, endMs });
+    if (space.isAlone) return [{ sequence, entries, fromMs, untilMs: endMs, nextMs: endMs }];
+    const untilMs = Math.max(at, expectedEndOf(entries, space));
+    const nextMs = untilMs + between(random, pauses.min * space.t, pauses.max * space.t);
+    placed.push({ sequence, entries, fromMs: at, untilMs, nextMs });
+    at = nextMs;
+  }
+  return placed;
 }
 
 /**
- * Up to three chains at once: of election or recovery sequences, of a few fault kinds, and of
+ * Up to three layers of sequences: of election or recovery sequences, of a few fault kinds, and of
  * administrative operations. In some tests the disks are slow, so that responses arrive after a
  * restart and a new leader finds its disk busy.
  */
@@ -64,26 +58,31 @@ export function layered(
   fromMs: number,
   endMs: number,
 ): ScheduleEntry[] {
-  const layer = (family: FaultSequence['family'], faults = space.faults): readonly Slot[] => {
+  const layer = (family: Family, faults = space.faults): readonly ScheduleEntry[] => {
     const some = { ...space, faults };
     if (!familyOf(family).some((name) => fits(name, some))) return [];
-    return chain(random, some, [fromMs, endMs], () => chooseSequence(random, family, some)).slots;
+    const next = () => chooseSequence(random, family, some);
+    return oneAfterAnother(random, some, [fromMs, endMs], next).flatMap(({ entries }) => entries);
   };
-  const slots = [...layer(pick(random, ['election', 'election', 'recovery', 'reaction'] as const))];
+  const entries = [...layer(pick(random, ['election', 'election', 'recovery', 'single'] as const))];
   const few = shuffle(random, space.faults).slice(0, between(random, 1, 3));
-  if (slots.length === 0 || random.below(2) === 0) slots.push(...layer('reaction', few));
+  if (entries.length === 0 || random.below(2) === 0) entries.push(...layer('single', few));
   const operations = space.faults.filter(({ onRequest }) => onRequest);
-  if (random.below(4) === 0) slots.push(...layer('reaction', operations));
+  if (random.below(4) === 0) entries.push(...layer('single', operations));
   const fsyncMs = logUniform(random, space.t / 20, space.t / 2);
   const fault = { kind: 'disk', mode: 'slow', fsyncMs };
-  if (random.below(4) === 0) slots.push({ at: fromMs, for: endMs, fault, target: 'all' });
-  return compose(slots, space, endMs);
+  if (random.below(4) === 0) entries.push({ at: fromMs, for: endMs, fault, target: 'all' });
+  return compose(entries, space, endMs);
 }
 
-/** One or a few faults at an event or a time; none if no fault is allowed. */
-export function reactionAt(random: Random, anchor: Anchor, space: FaultSpace): readonly Slot[] {
+/** One fault at an event or a time; none if no fault is allowed. */
+export function singleFaultAt(
+  random: Random,
+  anchor: Anchor,
+  space: FaultSpace,
+): readonly ScheduleEntry[] {
   if (space.faults.length === 0) return [];
-  return place(chooseSequence(random, 'reaction', space), random, { ...space, anchor });
+  return place(chooseSequence(random, 'single', space), random, { ...space, anchor });
 }
 
 /**
@@ -96,11 +95,11 @@ export function triggered(
   endMs: number,
 ): readonly ScheduleEntry[] {
   if (space.triggers.length === 0 || random.below(2) === 0) return [];
-  const slots = Array.from({ length: 2 + random.below(7) }).flatMap(() => {
+  const entries = Array.from({ length: 2 + random.below(7) }).flatMap(() => {
     const anchor = { at: random.below(endMs), on: pick(random, space.triggers) };
-    return reactionAt(random, { ...anchor, target: triggerTarget }, space);
+    return singleFaultAt(random, { ...anchor, target: triggerTarget }, space);
   });
-  return compose(slots, space, endMs);
+  return compose(entries, space, endMs);
 }
 
 /**
@@ -115,7 +114,7 @@ export function withFewKinds(random: Random, space: FaultSpace): FaultSpace {
 }
 
 /** One membership change in three overlaps with a leadership transfer. */
-function overlapped(random: Random, entry: Slot): Slot {
+function overlapped(random: Random, entry: ScheduleEntry): ScheduleEntry {
   if (entry.fault.kind !== 'membership' || random.below(3) > 0) return entry;
   return { ...entry, fault: { ...entry.fault, transfer: true } };
 }
@@ -136,7 +135,7 @@ export function dense(
   // In a test of fixed duration, longer gaps would leave room for only a few faults.
   const gapMs = Math.min(pick(random, [1, 2, 4]) * t, (durationMs ?? Infinity) / 12);
   const endMs = durationMs ?? 3 * t + between(random, 8, 20) * gapMs;
-  const entries: Slot[] = [];
+  const entries: ScheduleEntry[] = [];
   const gap = (): number =>
     random.below(3) === 0 ? logUniform(random, 1, t / 2) : between(random, 0, 3 * gapMs);
   for (let at = between(random, t, 3 * t); at < endMs; at += gap()) {
@@ -144,7 +143,7 @@ export function dense(
       triggers.length > 0 && random.below(2) === 0
         ? { at, on: pick(random, triggers), target: triggerTarget }
         : { at, target: pick(random, ['leader', 'leader', 'follower', 'one']) };
-    entries.push(...reactionAt(random, anchor, space).map((one) => overlapped(random, one)));
+    entries.push(...singleFaultAt(random, anchor, space).map((one) => overlapped(random, one)));
   }
   return { time: endMs / 1000, schedule: inTimeOrder(compose(entries, space, endMs)) };
 }

@@ -18,7 +18,7 @@ import { type HuntSubject, takesStrings } from '../subject.ts';
 import { fixedOptions } from './build.ts';
 import { scaleOf } from './cost.ts';
 import { planOf } from './plan.ts';
-import { logUniform } from './sequence.ts';
+import { logUniform } from './sampling.ts';
 
 /**
  * `bytes`: of padded values in one test. `rate`: small requests per second, for which a slower test
@@ -74,15 +74,8 @@ const declaredMagnitudes: Variation = (spec, random, subject) => {
       name,
       logUniform(random, one.min, Math.max(one.min, affordable(one, spec))),
     ]);
-  const declared = systems.get(spec.system)?.defaults?.workloadOptions?.[spec.workload];
-  return {
-    workloadOptions: {
-      ...spec.workloadOptions,
-      ...Object.fromEntries(drawn),
-      ...declared,
-      ...subject.workloadOptions,
-    },
-  };
+  const varied = { ...spec.workloadOptions, ...Object.fromEntries(drawn) };
+  return { workloadOptions: { ...varied, ...fixedOptions(subject, spec) } };
 };
 
 /**

@@ -11,20 +11,18 @@ import type { SimOptionName } from '../../../sim/modelled.ts';
 import { lineClasses } from '../../../sim/options.ts';
 import { adapterOf, programSimulatorOf, systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
+import { withShutdowns } from './added-faults.ts';
 import { buildTest, fittingNodes } from './build.ts';
-import { withTurns } from './check-turns.ts';
 import { withinCost } from './cost.ts';
 import { withAffordableClients } from './costly-clients.ts';
 import { declaredSpace, kindsOf, toleratedKinds } from './declared.ts';
-import { withElections } from './election-test.ts';
 import { episodeTest } from './episode-test.ts';
-import { finalCheckTurns, withFinalChecks } from './final-checks.ts';
-import { agendaOf, planOf } from './plan.ts';
-import { shuffledKinds, withScheduleStyle } from './schedule.ts';
-import { withShutdowns } from './shutdowns.ts';
+import { finalCheckTurns, withFinalChecks, withTurns } from './final-checks.ts';
+import { costBesideLoop, type Plan, planOf } from './plan.ts';
+import { shuffledKinds, withShortSchedule } from './schedule.ts';
 import { electionTimeoutOf, type FaultSpace, faultSpaceOf } from './space.ts';
 import type { SimulatedStrategy } from './strategy.ts';
-import { adapterFaultSpace, focusFor, generateAdapterTest } from './swarm.ts';
+import { adapterFaultSpace, swarmTest } from './swarm.ts';
 import { drawWorkload } from './workload.ts';
 
 /** Generous, because waiting is cheap and a false alarm is not. */
@@ -40,9 +38,7 @@ const defaultKinds = (subject: HuntSubject): readonly string[] => toleratedKinds
 function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
   // Only a swarm schedule keeps disk errors within what the cluster can spare.
   const kinds = subject.nemesis ?? defaultKinds(subject).filter((kind) => kind !== 'disk');
-  if (declaredSpace(subject) !== undefined) {
-    return adapterFaultSpace(subject, spec, kinds);
-  }
+  if (declaredSpace(subject) !== undefined) return adapterFaultSpace(subject, spec, kinds);
   // Other Maelstrom nodes are not expected to have files.
   return faultSpaceOf(spec, kinds, electionTimeoutMs, []);
 }
@@ -102,39 +98,33 @@ export const isGo = ({ system }: HuntSubject): boolean => adapterOf(system)?.go 
 const models = ({ system }: HuntSubject, option: SimOptionName): boolean =>
   programSimulatorOf(system)?.models.includes(option) === true;
 
-const hasThreads = (subject: HuntSubject): boolean =>
-  (isGo(subject) || subject.isNative === true) &&
-  models(subject, 'goroutines') &&
-  !stallsItself(subject);
-
 /** A round trip to a program that handles its inputs in steps costs more than the inputs in it. */
 const stepsPerTimeout = 50;
 
 type Streams = (name: string) => Random;
 
 /** The parts of a test that every simulated program gets. */
-function drawSimulation(subject: HuntSubject, seed: number, random: Streams) {
+function drawSimulation({ subject, has }: Plan, random: Streams) {
   const { system, systemOptions = {} } = subject;
   const defaults = systems.get(system)?.defaults;
+  const isCompiled = isGo(subject) || subject.isNative === true;
+  const hasThreads = isCompiled && models(subject, 'goroutines') && !stallsItself(subject);
+  const lines = hasThreads && subject.isNative ? random('lines') : undefined;
   return {
     recoveryTimeoutMs: Math.max(recoveryTimeoutMs, defaults?.recoveryTimeoutMs ?? 0),
     checkTimeoutMs: 120_000,
     sim: {
-      ...drawEnvironment(random('environment'), planOf(subject, 'sim', seed).has('split-messages')),
+      ...drawEnvironment(random('environment'), has('split-messages')),
       statusMs,
       shortFinalPhase: true,
       followsEvents: true,
       ...(models(subject, 'stepMs') && {
         stepMs: electionTimeoutOf({ system, systemOptions }) / stepsPerTimeout,
       }),
-      ...(stallsItself(subject) && { goroutines: drawGoroutines(random('goroutines'), undefined) }),
-      ...(hasThreads(subject) && {
-        goroutines: drawGoroutines(
-          random('goroutines'),
-          subject.isNative ? random('lines') : undefined,
-        ),
-        clients: slowRetries,
+      ...((hasThreads || stallsItself(subject)) && {
+        goroutines: drawGoroutines(random('goroutines'), lines),
       }),
+      ...(hasThreads && { clients: slowRetries }),
     },
   };
 }
@@ -146,13 +136,11 @@ function drawOptions({ system, systemOptions = {} }: HuntSubject, random: Random
   return { ...drawn, ...systemOptions };
 }
 
-function generate(subject: HuntSubject, seed: number): TestSpec {
+function scheduledTest(plan: Plan, seed: number): TestSpec {
+  const { subject, space } = plan;
   const random: Streams = (name) => independentStream(seed, `program/${name}`);
-  const declared = declaredSpace(subject);
-  if (declared !== undefined) {
-    const drawn = { ...drawSimulation(subject, seed, random), oddValues: false };
-    return generateAdapterTest(subject, declared, seed, { ...drawn, world: 'sim' });
-  }
+  const simulation = drawSimulation(plan, random);
+  if (space) return swarmTest(plan, space, seed, { ...simulation, oddValues: false });
   const sizes = random('sizes');
   const nodes = fittingNodes(subject, pick(sizes, [3, 3, 5]));
   const spec = buildTest(subject, seed, {
@@ -166,25 +154,20 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
     rate: pick(sizes, [10, 20, 20, 40, 40, 80]),
     opTimeoutMs:
       systems.get(subject.system)?.defaults?.opTimeoutMs ?? pick(sizes, [500, 1500, 3000]),
-    ...drawSimulation(subject, seed, random),
+    ...simulation,
     time: maelstromSeconds,
     world: 'sim',
   });
-  return focusFor(subject, 'sim', seed) === 'elections'
-    ? withElections(spec, subject, kindsOf(subject, 'sim'), subject.time)
-    : withScheduleStyle(spec, faultSpace(subject, spec));
+  return withShortSchedule(spec, plan, faultSpace(subject, spec));
 }
 
-const generateWhole = withFinalChecks(withShutdowns(withAffordableClients(generate)));
-
-function generateAny(subject: HuntSubject, seed: number): TestSpec {
-  const [{ isEpisode, costMax }, { space, loop }] = [
-    planOf(subject, 'sim', seed),
-    agendaOf(subject, 'sim'),
-  ];
+function generate(subject: HuntSubject, seed: number): TestSpec {
+  const plan = planOf(subject, 'sim', seed);
+  const { isEpisode, isExplored, space, loop } = plan;
   if (isEpisode && loop && space) return episodeTest(subject, space, loop, seed);
-  const test = generateWhole(subject, seed);
-  if (costMax !== undefined) return subject.rate === undefined ? withinCost(test, costMax) : test;
+  const scheduled = withAffordableClients(plan, (one) => scheduledTest(one, seed));
+  const test = withFinalChecks(withShutdowns(scheduled, plan), plan);
+  if (isExplored) return subject.rate === undefined ? withinCost(test, costBesideLoop) : test;
   return loop && test.sim ? { ...test, sim: { stepLoop: {}, ...test.sim } } : test;
 }
 
@@ -192,7 +175,7 @@ function generateAny(subject: HuntSubject, seed: number): TestSpec {
 export const programStrategy: SimulatedStrategy = {
   faultWorld: 'real',
   defaultKinds,
-  generate: withTurns(generateAny, (subject) => finalCheckTurns(agendaOf(subject, 'sim').kinds)),
+  generate: withTurns(generate, (subject) => finalCheckTurns(kindsOf(subject, 'sim'))),
   faultSpace,
   isCostly: true,
 };

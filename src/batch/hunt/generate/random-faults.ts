@@ -1,38 +1,39 @@
-/**
- * Faults without a plan. Each kind is a Poisson process, whose rate a test draws or sets to zero.
- * They reach the overlaps that no other sequence was written for.
- */
+/** Sequences of random faults, which reach the overlaps that no other was written for. */
 
-import type { FaultSpec } from '#nemesis/schedule/schedule';
+import type { Fault } from '#nemesis/index';
+import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
+import { weighted } from '#packages/core/random/weighted';
 import { elected, seesElections } from './election-sequences.ts';
-import { departures } from './operation-sequences.ts';
+import { departures, membership } from './operation-sequences.ts';
+import { between, logUniform } from './sampling.ts';
 import {
-  between,
+  afterwards,
   crash,
   type Generate,
   holding,
+  instant,
   isolate,
   type Placement,
-  type Slot,
+  sequence,
 } from './sequence.ts';
+import { canIsolate, has } from './space.ts';
 
+/** A Poisson process of one kind of fault, whose rate a test draws or sets to zero. */
 interface Process {
   /** The mean intervals to choose from, in election timeouts. */
   readonly intervals: readonly number[];
   /** `ms`: the time until the next one. */
-  readonly draw: (random: Random, space: Placement, at: number, ms: number) => readonly Slot[];
+  readonly draw: (
+    random: Random,
+    space: Placement,
+    at: number,
+    ms: number,
+  ) => readonly ScheduleEntry[];
 }
 
 const never = Infinity;
-
-const instant = (at: number, fault: FaultSpec, target = 'one'): Slot => ({
-  at,
-  for: 1,
-  fault,
-  target,
-});
 
 function someLinks(random: Random, { nodes }: Placement): FaultSpec {
   const links = nodes.flatMap((from) => nodes.flatMap((to) => (to === from ? [] : [[from, to]])));
@@ -99,33 +100,76 @@ const superposed =
     return processes.flatMap(({ intervals, draw }) => {
       const meanMs = t * pick(random, intervals);
       if (meanMs === never) return [];
-      const slots: Slot[] = [];
+      const entries: ScheduleEntry[] = [];
       let at = anchor.at + between(random, 0, Math.min(meanMs, endMs - anchor.at) / 2);
       while (at < endMs) {
         const ms = exponential(random, meanMs);
-        slots.push(...draw(random, placement, at, ms));
+        entries.push(...draw(random, placement, at, ms));
         at += ms;
       }
-      return slots;
+      return entries;
     });
   };
 
 const failures = [partitions, resets, restarts, depositions];
 
-/** Draws independent failures of several kinds, which may overlap. */
-export const randomFaults = superposed(failures);
+/** Independent failures of several kinds, which may overlap. */
+export const randomFaults = sequence(
+  { bug: 'last-promise-adopted', weight: 0 },
+  superposed(failures),
+);
 
-/**
- * Draws membership changes and leadership transfers among random failures. Operations need a
- * leader, so each kind of failure is omitted more often.
- */
-export const randomOperations: Generate = (random, placement) => [
-  // With a fourth voter, two can leave at once, and the quorums of their changes can be disjoint.
-  ...(placement.nodes.length === 3 && random.below(3) > 0
-    ? [instant(placement.anchor.at, { kind: 'membership', change: 'add' })]
-    : []),
-  ...superposed([changes, transfers, ...failures.filter(() => random.below(3) > 0)])(
+/** Operations among such failures. They need a leader, so each failure is omitted more often. */
+export const randomOperations = sequence(
+  { bug: 'change-outlives-term', needs: [has('membership'), canIsolate], weight: 0 },
+  (random, placement) => {
+    // With a fourth voter, two can leave at once, and the quorums of their changes can be disjoint.
+    const grows = placement.nodes.length === 3 && random.below(3) > 0;
+    const processes = [changes, transfers, ...failures.filter(() => random.below(3) > 0)];
+    const entries = superposed(processes)(random, placement);
+    return grows ? [instant(placement.anchor.at, membership('add')), ...entries] : entries;
+  },
+);
+
+/** Faults that stop a node or change the cluster matter most at a precise moment. */
+function weightOf({ isGrave, onRequest, group }: Fault): number {
+  if (isGrave) return 8;
+  return onRequest || group === 'disks' ? 4 : 1;
+}
+
+const singleNodes: readonly string[] = ['leader', 'follower', 'one'];
+
+function singleFault(random: Random, { anchor, faults, nodes, t }: Placement): ScheduleEntry[] {
+  const fault = weighted(
     random,
-    placement,
-  ),
-];
+    faults.map((one) => [one, weightOf(one)] as const),
+  );
+  const plans = fault.plans(nodes, random).map((plan) => [plan, plan.weight] as const);
+  if (plans.length === 0) return [];
+  const { parameters, target } = weighted(random, plans);
+  // The anchor's node may be about to join, and only members count towards the damage that a
+  // cluster can survive.
+  const isAimed = singleNodes.includes(target) && !fault.onlyByName && random.below(4) > 0;
+  return [
+    {
+      ...(random.below(3) === 0 ? afterwards(anchor, logUniform(random, 1, 10 * t) / 10) : anchor),
+      // Either over before a failure detector notices, or long enough for an election.
+      for: random.below(2) === 0 ? logUniform(random, 1, t) : between(random, t, 6 * t),
+      fault: parameters as FaultSpec,
+      ...(isAimed ? {} : { target }),
+    },
+  ];
+}
+
+export const singleFaultSequences = {
+  /** One fault, mostly at the anchor's node and at once. */
+  'single-fault': sequence({ bug: 'gap-ignored' }, singleFault),
+  /** One fault of each kind. Corruption and membership changes have tests of their own. */
+  'several-kinds': sequence({ bug: 'snapshot-drops-tail', weight: 0 }, (random, placement) => {
+    const { anchor, faults, t } = placement;
+    const kinds = faults.filter((fault) => !fault.onlyByName && fault.spares === undefined);
+    return shuffle(random, kinds.length > 0 ? kinds : faults).flatMap((fault, i) =>
+      singleFault(random, { ...placement, faults: [fault], anchor: afterwards(anchor, i * t) }),
+    );
+  }),
+};

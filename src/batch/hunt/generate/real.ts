@@ -11,20 +11,19 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
 import { compacts, drawLogBounds } from '../builtin/conditions.ts';
 import type { HuntSubject } from '../subject.ts';
+import { withShutdowns } from './added-faults.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
-import { withTurns } from './check-turns.ts';
-import { declaredSpace, kindsOf, toleratedKinds } from './declared.ts';
-import { withElections } from './election-test.ts';
-import { finalCheckTurns, withFinalChecks } from './final-checks.ts';
-import { shuffledKinds, usualKindsOf, withScheduleStyle } from './schedule.ts';
-import { withShutdowns } from './shutdowns.ts';
+import { kindsOf, toleratedKinds, usualKindsOf } from './declared.ts';
+import { finalCheckTurns, withFinalChecks, withTurns } from './final-checks.ts';
+import { type Plan, planOf } from './plan.ts';
+import { shuffledKinds, withShortSchedule } from './schedule.ts';
 import { electionTimeoutOf, type FaultSpace, faultSpaceOf } from './space.ts';
 import type { Strategy } from './strategy.ts';
-import { focusFor, generateAdapterTest } from './swarm.ts';
+import { swarmTest } from './swarm.ts';
 import { drawWorkload } from './workload.ts';
 
 /**
- * Fault patterns span several election timeouts, so a long timeout is scaled down until this many
+ * Sequences last several election timeouts, so a long timeout is scaled down until this many
  * fit into the test.
  */
 const timeoutsPerTest = 8;
@@ -50,10 +49,8 @@ function drawSizes(subject: HuntSubject, random: Random) {
   };
 }
 
-function generate(subject: HuntSubject, seed: number): TestSpec {
-  const declared = declaredSpace(subject);
-  if (declared !== undefined)
-    return generateAdapterTest(subject, declared, seed, { world: 'real' });
+function shortTest(plan: Plan, seed: number): TestSpec {
+  const { subject } = plan;
   const random = (name: string): Random => independentStream(seed, `real-hunt/${name}`);
   const { system, systemOptions } = subject;
   const { kinds, ...sizes } = drawSizes(subject, random('sizes'));
@@ -66,18 +63,20 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
     ...sizes,
     world: 'real',
   });
-  return system === 'maelstrom' && focusFor(subject, 'real', seed) === 'elections'
-    ? withElections(spec, subject, kindsOf(subject, 'real'), subject.time)
-    : withScheduleStyle(spec, faultSpace(subject, spec));
+  return withShortSchedule(spec, plan, faultSpace(subject, spec));
+}
+
+function generate(subject: HuntSubject, seed: number): TestSpec {
+  const plan = planOf(subject, 'real', seed);
+  const spec = plan.space ? swarmTest(plan, plan.space, seed) : shortTest(plan, seed);
+  return withFinalChecks(withShutdowns(spec, plan), plan);
 }
 
 /** How hunts generate the tests of real clusters. */
 export const realStrategy: Strategy = {
   faultWorld: 'real',
   defaultKinds: toleratedKinds,
-  generate: withTurns(withFinalChecks(withShutdowns(generate)), (subject) =>
-    finalCheckTurns(kindsOf(subject, 'real')),
-  ),
+  generate: withTurns(generate, (subject) => finalCheckTurns(kindsOf(subject, 'real'))),
   faultSpace,
   workloads: ({ system }, trial) => servedBy(system, trial),
 };

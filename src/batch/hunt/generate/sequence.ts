@@ -1,17 +1,11 @@
-/**
- * What a fault sequence is, and the parts that sequences share. `sequences.ts` has the table of all
- * of them.
- */
+/** What a fault sequence is, and the parts that sequences share. */
 
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { pick, type Random } from '#packages/core/random/random';
 import type { FaultSpace } from './space.ts';
 
-/** A schedule entry whose fault may not be allowed, and which may exceed the test. */
-export type Slot = ScheduleEntry;
-
 /** When a fault starts, and the node that it is aimed at. */
-export type Anchor = Pick<ScheduleEntry, 'at' | 'on' | 'target'>;
+export type Anchor = Pick<ScheduleEntry, 'at' | 'on' | 'target' | 'except'>;
 
 /** Where in a test a sequence is placed. */
 export interface Placement extends FaultSpace {
@@ -20,38 +14,40 @@ export interface Placement extends FaultSpace {
   readonly endMs?: number;
   /** No other sequence follows, so it may go on until then. */
   readonly isAlone?: boolean;
-  /** For an exposure: the crash at its anchor. Default: any. */
+  /** After a crash point: the crash at its anchor. Default: any. */
   readonly fault?: FaultSpec;
 }
 
-/**
- * Draws the slots of one fault sequence. It may use any fault: the composer replaces or drops those
- * that are not allowed.
- */
-export type Generate = (random: Random, placement: Placement) => readonly Slot[];
+/** Draws the entries of a sequence. `compose` replaces or drops faults that are not allowed. */
+export type Generate = (random: Random, placement: Placement) => readonly ScheduleEntry[];
 
 /** A generator of related faults, with the conditions under which hunts choose it. */
 export interface FaultSequence {
-  readonly family: 'reaction' | 'election' | 'operation' | 'recovery' | 'exposure' | 'script';
-  readonly generate: Generate;
+  /** A bug that needs it; see the README. */
+  readonly bug: string;
   /** Without these, it would lose its purpose. */
   readonly needs?: readonly ((space: FaultSpace) => boolean)[];
-  /** Within its family. Default: 1. */
+  /** Within its family; by default 1. With 0, it is chosen only by name. */
   readonly weight?: number;
+  readonly generate: Generate;
 }
 
-/** A kill, and power losses that drop or tear unsynced writes. */
-export const crashKinds: readonly FaultSpec[] = [
-  { kind: 'kill' },
-  { kind: 'power-loss', unsynced: 'lost' },
-  { kind: 'power-loss', unsynced: 'torn' },
-];
+export function sequence(about: Omit<FaultSequence, 'generate'>, generate: Generate) {
+  return { ...about, generate };
+}
 
-/** Draws one of `crashKinds`. */
+/** Wraps a sequence that is written from time 0, so that it starts at its anchor's time. */
+export const relative =
+  (generate: Generate): Generate =>
+  (random, placement) =>
+    generate(random, placement).map((one) => ({ ...one, at: one.at + placement.anchor.at }));
+
+export const blackout: FaultSpec = { kind: 'power-loss', unsynced: 'lost' };
+export const tornWrite: FaultSpec = { kind: 'power-loss', unsynced: 'torn' };
+export const crashKinds: readonly FaultSpec[] = [{ kind: 'kill' }, blackout, tornWrite];
+
 export const crash = (random: Random): FaultSpec => pick(random, crashKinds);
-
-/** Draws a power loss that drops or tears unsynced writes. */
-export const powerLoss = (random: Random): FaultSpec => pick(random, crashKinds.slice(1));
+export const powerLoss = (random: Random): FaultSpec => pick(random, [blackout, tornWrite]);
 
 /** A partition that drops all messages between its target and the other nodes. */
 export const isolate: FaultSpec = {
@@ -60,13 +56,20 @@ export const isolate: FaultSpec = {
   direction: 'both',
   style: 'drop',
 };
+export const hold: FaultSpec = { ...isolate, style: 'hold' };
+export const refuse: FaultSpec = { ...isolate, style: 'refuse' };
+export const noClients: FaultSpec = { kind: 'client-cut' };
+
+/** An entry that has nothing to heal, or is healed at once. */
+export function instant(at: number, fault: FaultSpec, target = 'one'): ScheduleEntry {
+  return { at, for: 1, fault, target };
+}
 
 /** Holds the messages from the first node of each pair to the second. */
 export const holding = (cuts: readonly (readonly string[])[]): FaultSpec => ({
-  kind: 'partition',
+  ...hold,
   shape: 'graph',
   direction: 'out',
-  style: 'hold',
   cuts,
 });
 
@@ -74,7 +77,6 @@ export const holding = (cuts: readonly (readonly string[])[]): FaultSpec => ({
 export const isDiskError = ({ fault }: ScheduleEntry): boolean =>
   fault.kind === 'disk' && fault['mode'] !== 'slow';
 
-/** Whether a fault removes or demotes a member. */
 export const isDeparture = (fault: FaultSpec): boolean =>
   fault.kind === 'membership' && ['remove', 'demote'].includes(String(fault['change']));
 
@@ -84,16 +86,6 @@ export const afterwards = (anchor: Anchor, ms: number): Anchor =>
     ? { ...anchor, at: anchor.at + ms }
     : { ...anchor, on: { ...anchor.on, delay: (anchor.on.delay ?? 0) + ms } };
 
-/** When the last slot ends, if triggers fire at once. */
-export const endOf = (slots: readonly Slot[]): number =>
-  Math.max(0, ...slots.map((slot) => slot.at + (slot.on?.delay ?? 0) + slot.for));
-
-/** Log-uniform between `min` and `max`: most faults are short, and some are long. */
-export function logUniform(random: Random, min: number, max: number): number {
-  const share = random.below(1_000_001) / 1_000_000;
-  return Math.max(1, Math.round(min * (max / min) ** share));
-}
-
-/** A uniformly random integer in this range. */
-export const between = (random: Random, min: number, max: number): number =>
-  Math.round(min) + random.below(Math.max(1, Math.round(max - min) + 1));
+/** When the last entry ends, if triggers fire at once. */
+export const endOf = (entries: readonly ScheduleEntry[]): number =>
+  Math.max(0, ...entries.map((entry) => entry.at + (entry.on?.delay ?? 0) + entry.for));

@@ -33,23 +33,15 @@ export interface FaultSpace {
   readonly cutStyle?: CutStyle | undefined;
 }
 
-/** The triggers for a write, a sync and a rename. */
-export const diskTriggers: readonly Trigger[] = [
-  { disk: 'write' },
-  { disk: 'fsync' },
-  { disk: 'rename' },
-];
+export const diskTriggers = (['write', 'fsync', 'rename'] as const).map((disk) => ({ disk }));
 
 /** A trigger for each protocol event that the test can observe. */
 export const eventTriggers = (spec: TestSpec): readonly Trigger[] =>
   canObserve('event', spec) ? eventNamesOf(spec).map((event) => ({ event })) : [];
 
 /** The election timeout of a test's system, in ms. Throws BadInput for an unknown system. */
-export const electionTimeoutOf = ({
-  system,
-  systemOptions,
-}: Pick<TestSpec, 'system' | 'systemOptions'>): number =>
-  known(systems, 'system', system).electionTimeoutMs(systemOptions);
+export const electionTimeoutOf = (spec: Pick<TestSpec, 'system' | 'systemOptions'>): number =>
+  known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
 
 /** The fault space of a test, with those of these kinds that its system supports. */
 export function faultSpaceOf(
@@ -86,6 +78,15 @@ export const allows = ({ faults }: FaultSpace, kind: string): boolean =>
 export const allowedOf = (choices: readonly FaultSpec[], space: FaultSpace): readonly FaultSpec[] =>
   choices.filter(({ kind }) => allows(space, kind));
 
-/** Whether the space has kills or power losses. */
-export const canCrash = (space: FaultSpace): boolean =>
-  allows(space, 'kill') || allows(space, 'power-loss');
+/** The first trigger of the space for any of these events or disk operations. */
+export const triggerOf = ({ triggers }: FaultSpace, ...names: string[]): Trigger | undefined =>
+  triggers.find(({ event, disk }) => names.includes(event ?? disk ?? ''));
+
+// The needs of sequences.
+export function has(...kinds: readonly string[]): (space: FaultSpace) => boolean {
+  return (space) => kinds.some((kind) => allows(space, kind));
+}
+export const canCrash = has('kill', 'power-loss');
+export const hasReplicas = ({ nodes }: FaultSpace): boolean => nodes.length > 2;
+export const canIsolate = (space: FaultSpace): boolean =>
+  hasReplicas(space) && allows(space, 'partition');

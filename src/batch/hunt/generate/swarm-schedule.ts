@@ -7,29 +7,35 @@
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
+import type { TestSettings } from '../situations/situation.ts';
 import { compose, inTimeOrder, place } from './compose.ts';
-import type { Focus } from './focus.ts';
-import { reactionAt } from './layouts.ts';
-import { between, endOf, isDiskError, type Slot } from './sequence.ts';
+import { singleFaultAt } from './layouts.ts';
+import { between } from './sampling.ts';
+import { endOf, isDiskError } from './sequence.ts';
 import { familyOf, fits, type SequenceName } from './sequences.ts';
 import { allows, type FaultSpace } from './space.ts';
 
-/** Generates the slots that start at this time. */
-type Step = (at: number) => readonly Slot[];
+/** Generates the entries that start at this time. */
+type Step = (at: number) => readonly ScheduleEntry[];
 
 const attemptsMax = 20;
 
-function stepsOf(random: Random, space: FaultSpace, focus: Focus, endMs: number): readonly Step[] {
+function stepsOf(
+  random: Random,
+  space: FaultSpace,
+  test: TestSettings,
+  endMs: number,
+): readonly Step[] {
   const halfOf = <T>(all: readonly T[]): readonly T[] => all.filter(() => random.below(2) === 0);
   const few = {
     ...space,
     faults: shuffle(random, space.faults).slice(0, pick(random, [1, 2, 2, 4])),
   };
   const timed: Step = (at) =>
-    reactionAt(random, { at, target: pick(random, ['leader', 'leader', 'one']) }, few);
+    singleFaultAt(random, { at, target: pick(random, ['leader', 'leader', 'one']) }, few);
   // The entry waits while later sequences run, which cause the event.
   const waiting: Step = (at) =>
-    reactionAt(random, { at, on: pick(random, space.triggers), target: triggerTarget }, few);
+    singleFaultAt(random, { at, on: pick(random, space.triggers), target: triggerTarget }, few);
   const named = (names: readonly SequenceName[]): readonly Step[] =>
     names
       .filter((name) => fits(name, space))
@@ -39,9 +45,9 @@ function stepsOf(random: Random, space: FaultSpace, focus: Focus, endMs: number)
       );
   const others = halfOf(space.triggers.length > 0 ? [timed, waiting] : [timed]);
   const main =
-    focus.sequences === undefined
+    test.sequences === undefined
       ? named(shuffle(random, familyOf('recovery')).slice(0, 2))
-      : named([...focus.sequences, ...focus.sequences, ...focus.sequences]);
+      : named([...test.sequences, ...test.sequences, ...test.sequences]);
   return main.length > 0 ? [...shuffle(random, main), ...others] : [timed];
 }
 
@@ -56,27 +62,31 @@ function concatenate(
   t: number,
   gap: number,
   untilMs: number,
-): readonly Slot[] {
-  const slots: Slot[] = [];
-  let deck = steps.slice(0, 1);
+): readonly ScheduleEntry[] {
+  const entries: ScheduleEntry[] = [];
+  let left = steps.slice(0, 1);
   for (
     let at = between(random, t / 2, 2 * t);
     at < untilMs;
     at += between(random, t / 2, gap * t)
   ) {
     // Without replacement, so that even a test with few sequences has the chosen mix.
-    if (deck.length === 0) deck = [...shuffle(random, steps)];
-    slots.push(...(deck.pop() as Step)(at));
-    at = Math.max(at, endOf(slots.filter(({ on }) => on === undefined)));
+    if (left.length === 0) left = [...shuffle(random, steps)];
+    entries.push(...(left.pop() as Step)(at));
+    at = Math.max(at, endOf(entries.filter(({ on }) => on === undefined)));
   }
-  return slots;
+  return entries;
 }
 
 /**
  * A quarter of the tests leave the disks alone, and so run without the slower fault-injecting file
  * system.
  */
-function withOrWithoutDisks(random: Random, space: FaultSpace, { disks }: Focus): FaultSpace {
+function withOrWithoutDisks(
+  random: Random,
+  space: FaultSpace,
+  { disks }: TestSettings,
+): FaultSpace {
   const others = space.faults.filter(({ group }) => group !== 'disks');
   const isPlain = disks === undefined ? random.below(4) === 0 : disks === 'plain';
   if (others.length === 0 || !isPlain) return space;
@@ -103,28 +113,24 @@ function diskErrorsAround(random: Random, space: FaultSpace, lastMs: number, tar
 function attempt(
   random: Random,
   whole: FaultSpace,
-  focus: Focus,
+  test: TestSettings,
   untilMs: number,
   endMs: number,
 ): ScheduleEntry[] {
-  const space = withOrWithoutDisks(random, whole, focus);
-  const mayHaveErrors = space.faults.length === 1 || (!focus.sequences && random.below(3) === 0);
-  const hasErrors = allows(space, 'disk') && (focus.disks === 'errors' || mayHaveErrors);
+  const space = withOrWithoutDisks(random, whole, test);
+  const mayHaveErrors = space.faults.length === 1 || (!test.sequences && random.below(3) === 0);
+  const hasErrors = allows(space, 'disk') && (test.disks === 'errors' || mayHaveErrors);
   // Short gaps interrupt recovery. Long ones let clients write what the next sequence may lose.
   const gap =
-    focus.sequences?.length === 0 ? 20 : pick(random, focus.sequences ? [2, 4] : [2, 4, 10]);
+    test.sequences?.length === 0 ? 20 : pick(random, test.sequences ? [2, 4] : [2, 4, 10]);
   const lastMs = hasErrors ? Math.floor(0.7 * untilMs) : untilMs;
-  const slots = concatenate(random, stepsOf(random, space, focus, lastMs), space.t, gap, lastMs);
-  const entries = compose(slots, space, hasErrors ? lastMs : endMs).filter(
+  const drawn = concatenate(random, stepsOf(random, space, test, lastMs), space.t, gap, lastMs);
+  const entries = compose(drawn, space, hasErrors ? lastMs : endMs).filter(
     (entry) => !isDiskError(entry),
   );
   if (!hasErrors) return inTimeOrder(entries);
-  const errors = diskErrorsAround(
-    random,
-    space,
-    lastMs,
-    focus.disks === 'errors' ? 'leader' : 'one',
-  );
+  const target = test.disks === 'errors' ? 'leader' : 'one';
+  const errors = diskErrorsAround(random, space, lastMs, target);
   return inTimeOrder([...entries, ...compose(errors, space, endMs)]);
 }
 
@@ -135,13 +141,13 @@ function attempt(
 export function consecutive(
   random: Random,
   space: FaultSpace,
-  focus: Focus,
+  test: TestSettings,
   untilMs: number,
   endMs = untilMs,
 ): ScheduleEntry[] {
   // A subset of features may leave no fault at all.
   for (let left = space.faults.length && attemptsMax; left > 0; left -= 1) {
-    const schedule = attempt(random, space, focus, untilMs, endMs);
+    const schedule = attempt(random, space, test, untilMs, endMs);
     if (schedule.length > 0) return schedule;
   }
   return [];

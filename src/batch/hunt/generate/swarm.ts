@@ -1,25 +1,20 @@
-/** Swarm tests of a system with an adapter. A profile has what differs between the worlds. */
+/** Swarm tests of a system with an adapter. */
 
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { HuntSpace } from '../../../adapter/system.ts';
 import type { TestRequest } from '../../../run/spec/build-spec.ts';
 import { needsPeers } from '../../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import { isElectionLayout, type TestSettings } from '../situations/situation.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
+import { withDamagedFiles, withHeldMessages } from './added-faults.ts';
 import { buildTest, evenSize, fittingNodes, takesOddValues } from './build.ts';
-import { withDamagedFiles } from './damage.ts';
-import { variedOptions } from './declared.ts';
+import { optionTurns, variedOptions } from './declared.ts';
 import { electionSpace, withElections } from './election-test.ts';
-import { type Focus, isElectionLayout } from './focus.ts';
-import { withHeldMessages } from './held-messages.ts';
 import { withMagnitudes } from './magnitudes.ts';
-import { agendaOf, planOf } from './plan.ts';
-import type { Profile } from './profile.ts';
-import { realProfile } from './real-profile.ts';
-import { withScript } from './scripted-test.ts';
-import { between, logUniform } from './sequence.ts';
-import { sharedStartOf } from './shared-start.ts';
-import { simulatedProfile } from './simulated-profile.ts';
+import { withOwnFaults } from './own-faults.ts';
+import type { Plan } from './plan.ts';
+import { between, logUniform } from './sampling.ts';
 import {
   diskTriggers,
   electionTimeoutOf,
@@ -27,6 +22,7 @@ import {
   type FaultSpace,
   faultSpaceOf,
 } from './space.ts';
+import { drawLoad, withSwarmSchedule } from './swarm-size.ts';
 import { drawWorkload } from './workload.ts';
 
 /** The declared duration of a test, or else 15 seconds. */
@@ -41,22 +37,19 @@ const timeoutsPerTest = 24;
 /** The same for a test that lasts as long as its sequences need. */
 const maxTimeScaleMs = 1500;
 
-const profiles: Readonly<Record<TestSpec['world'], Profile>> = {
-  real: realProfile,
-  sim: simulatedProfile,
-};
+/** The duration in seconds, unless the test may last as long as its faults need. */
+const fixedSeconds = (subject: HuntSubject, { world, time }: TestSpec): number | undefined =>
+  world === 'real' ? time : subject.time;
 
-/**
- * Returns the fault space of an adapter's test. Its time scale is the election timeout, limited to
- * fit the test's duration.
- */
+const streamsOf = (seed: number) => (name: string) => independentStream(seed, `real-swarm/${name}`);
+
+/** The fault space of an adapter's test. Its time scale is limited to fit the test's duration. */
 export function adapterFaultSpace(
   subject: HuntSubject,
   spec: TestSpec,
   kinds: readonly string[],
 ): FaultSpace {
-  const profile = profiles[spec.world];
-  const seconds = profile.fixedSeconds(subject, spec);
+  const seconds = fixedSeconds(subject, spec);
   const maxMs = seconds === undefined ? maxTimeScaleMs : (seconds * 1000) / timeoutsPerTest;
   const t = Math.min(Math.max(electionTimeoutOf(spec), minTimeScaleMs), maxMs);
   // A single node has no quorum from the moment that a second is added until that has joined.
@@ -66,11 +59,13 @@ export function adapterFaultSpace(
   // Kinds that cannot take effect stay if there are no others, so that the hunt reports them as
   // never reached.
   const allowed = usable.length > 0 ? usable : kinds;
-  const triggers = [...(profile.seesDisks(allowed) ? diskTriggers : []), ...eventTriggers(spec)];
+  // On real clusters, only the fault-injecting file system reports disk operations.
+  const seesDisks = spec.sim || allowed.includes('disk') || allowed.includes('power-loss');
+  const triggers = [...(seesDisks ? diskTriggers : []), ...eventTriggers(spec)];
   return faultSpaceOf(spec, allowed, Math.max(40, Math.ceil(t)), triggers);
 }
 
-function generateNodes(sizes: readonly number[], { size }: Focus, random: Random): number {
+function generateNodes({ sizes, test: { size } }: Plan, random: Random): number {
   const replicated = sizes.filter((count) => count > 2);
   if (size === undefined) return pick(random, sizes);
   if (size === 'any-replicated') return pick(random, replicated);
@@ -92,7 +87,7 @@ const realClosedLoopRate = 1000;
 function withKeyLifetime(
   options: Readonly<Record<string, unknown>>,
   random: Random,
-  { hasShortKeys, workload }: Focus,
+  { hasShortKeys, workload }: TestSettings,
   { nodes, rate = realClosedLoopRate }: { readonly nodes: number; readonly rate?: number },
 ) {
   const shortest = Math.ceil((nodes * rate) / finalReadsPerSecond);
@@ -113,67 +108,72 @@ function withKeyLifetime(
   };
 }
 
-/** The name of the situation that a seed's test aims at. */
-export const focusFor = (subject: HuntSubject, world: TestSpec['world'], seed: number) =>
-  planOf(subject, world, seed).name;
+/** Shared starts rotate within this many seeds, among enough to use every option value. */
+const seedsPerSeries = 128;
 
-/**
- * Generates the test of a seed within the space that an adapter declares. `settings`: the world,
- * and the parts of the test that only it has.
- */
-export function generateAdapterTest(
-  subject: HuntSubject,
-  space: HuntSpace,
-  seed: number,
-  settings: Partial<TestRequest> & Pick<TestSpec, 'world'>,
-): TestSpec {
-  const random = (name: string): Random => independentStream(seed, `real-swarm/${name}`);
-  const [profile, plan] = [profiles[settings.world], planOf(subject, settings.world, seed)];
-  const { kinds, sizes } = agendaOf(subject, settings.world);
-  const { name, focus, turn } = plan;
+/** A worker may have the memory for only one checkpoint. */
+const seedsInARow = 3;
+
+/** If a start is costly, most tests share one: the turn of its options, and the series of that. */
+function sharedStartOf(plan: Plan, space: HuntSpace) {
+  // A connection keeps its segment size.
+  if (!plan.subject.hasCostlyStart || plan.has('split-messages')) return undefined;
+  const at = plan.turn % seedsPerSeries;
+  const turn = Math.floor(at / seedsInARow) % optionTurns(plan.subject, space);
+  return { series: plan.turn - at, turn: plan.test.limits ? 0 : turn };
+}
+
+/** The test of a seed, still without faults. `settings`: the parts that only its world has. */
+function baseTest(plan: Plan, space: HuntSpace, seed: number, settings: Partial<TestRequest>) {
+  const { subject, world, test, turn } = plan;
+  const random = streamsOf(seed);
   const nodes =
-    (focus.size === 'even' && evenSize(subject)) ||
-    fittingNodes(subject, generateNodes(sizes, focus, random('nodes')));
-  const workload = drawWorkload(subject, random('workload'), focus);
-  const load = profile.load(subject, nodes, focus, random('load'));
-  const start = sharedStartOf(subject, space, plan);
+    (test.size === 'even' && evenSize(subject)) ||
+    fittingNodes(subject, generateNodes(plan, random('nodes')));
+  const workload = drawWorkload(subject, random('workload'), plan);
+  const load = drawLoad(plan, nodes, random('load'));
+  const start = sharedStartOf(plan, space);
   const built = buildTest(subject, seed, {
-    name: `hunt-${subject.system}`,
-    systemOptions: variedOptions(subject, space, { turn, ...start, limits: focus.limits }),
+    systemOptions: variedOptions(subject, space, { turn, ...start, limits: test.limits }),
     ...workload,
     workloadOptions: {
-      ...withKeyLifetime(workload.workloadOptions, random('keys'), focus, { nodes, ...load }),
-      ...(workload.workload === 'register' && focus.workloadOptions),
-      ...(focus.script && defaultsOf(subject)?.workloadOptions?.[workload.workload]),
+      ...withKeyLifetime(workload.workloadOptions, random('keys'), test, { nodes, ...load }),
+      ...(workload.workload === 'register' && test.workloadOptions),
     },
     oddValues: takesOddValues(subject) && plan.has('odd-values'),
-    ...(focus.diskProfile && { diskProfile: focus.diskProfile }),
+    ...(test.diskProfile && { diskProfile: test.diskProfile }),
     // Refuses kinds that the system cannot have.
-    nemesis: kinds,
+    nemesis: plan.kinds,
     schedule: [],
     nodes,
     ...load,
     opTimeoutMs: defaultsOf(subject)?.opTimeoutMs ?? 1000,
     time: testSeconds(space),
+    name: `hunt-${subject.system}`,
+    world,
     ...settings,
   });
-  const draft = {
+  return {
     ...built,
-    focus: name,
-    ...(start && { startSeed: start.deck + start.turn }),
+    focus: plan.name,
+    ...(start && { startSeed: start.series + start.turn }),
     ...(!start && plan.has('start-crash') && { startCrash: logUniform(random('start'), 2, 8) }),
   };
-  const seconds = profile.fixedSeconds(subject, draft);
-  const held = (test: TestSpec): TestSpec =>
+}
+
+/** Generates the test of a seed within the space that an adapter declares. */
+export function swarmTest(plan: Plan, space: HuntSpace, seed: number, settings = {}): TestSpec {
+  const { subject, kinds, name } = plan;
+  const [base, random] = [baseTest(plan, space, seed, settings), streamsOf(seed)];
+  const seconds = fixedSeconds(subject, base);
+  const held = (spec: TestSpec): TestSpec =>
     plan.has('held-messages')
-      ? withHeldMessages(test, electionSpace(test, subject, kinds, seconds))
-      : test;
-  if (isElectionLayout(name)) return held(withElections(draft, subject, kinds, seconds, name));
-  const faults = { ...adapterFaultSpace(subject, draft, kinds), seconds };
-  const { script } = focus;
-  if (script) return withScript(draft, subject, faults, { ...focus, script }, random('script'));
-  const { schedule, ...size } = profile.plan(draft, subject, faults, focus, random('schedule'));
-  const spec = withMagnitudes({ ...draft, ...size }, subject);
+      ? withHeldMessages(spec, electionSpace(spec, subject, kinds, seconds))
+      : spec;
+  if (isElectionLayout(name)) return held(withElections(base, plan, seconds));
+  const faults = adapterFaultSpace(subject, base, kinds);
+  if (plan.faults) return withOwnFaults(base, plan, faults, seconds, random('script'));
+  const spec = withMagnitudes(withSwarmSchedule(base, plan, faults, random('schedule')), subject);
   // With `nemesis`, the workload would continue until every kind has taken effect.
-  return held({ ...spec, nemesis: [], schedule: withDamagedFiles(schedule, space, spec, plan) });
+  return held({ ...spec, nemesis: [], schedule: withDamagedFiles(spec, plan) });
 }

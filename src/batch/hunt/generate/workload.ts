@@ -1,18 +1,12 @@
 /** Chooses the workload of a seed, and its contention. */
 
-import { BadInput } from '#packages/core/errors';
 import { pick, type Random } from '#packages/core/random/random';
 import { shippedWorkloads, workloads } from '#workloads/index';
 import { accepts, canCheck, declaredBy } from '../../../run/spec/guarantee.ts';
+import { known } from '../../../run/spec/known.ts';
 import { systems } from '../../../systems/index.ts';
 import type { HuntSubject, ProbedSubject } from '../subject.ts';
-import type { Focus } from './focus.ts';
-
-interface Drawn {
-  readonly workload: string;
-  readonly workloadOptions: Readonly<Record<string, unknown>>;
-  readonly consistencyModels: HuntSubject['consistencyModels'];
-}
+import type { Plan } from './plan.ts';
 
 /** Half of the tests prefer the workloads that reveal most bugs, by their `sharpness`. */
 function pickWorkload(random: Random, served: readonly string[], isSensitive: boolean): string {
@@ -25,13 +19,7 @@ function pickWorkload(random: Random, served: readonly string[], isSensitive: bo
   );
 }
 
-function kindOf(system: string) {
-  const kind = systems.get(system);
-  if (kind === undefined) {
-    throw new BadInput(`unknown system "${system}"; there are: ${[...systems.keys()].join(', ')}`);
-  }
-  return kind;
-}
+const kindOf = (system: string) => known(systems, 'system', system);
 
 /** The workloads that seeds choose from. Throws BadInput for an unknown system. */
 export function workloadChoices(subject: HuntSubject): readonly string[] {
@@ -44,8 +32,8 @@ export function workloadChoices(subject: HuntSubject): readonly string[] {
   const registered = kind.ownWorkloads ?? workloads;
   const guarantee = consistencyModels ?? declaredBy(kind, systemOptions);
   const fitting = served.filter((one) => {
-    const known = registered.get(one);
-    return known === undefined || canCheck(known, guarantee, kind);
+    const found = registered.get(one);
+    return found === undefined || canCheck(found, guarantee, kind);
   });
   // If none fits, building the test says why.
   return fitting.length > 0 ? fitting : served;
@@ -54,10 +42,8 @@ export function workloadChoices(subject: HuntSubject): readonly string[] {
 /** The user's workload, or else the system's default if it is among the choices. */
 export function usualWorkload(subject: HuntSubject): string {
   const { defaults, workloads: declared } = kindOf(subject.system);
-  const [usual, choices] = [
-    defaults?.workload ?? declared?.[0] ?? 'register',
-    workloadChoices(subject),
-  ];
+  const usual = defaults?.workload ?? declared?.[0] ?? 'register';
+  const choices = workloadChoices(subject);
   return subject.workload ?? (choices.includes(usual) ? usual : (choices[0] ?? usual));
 }
 
@@ -68,7 +54,7 @@ export function isSingleDecree({ system }: HuntSubject): boolean {
 }
 
 /** Consecutive proposals compete for one key. After its first few, a key is decided already. */
-const competingProposals = (random: Random) => ({
+export const competingProposals = (random: Random) => ({
   activeKeys: 1,
   proposalsPerKey: pick(random, [2, 3, 3, 5]),
 });
@@ -90,20 +76,18 @@ function drawNonIdempotent(subject: ProbedSubject, random: Random): string | und
   return usable.length > 0 ? pick(random, usable) : undefined;
 }
 
-/**
- * Draws the workload of a test, unless the user or the focus names it. Throws BadInput for an
- * unknown system.
- */
+/** Draws the workload of a test, unless the user or the situation names it. Throws BadInput. */
 export function drawWorkload(
   subject: HuntSubject,
   random: Random,
-  { workload: preferred, workloadName, script }: Focus = {},
-): Drawn {
+  { test, faults }: Pick<Plan, 'test' | 'faults'> = { test: {} },
+) {
+  const { workload: preferred, workloadName } = test;
   const { workload = workloadName, consistencyModels } = subject;
   const kind = kindOf(subject.system);
   const registered = kind.ownWorkloads ?? workloads;
   const choices = workloadChoices(subject);
-  const isUsual = preferred === 'default' && (script !== undefined || random.below(4) > 0);
+  const isUsual = preferred === 'default' && (faults !== undefined || random.below(4) > 0);
   const isSensitive = preferred === 'sensitive';
   const name =
     workload ??

@@ -18,7 +18,7 @@ import type { ScriptedOperation } from '#packages/core/generator/script';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
-import { isElectionLayout } from '../generate/focus.ts';
+import { isElectionLayout } from '../situations/situation.ts';
 import { leaveOutChunks } from './delta-debugging.ts';
 import { withFewerFaults } from './fewer-faults.ts';
 import { withHalfOfSites, withLowerRate } from './goroutines.ts';

@@ -1,6 +1,5 @@
 /** Recognizes situations in the records of a run. What its test planned is no evidence. */
 
-import { isCompleted } from '#nemesis/world/shutdown';
 import { fieldOf } from '#packages/core/fields';
 import type { History, Operation } from '#packages/core/history/operation';
 import { type FaultWindow, struckBy } from '#packages/core/metrics/faults';
@@ -25,8 +24,8 @@ export interface Evidence extends Requests {
   readonly snapshots: ProgramFields['snapshots'];
 }
 
-/** Whether a run reached a situation. */
-export type Sign = (evidence: Evidence) => boolean;
+/** A condition on a whole run. */
+export type Condition = (evidence: Evidence) => boolean;
 /** A condition on one fault of a run. */
 export type Matcher = (fault: FaultWindow, evidence: Evidence) => boolean;
 
@@ -38,7 +37,7 @@ const sharesNode = (a: FaultWindow, b: FaultWindow): boolean =>
 
 /** Holds if some fault of the run satisfies all of the matchers. */
 export const some =
-  (...matchers: readonly Matcher[]): Sign =>
+  (...matchers: readonly Matcher[]): Condition =>
   (evidence) =>
     evidence.faults.some((fault) => matchers.every((holds) => holds(fault, evidence)));
 
@@ -59,19 +58,12 @@ export const outage: Matcher = (fault, evidence) =>
 /** Matches a fault whose effect was observed. A disk fault that no call met has tested nothing. */
 export const hitCalls: Matcher = ({ observation }) => observation?.kind === 'observed';
 
-/**
- * Matches a fault that struck the leader. In a system that shows no leaders, any node stands for
- * one.
- */
+/** Matches a fault that struck the leader, or any node of a system that shows no leaders. */
 export const onLeader: Matcher = (fault, { showsLeaders }) =>
   fault.leader === undefined ? !showsLeaders : struckBy(fault).includes(fault.leader);
 
 /** Matches a fault that struck every node. */
 export const onAll: Matcher = (fault, { spec }) => struckBy(fault).length >= spec.nodes;
-
-/** Matches a fault in which a node exited by itself after SIGTERM. */
-export const completedShutdown: Matcher = ({ strikes = [] }) =>
-  strikes.some(({ outcome }) => isCompleted(outcome));
 
 /** Matches a clock jump of at least two election timeouts, forward (1) or back (-1). */
 export const jump =
@@ -110,36 +102,18 @@ export const restarted =
     some(crash, (later) => later.startNs > fault.startNs && sharesNode(fault, later))(evidence) ===
     isExpected;
 
-/**
- * Matches a fault if a later crash of all nodes, with no write since this fault, satisfies
- * `second`.
- */
-export const againWithoutWrites =
-  (second: Matcher): Matcher =>
-  (fault, evidence) =>
-    some(
-      crash,
-      ({ startNs }) =>
-        startNs > fault.endNs && writesDuring({ ...fault, endNs: startNs }, evidence).length === 0,
-      onAll,
-      second,
-    )(evidence);
-
 /** Matches a power loss with torn writes that found unsynced bytes. */
 export const toreWrite: Matcher = (fault, evidence) =>
   of('power-loss', { unsynced: 'torn' })(fault, evidence) &&
   Number(fieldOf(fieldOf(fault.observation, 'counts'), 'bytes at risk')) > 0;
 
-/**
- * Matches a fault if a later crash of all nodes, with a write since this fault, satisfies `second`.
- */
-export const againAfterWrites =
-  (second: Matcher): Matcher =>
-  (fault, evidence) =>
-    some(
-      crash,
-      onAll,
-      ({ startNs }) =>
-        writesDuring({ ...fault, startNs: fault.endNs, endNs: startNs }, evidence).length > 0,
-      second,
-    )(evidence);
+/** Matches a fault if a later crash of all nodes, with or without writes between, is `second`. */
+export function crashedAgain(hasWrites: boolean, second: Matcher): Matcher {
+  return (fault, evidence) => {
+    const startNs = hasWrites ? fault.endNs : fault.startNs;
+    const follows: Matcher = ({ startNs: endNs }) =>
+      endNs > fault.endNs &&
+      writesDuring({ ...fault, startNs, endNs }, evidence).length > 0 === hasWrites;
+    return some(crash, onAll, follows, second)(evidence);
+  };
+}

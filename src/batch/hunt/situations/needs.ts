@@ -20,11 +20,22 @@ export interface Setting {
   readonly sizes: readonly number[];
 }
 
-/**
- * A prerequisite of a situation. It returns true if the hunt meets it, a string that says how to
- * meet it, or false if the situation does not concern this hunt.
- */
-export type Need = (setting: Setting) => boolean | string;
+/** A prerequisite of a situation. It is `irrelevant` if the situation does not concern the hunt. */
+export type Need = (
+  setting: Setting,
+) => { readonly kind: 'met' | 'irrelevant' } | { readonly kind: 'unmet'; readonly remedy: string };
+
+/** A need that is met if `holds`, and otherwise irrelevant unless it has a remedy. */
+export function when(
+  holds: (setting: Setting) => boolean,
+  remedyOf?: (setting: Setting) => string | undefined,
+): Need {
+  return (setting) => {
+    if (holds(setting)) return { kind: 'met' };
+    const remedy = remedyOf?.(setting);
+    return remedy === undefined ? { kind: 'irrelevant' } : { kind: 'unmet', remedy };
+  };
+}
 
 /** Examples of the YAML that declares each operation in an adapter, for remedies. */
 export const linesToAdd = {
@@ -41,78 +52,61 @@ export const linesToAdd = {
 export const adding = (lines: readonly string[]): string =>
   `add ${lines.map((line) => `\`${line}\``).join(', ')}`;
 
-/** Needs a hunt that may inject any of these fault kinds. */
-export const fault =
-  (...wanted: readonly string[]): Need =>
-  ({ kinds }) =>
-    wanted.some((kind) => kinds.includes(kind));
-
-/** Needs kills or power losses. */
-export const crash = fault('kill', 'power-loss');
-/** Needs a system with swarm tests. */
-export const swarm: Need = ({ space }) => space !== undefined;
-/** Needs a simulated hunt. */
-export const simulation: Need = ({ world }) => world === 'sim';
-/** Needs tests with at least three nodes. */
-export const replicas: Need = ({ sizes }) => Math.max(...sizes) > 2;
-/** Needs partitions and at least three nodes. */
-export const isolation: Need = (setting) => replicas(setting) && fault('partition')(setting);
-
 /** Whether the adapter is the user's, so that a remedy may ask to edit it. */
-export const ownAdapter = ({ subject: { system } }: Setting): boolean =>
+export const hasOwnAdapter = ({ subject: { system } }: Setting): boolean =>
   adapterOf(system) !== undefined && systems.get(system)?.file !== undefined;
 
-/** Needs nodes that do their own I/O. */
-export const ownIo: Need = ({ subject }) => hasOwnIo(subject.system);
+/** Needs a hunt that may inject any of these fault kinds. */
+export const fault = (...wanted: readonly string[]): Need =>
+  when(({ kinds }) => wanted.some((kind) => kinds.includes(kind)));
 
-/**
- * Needs a system that is not single-decree. A value that is decided once cannot be overwritten, so
- * no read of it is stale.
- */
-export const overwrites: Need = ({ subject }) => !isSingleDecree(subject);
+export const crash = fault('kill', 'power-loss');
+export const swarm = when(({ space }) => space !== undefined);
+export const simulation = when(({ world }) => world === 'sim');
+export const replicas = when(({ sizes }) => Math.max(...sizes) > 2);
+export const isolation = when(
+  ({ sizes, kinds }) => Math.max(...sizes) > 2 && kinds.includes('partition'),
+);
+export const ownAdapter = when(hasOwnAdapter);
+export const ownIo = when(({ subject }) => hasOwnIo(subject.system));
+export const freeRate = when(({ subject }) => (subject.rate ?? subject.closedLoop) === undefined);
 
-/** Needs tests with an even number of nodes. */
-export const evenCluster: Need = (setting) =>
-  evenSize(setting.subject) !== undefined ||
-  (ownAdapter(setting) &&
-    setting.subject.nodes === undefined &&
-    'add 4 to `hunt.nodes`, if the system supports it');
+/** A value that is decided once cannot be overwritten, so no read of it is stale. */
+export const overwrites = when(({ subject }) => !isSingleDecree(subject));
+
+export const evenCluster = when(
+  ({ subject }) => evenSize(subject) !== undefined,
+  (setting) =>
+    hasOwnAdapter(setting) && setting.subject.nodes === undefined
+      ? 'add 4 to `hunt.nodes`, if the system supports it'
+      : undefined,
+);
 
 /** Needs a hunt that may run this workload. */
-export const workload =
-  (name: string): Need =>
-  ({ subject }) =>
-    (subject.workload ?? name) === name && workloadChoices(subject).includes(name);
+export const workload = (name: string): Need =>
+  when(
+    ({ subject }) => (subject.workload ?? name) === name && workloadChoices(subject).includes(name),
+  );
 
-/**
- * Needs an adapter that takes strings of more than `bytes`, in the workload `name` or else in any.
- */
-export const strings =
-  (bytes: number, name?: string): Need =>
-  ({ subject }) =>
-    !isSingleDecree(subject) &&
-    adapterOf(subject.system) !== undefined &&
-    valueSizeWithin(systems.get(subject.system)?.maxValueSize ?? Infinity) > bytes &&
-    [name ?? subject.workload ?? workloadChoices(subject)]
-      .flat()
-      .some((one) => takesStrings(subject, one));
+/** Needs an adapter that takes strings of more than `bytes`, in the workload `name` or in any. */
+export const strings = (bytes: number, name?: string): Need =>
+  when(({ subject }) => {
+    const names = [name ?? subject.workload ?? workloadChoices(subject)].flat();
+    const most = valueSizeWithin(systems.get(subject.system)?.maxValueSize ?? Infinity);
+    const hasValues = !isSingleDecree(subject) && adapterOf(subject.system) !== undefined;
+    return hasValues && most > bytes && names.some((one) => takesStrings(subject, one));
+  });
 
-/** Needs a request rate that the user has not fixed. */
-export const freeRate: Need = ({ subject }) => (subject.rate ?? subject.closedLoop) === undefined;
-
-/**
- * Needs a client that implements this operation itself. An emulated operation never reaches the
- * server's own code for it.
- */
-export const operation =
-  (name: string): Need =>
-  ({ subject: { system, ownOperations, workload } }) =>
-    ownOperations !== undefined &&
-    !isSingleDecree({ system }) &&
-    (ownOperations.includes(name) ||
-      (workload === undefined &&
-        (systems.get(system)?.remedies?.operation ??
-          'declare the operation in the client, if the server has it')));
+/** Needs a client with this operation. An emulated one never reaches the server's code for it. */
+export const operation = (name: string): Need =>
+  when(
+    ({ subject }) => !isSingleDecree(subject) && subject.ownOperations?.includes(name) === true,
+    ({ subject }) => {
+      if (!subject.ownOperations || subject.workload || isSingleDecree(subject)) return undefined;
+      const own = systems.get(subject.system)?.remedies?.operation;
+      return own ?? 'declare the operation in the client, if the server has it';
+    },
+  );
 
 function shows({ subject, world }: Setting, event: string): boolean {
   const { data } =
@@ -123,25 +117,27 @@ function shows({ subject, world }: Setting, event: string): boolean {
 }
 
 /** Needs several nodes that report when they become leader. */
-export const leader: Need = (setting) =>
-  Math.max(...setting.sizes) > 1 && shows(setting, 'becomeLeader');
+export const leader = when((one) => Math.max(...one.sizes) > 1 && shows(one, 'becomeLeader'));
 
 /** Needs nodes that report when they install a snapshot. */
-export const snapshotEvent: Need = (setting) =>
-  shows(setting, eventKinds.snapshot.ev) ||
-  (ownAdapter(setting) && `add \`snapshot: '${eventKinds.snapshot.example}'\` to \`events\``);
+export const snapshotEvent = when(
+  (setting) => shows(setting, eventKinds.snapshot.ev),
+  (setting) =>
+    hasOwnAdapter(setting)
+      ? `add \`snapshot: '${eventKinds.snapshot.example}'\` to \`events\``
+      : undefined,
+);
 
-/**
- * Needs this fault kind. The remedy is to select it, or to declare its operations in the adapter.
- */
-export const declared =
-  (kind: 'membership' | 'transfer'): Need =>
-  (setting) => {
-    if (setting.kinds.includes(kind)) return true;
-    if (systems.get(setting.subject.system)?.faults?.includes(kind) === false) return false;
-    const adapter = adapterOf(setting.subject.system);
-    const methods = kind === 'transfer' ? [kind] : (['add', 'remove'] as const);
-    if (methods.some((name) => adapter?.[name] !== undefined)) return `use --nemesis ${kind}`;
-    const own = systems.get(setting.subject.system)?.remedies?.operation;
-    return own ?? (ownAdapter(setting) && adding(linesToAdd[kind]));
-  };
+/** Needs this fault kind. The remedy is to select it, or to declare it in the adapter. */
+export const declared = (kind: 'membership' | 'transfer'): Need =>
+  when(
+    ({ kinds }) => kinds.includes(kind),
+    (setting) => {
+      const { faults, remedies } = systems.get(setting.subject.system) ?? {};
+      if (faults?.includes(kind) === false) return undefined;
+      const adapter = adapterOf(setting.subject.system);
+      const methods = kind === 'membership' ? (['add', 'remove'] as const) : [kind];
+      if (methods.some((name) => adapter?.[name] !== undefined)) return `use --nemesis ${kind}`;
+      return remedies?.operation ?? (hasOwnAdapter(setting) ? adding(linesToAdd[kind]) : undefined);
+    },
+  );

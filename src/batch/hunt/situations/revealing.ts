@@ -6,7 +6,15 @@
 import { type FaultWindow, struckBy } from '#packages/core/metrics/faults';
 import { isReadOnly } from '#packages/core/metrics/read-only';
 import { electionTimeoutOf } from '../generate/space.ts';
-import { crash, type Evidence, type Matcher, of, onLeader, type Sign, some } from './evidence.ts';
+import {
+  type Condition,
+  crash,
+  type Evidence,
+  type Matcher,
+  of,
+  onLeader,
+  some,
+} from './evidence.ts';
 import type { Read, Write } from './requests.ts';
 
 type Wanted = (write: Write, fault: FaultWindow) => boolean;
@@ -75,10 +83,6 @@ export const lastWriteBeforePowerLoss: Matcher = (fault, evidence) => {
     earlierWrite((write) => write === first),
   )(evidence);
 };
-
-/** Matches a fault after whose end a lock was acquired. */
-export const laterAcquire: Matcher = ({ endNs }, { writes }) =>
-  writes.some(({ op }) => op.f === 'acquire' && op.time >= endNs);
 
 /** The reads that were sent to the fault's leader after another node had acknowledged a write. */
 function readsAtOldLeader(fault: FaultWindow, { reads }: Evidence): Read[] {
@@ -195,7 +199,7 @@ export const writesOnBothSides: Matcher = ({ startNs, endNs }, evidence) => {
 /**
  * A node that had installed a snapshot served an earlier write, before a restart could repair it.
  */
-export const readFromSnapshot: Sign = (evidence) =>
+export const readFromSnapshot: Condition = (evidence) =>
   evidence.snapshots.some(({ node, timeNs }) => {
     const untilNs = crashedNs(node, timeNs, evidence);
     const isAfter = ({ endNs, latest }: Read): boolean =>
@@ -205,7 +209,7 @@ export const readFromSnapshot: Sign = (evidence) =>
 
 /** A value of more than this many bytes was read back. */
 export const valueOver =
-  (least: number): Sign =>
+  (least: number): Condition =>
   ({ reads }) =>
     reads.some((read) => readsBack(read) && read.latest.bytes > least);
 
@@ -213,7 +217,7 @@ export const valueOver =
 const burstSize = 4;
 
 /** A write at the end of a burst was read back. */
-export const writeOfBurst: Sign = (evidence) => {
+export const writeOfBurst: Condition = (evidence) => {
   if ((evidence.spec.bursts ?? evidence.spec.episode) === undefined) return false;
   const sent = evidence.history.filter(
     ({ type, process }) => type === 'invoke' && process !== 'nemesis',

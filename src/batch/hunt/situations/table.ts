@@ -1,70 +1,73 @@
-/**
- * The situations that a hunt owes. `../generate/plan.ts` schedules them, and `claims.ts` reports
- * those that no run has shown. `../generate/README.md` cites the bugs behind them.
- */
+/** The situations of a hunt. `../generate/plan.ts` schedules them, and `claims.ts` reports them. */
 
+import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import { isCompleted } from '#nemesis/world/shutdown';
 import { remarksIn } from '#packages/core/history/long';
+import { pick } from '#packages/core/random/random';
 import { writesEmptyValue } from '#workloads/register';
 import { startCrashRemark } from '../../../run/programs/jobs.ts';
-import type { Remedies } from '../../../system-kind/system.ts';
-import type { Focus } from '../generate/focus.ts';
+import { promote } from '../generate/recovery-sequences.ts';
+import { between, upTo } from '../generate/sampling.ts';
+import {
+  blackout,
+  crash,
+  endOf,
+  type Generate,
+  isolate,
+  noClients,
+  refuse,
+  tornWrite,
+} from '../generate/sequence.ts';
+import { allows } from '../generate/space.ts';
 import * as is from './evidence.ts';
 import * as need from './needs.ts';
 import * as shows from './revealing.ts';
-
-/**
- * A circumstance that a hunt tries to reach: its prerequisites, its tests and how a run shows it.
- */
-export interface Situation {
-  readonly needs?: readonly need.Need[];
-  /** It gets tests of its own. */
-  readonly focus?: Focus;
-  /**
-   * How many in each round; by default one. In simulation a user's protocol gets most, and a
-   * shipped server's storage, where its known bugs are.
-   */
-  readonly turns?: Partial<Record<'own' | 'shipped' | 'real', number>>;
-  /** It is added to one in so many consecutive tests of a group. */
-  readonly joins?: readonly [oneIn: number, Group];
-  /** For the summary. Without it, the counts of fault sequences or final checks report it. */
-  readonly title?: string;
-  /** With a title: the bug in `bench/catalogue` that the situation exposes. */
-  readonly bug?: string;
-  /** Whether a run had the situation, and also the request that would have revealed that bug. */
-  readonly sign?: is.Sign;
-  /** What else may help, if more tests do not. */
-  readonly remedy?: string;
-  /** The system's own remedy that replaces it. */
-  readonly ownRemedy?: keyof Remedies;
-}
-
-/** `long`: neither brief nor scripted. `swarm`: neither an election test nor scripted. */
-export type Group = 'all' | 'long' | 'swarm';
+import type { Situation } from './situation.ts';
 
 const ofReplicas = {
   size: 'replicated',
-  pace: 'steady',
+  load: 'steady',
   hasShortKeys: true,
   workload: 'default',
 } as const;
 
-const scripted = (script: Focus['script'] & string, more?: Focus): Focus => ({
-  ...ofReplicas,
-  script,
-  ...more,
-});
+/** `election-test.ts` chooses the load and the sequences of such a test. */
+const ofElections = { size: 'any-replicated', load: 'low', workload: 'sensitive' } as const;
 
 /** A stale read needs a key that both leaders serve. */
-const oneKey = { workloadOptions: { activeKeys: 1, operationsPerKey: 150, readShare: 0.5 } };
+const oneKey = { activeKeys: 1, operationsPerKey: 150, readShare: 0.5 };
+
+function onAll(at: number, ms: number, fault: FaultSpec): ScheduleEntry {
+  return { at, for: ms, fault, target: 'all' };
+}
+
+/** The default of Kubernetes. */
+const terminate = { kind: 'kill', graceMs: 30_000 };
+const full = { kind: 'disk', mode: 'error', code: 'ENOSPC', once: false };
+const failedSync = { kind: 'disk', mode: 'error', code: 'EIO', only: 'fsync', once: true };
+
+/** Only about one in four leaves a part of a small record on the disk. */
+const tearsPerNode = 6;
+
+/** All nodes crash twice, and get no requests in between. */
+const doubleRestart: Generate = (random, { t }) => [
+  onAll(3 * t, 10, crash(random)),
+  onAll(3 * t, 4 * t, noClients),
+  onAll(between(random, 5.5 * t, 6.5 * t), 10, crash(random)),
+];
 
 /** Applying it twice changes the result, unlike a write or a compare-and-set. */
-const replayed = (operation: string, name: string, bug: string): Situation => ({
+const replayed = (operation: string, name: string, ...bugs: string[]): Situation => ({
   title: `\`${operation}\` before a restart`,
-  bug,
-  needs: [need.swarm, need.crash, need.operation(operation), need.workload(name)],
-  focus: scripted('double-restart', { workloadName: name, limits: 'default' }),
-  sign: (run) => run.spec.workload === name && is.some(is.crash, shows.earlierWrite())(run),
+  bugs,
+  needs: [need.crash, need.operation(operation), need.workload(name)],
+  test: { ...ofReplicas, workloadName: name, limits: 'default' },
+  sequence: 'double-restart',
+  faults: doubleRestart,
+  isReached: (run) => run.spec.workload === name && is.some(is.crash, shows.earlierWrite())(run),
 });
+
+const ofOwnFiles = [need.simulation, need.ownAdapter, need.ownIo];
 
 const smallerValues = 'declare `maxValueSize` if the server refuses large values';
 
@@ -76,18 +79,18 @@ const table = {
   // The more entries a node applies, the likelier a crash falls between two of its writes.
   recovery: {
     title: 'a crash after writes',
-    bug: 'loses-last-write',
+    bugs: ['loses-last-write'],
     needs: [need.crash],
-    focus: { ...ofReplicas, isBrief: true, sequences: ['crashes', 'crash-loop'], pace: 'closed' },
+    test: { ...ofReplicas, isBrief: true, sequences: ['crashes', 'crash-loop'], load: 'closed' },
     turns: { own: 2, shipped: 4 },
-    sign: is.some(is.crash, shows.earlierWrite()),
+    isReached: is.some(is.crash, shows.earlierWrite()),
   },
   // Replication hides a node's missing sync, and so do tiny batches, which are synced at once.
   durability: {
     title: 'a crash on a slow disk',
-    bug: 'ack-before-sync',
+    bugs: ['ack-before-sync'],
     needs: [need.crash, need.fault('disk')],
-    focus: {
+    test: {
       ...ofReplicas,
       isBrief: true,
       sequences: ['crash-on-slow-disk'],
@@ -96,44 +99,36 @@ const table = {
       disks: 'faulty',
     },
     turns: { own: 2, shipped: 5 },
-    sign: is.some(
+    isReached: is.some(
       is.of('disk', { mode: 'slow' }),
       is.hitCalls,
       is.overlapping(is.crash, shows.earlierWrite()),
     ),
   },
   races: {
-    focus: {
+    test: {
       isBrief: true,
       sequences: [],
       size: 'smallest',
-      pace: 'closed',
+      load: 'closed',
       hasShortKeys: true,
       workload: 'sensitive',
       disks: 'plain',
     },
     turns: { shipped: 2 },
   },
-  // `election-test.ts` chooses the load and the sequences of these two.
   elections: {
     title: "a read at an isolated leader after its successor's write",
-    bug: 'deposed-reads',
+    bugs: ['deposed-reads'],
     needs: [need.isolation],
-    focus: {
-      size: 'any-replicated',
-      pace: 'low',
-      workload: 'sensitive',
-      finalChecks: { replication: 1, survivors: 2 },
-    },
+    test: { ...ofElections, finalChecks: { replication: 1, survivors: 2 } },
     turns: { own: 18, shipped: 3, real: 3 },
-    sign: is.some(shows.staleRead()),
+    isReached: is.some(shows.staleRead()),
   },
   operations: {
     needs: [need.isolation, need.fault('transfer', 'membership')],
-    focus: {
-      size: 'any-replicated',
-      pace: 'low',
-      workload: 'sensitive',
+    test: {
+      ...ofElections,
       finalChecks: { replication: 1, transfers: 1, reconfiguration: 3, pauses: 5 },
     },
     turns: { own: 12, real: 2 },
@@ -141,21 +136,21 @@ const table = {
   // A comparison of the replicas shows an entry that was skipped or applied twice.
   maintenance: {
     title: 'a crash during maintenance',
-    bug: 'store-deletes-log-first',
+    bugs: ['store-deletes-log-first'],
     needs: [need.crash, need.fault('maintenance')],
-    focus: {
+    test: {
       isBrief: true,
       sequences: ['crash-in-maintenance'],
       size: 'replicated',
-      pace: 'steady',
+      load: 'steady',
       workload: 'sensitive',
     },
     turns: { own: 2, shipped: 5 },
-    sign: is.some(is.of('maintenance'), is.overlapping(is.crash, shows.earlierWrite())),
+    isReached: is.some(is.of('maintenance'), is.overlapping(is.crash, shows.earlierWrite())),
   },
   'installed-state': {
     needs: [need.simulation, need.isolation],
-    focus: {
+    test: {
       ...ofReplicas,
       sequences: ['catch-up-and-lead', 'interrupted-catch-up', 'missed-promotion'],
       limits: 'lowest',
@@ -165,18 +160,23 @@ const table = {
   },
   'disk-errors': {
     title: "a failed call on the leader's disk",
-    bug: 'replica-read-only-leader',
+    bugs: ['replica-read-only-leader'],
     needs: [need.fault('disk')],
-    focus: { sequences: [], pace: 'steady', disks: 'errors' },
+    test: { sequences: [], load: 'steady', disks: 'errors' },
     turns: { shipped: 2 },
-    sign: is.some(is.of('disk', { mode: 'error' }), is.hitCalls, is.onLeader, shows.laterRequest),
+    isReached: is.some(
+      is.of('disk', { mode: 'error' }),
+      is.hitCalls,
+      is.onLeader,
+      shows.laterRequest,
+    ),
   },
   'far-behind': {
-    needs: [({ world }) => world === 'real', need.isolation],
-    focus: {
+    needs: [need.when(({ world }) => world === 'real'), need.isolation],
+    test: {
       sequences: ['long-outage'],
       size: 'replicated',
-      pace: 'closed',
+      load: 'closed',
       limits: 'default',
       workload: 'sensitive',
       disks: 'plain',
@@ -184,13 +184,13 @@ const table = {
   },
   quorums: {
     needs: [need.simulation, need.isolation],
-    focus: { ...ofReplicas, sequences: ['bare-quorum', 'truncate-and-restart'], disks: 'faulty' },
+    test: { ...ofReplicas, sequences: ['bare-quorum', 'truncate-and-restart'], disks: 'faulty' },
     turns: { shipped: 2 },
   },
   // Unlike operation tests, these have fast links, so an election can end before any lease does.
   'fast-transfers': {
     needs: [need.simulation, need.isolation, need.fault('transfer')],
-    focus: {
+    test: {
       ...ofReplicas,
       sequences: ['unnoticed-transfer', 'stalled-transfer'],
       finalChecks: { transfers: 1 },
@@ -199,108 +199,183 @@ const table = {
   },
   // The others have hardly any faults but crashes and partitions.
   'other-kinds': {
-    focus: { size: 'replicated', sequences: ['several-kinds'], disks: 'faulty' },
+    test: { size: 'replicated', sequences: ['several-kinds'], disks: 'faulty' },
     turns: { shipped: 2 },
   },
-  anything: { focus: {}, turns: { shipped: 2 } },
+  anything: { test: {}, turns: { shipped: 2 } },
   // A compaction would replace the torn file.
   'torn-writes': {
     title: 'writes between a torn write and the next restart',
-    bug: 'replica-keeps-tail',
-    needs: [need.simulation, need.swarm, need.ownIo, need.fault('power-loss')],
-    focus: scripted('torn-writes', { limits: 'default' }),
+    bugs: ['replica-keeps-tail'],
+    needs: [need.simulation, need.ownIo, need.fault('power-loss')],
+    test: { ...ofReplicas, limits: 'default' },
+    // Each node loses power several times between a write and its sync. The cluster then
+    // acknowledges more, and all lose power: records behind a torn tail are lost only at this
+    // recovery.
+    faults: (_, { t, nodes }) => {
+      const tears = upTo(tearsPerNode).flatMap((round) =>
+        nodes.map((node) => {
+          const on = { disk: 'write', node } as const;
+          return { at: Math.round(1.5 * round * t), on, for: 10, fault: tornWrite, target: node };
+        }),
+      );
+      const at = endOf(tears) + 6.5 * t;
+      return [...tears, onAll(at, 10, blackout), onAll(at, t, noClients)];
+    },
     turns: { own: 2 },
-    sign: is.some(is.toreWrite, is.againAfterWrites(shows.earlierWrite())),
+    isReached: is.some(is.toreWrite, is.crashedAgain(true, shows.earlierWrite())),
   },
   // On ext4, the next sync of any file hides a missing sync of a directory. The writes must suffice
   // for a snapshot or a new segment.
   'directory-sync': {
-    needs: [need.simulation, need.swarm, need.ownAdapter, need.ownIo, need.fault('power-loss')],
-    focus: scripted('restart-and-blackout', {
-      diskProfile: 'posix',
-      operations: 400,
-      limits: 'lowest',
-    }),
+    bugs: ['replica-unsynced-rename'],
+    needs: [...ofOwnFiles, need.fault('power-loss')],
+    test: { ...ofReplicas, diskProfile: 'posix', operations: 400, limits: 'lowest' },
+    sequence: 'restart-and-blackout',
+    // All nodes restart, and later lose power. Many servers replace a file when they restart, and
+    // others after enough writes.
+    faults: (_, { t }) => [
+      onAll(0, 10, { kind: 'kill' }),
+      onAll(10 * t, 10, blackout),
+      onAll(10 * t, t, noClients),
+    ],
   },
   shutdown: {
     title: 'a completed shutdown',
-    bug: 'store-bad-close',
-    needs: [need.swarm, need.ownIo, need.fault('kill')],
-    focus: scripted('shutdown'),
-    sign: is.some(is.completedShutdown, shows.earlierWrite()),
+    bugs: ['store-bad-close'],
+    needs: [need.ownIo, need.fault('kill')],
+    test: ofReplicas,
+    // Shuts down the leader, if there are more than two nodes, and then all nodes. In the end no
+    // replica is left to repair what a shutdown has lost.
+    faults: (_, { t, nodes }) => [
+      ...(nodes.length > 2 ? [{ at: 0, for: 10, fault: terminate, target: 'leader' }] : []),
+      onAll(3 * t, 10, terminate),
+    ],
+    isReached: is.some(
+      ({ strikes = [] }) => strikes.some(({ outcome }) => isCompleted(outcome)),
+      shows.earlierWrite(),
+    ),
     remedy: 'make the program exit within 30 s of SIGTERM',
   },
   'even-cluster': {
     title: 'an even cluster split in half',
-    bug: 'half-is-quorum',
-    needs: [need.swarm, need.isolation, need.evenCluster],
-    focus: scripted('even-split', { size: 'even', ...oneKey }),
-    sign: (run) =>
+    bugs: ['half-is-quorum', 'replica-half-elects'],
+    needs: [need.isolation, need.evenCluster],
+    test: { ...ofReplicas, size: 'even', workloadOptions: oneKey },
+    sequence: 'even-split',
+    // Splits the cluster into halves twice. First one half keeps the leader. After a restart, both
+    // halves campaign for the same term.
+    faults: (random, { t }) => [
+      ...[0, 7 * t].map((at) => onAll(at, 4 * t, { ...isolate, shape: 'halves' })),
+      onAll(7.25 * t, 1, crash(random)),
+    ],
+    isReached: (run) =>
       run.spec.nodes % 2 === 0 &&
       is.some(is.of('partition', { shape: 'halves' }), shows.writesOnBothSides)(run),
   },
   deletes: {
     title: '`delete` before or during an outage',
-    bug: 'install-keeps-deleted',
-    needs: [need.swarm, need.crash, need.workload('register'), need.operation('delete')],
-    focus: scripted('missed-writes', {
+    bugs: ['install-keeps-deleted', 'replica-merges'],
+    needs: [need.crash, need.workload('register'), need.operation('delete')],
+    test: {
+      ...ofReplicas,
       workloadName: 'register',
       workloadOptions: { activeKeys: 12, operationsPerKey: 150, readShare: 0.2 },
       operations: 250,
       limits: 'lowest',
       finalChecks: { failover: 1 },
-    }),
-    sign: (run) => {
+    },
+    sequence: 'missed-writes',
+    // A node misses updates of keys that it has, keeps its memory if it can, and then leads.
+    faults: (random, space) => {
+      const { t, nodes } = space;
+      if (nodes.length < 3) return [onAll(5 * t, 10, crash(random))];
+      const target = pick(random, nodes.slice(1));
+      const fault = allows(space, 'partition') ? refuse : crash(random);
+      return [
+        { at: t, for: 5 * t, fault, target },
+        ...promote(random, { at: 10 * t, target }, space),
+      ];
+    },
+    isReached: (run) => {
       const when = run.spec.nodes > 2 ? shows.missedWrite : shows.earlierWrite;
-      return is.some(
-        is.outage,
-        when(
-          ({ op, replaced }, { startNs }) =>
-            op.f === 'delete' && (replaced?.presentSinceNs ?? Infinity) < startNs,
-        ),
-      )(run);
+      const deleted = when(
+        ({ op, replaced }, { startNs }) =>
+          op.f === 'delete' && (replaced?.presentSinceNs ?? Infinity) < startNs,
+      );
+      return is.some(is.outage, deleted)(run);
     },
   },
   // A snapshot would repair a replica that has dropped one.
   'empty-values': {
     title: 'an empty value before a restart',
-    bug: 'empty-value-lost',
+    bugs: ['empty-value-lost', 'replica-drops-empty'],
     needs: [need.ownAdapter, need.crash, need.workload('register'), need.strings(0, 'register')],
-    focus: scripted('restart-and-failover', {
+    test: {
+      ...ofReplicas,
       workloadName: 'register',
       workloadOptions: { emptyValues: true },
       operations: 160,
       limits: 'default',
-    }),
-    sign: is.some(
+    },
+    sequence: 'restart-and-failover',
+    // All nodes crash, and the next leader is isolated. The final reads come from a node that has
+    // recovered the data as a follower.
+    faults: (random, { t }) => [
+      onAll(4 * t, 10, crash(random)),
+      { at: 8 * t, for: 3 * t, fault: isolate, target: 'leader' },
+    ],
+    isReached: is.some(
       is.crash,
       shows.earlierWrite(({ op }) => writesEmptyValue(op)),
     ),
     remedy: "write with `body: '{value}'`, or ignore this if the server refuses empty values",
     ownRemedy: 'emptyValues',
   },
-  increments: replayed('add', 'counter', 'increment-reapplied'),
+  increments: replayed('add', 'counter', 'increment-reapplied', 'replica-reapplies'),
   appends: replayed('append', 'set-full', 'append-reapplied'),
   'double-restart': {
     title: 'two restarts without a write between them',
-    bug: 'lost-at-second-restart',
-    needs: [need.swarm, need.crash],
-    focus: scripted('double-restart', { limits: 'lowest' }),
-    sign: is.some(is.crash, is.onAll, is.afterWrite(), is.againWithoutWrites(shows.earlierWrite())),
+    bugs: ['lost-at-second-restart'],
+    needs: [need.crash],
+    test: { ...ofReplicas, limits: 'lowest' },
+    faults: doubleRestart,
+    isReached: is.some(
+      is.crash,
+      is.onAll,
+      is.afterWrite(),
+      is.crashedAgain(false, shows.earlierWrite()),
+    ),
   },
   'clock-back': {
     title: "a leader's clock set back",
-    bug: 'lease-trusts-clock',
-    needs: [need.swarm, need.fault('clock'), need.overwrites],
-    focus: scripted('clock-back', oneKey),
-    sign: is.some(is.jump(-1), is.onLeader, shows.expiredLease),
+    bugs: ['lease-trusts-clock', 'replica-wall-lease'],
+    needs: [need.fault('clock'), need.overwrites],
+    test: { ...ofReplicas, workloadOptions: oneKey },
+    // Sets back the clock of a node, usually the leader, and isolates it. Then all nodes crash. A
+    // lease on the wall clock outlasts the next election, and timestamps lose their order.
+    faults: (random, { t, nodes, isLeaderless }) => {
+      const target = isLeaderless || nodes.length < 3 ? pick(random, nodes) : 'leader';
+      const fault = { kind: 'clock', mode: 'jump', offsetMs: Math.round(-12 * t) };
+      return [
+        { at: 0, for: 6 * t, fault, target },
+        { at: 1, for: 6 * t, fault: isolate, target },
+        onAll(7 * t, 10, crash(random)),
+      ];
+    },
+    isReached: is.some(is.jump(-1), is.onLeader, shows.expiredLease),
   },
   'full-disks': {
     title: 'full disks before a restart',
-    bug: 'replica-ignores-error',
-    needs: [need.swarm, need.fault('disk'), need.crash],
-    focus: scripted('full-disks', { limits: 'default' }),
-    sign: is.some(
+    bugs: ['replica-ignores-error', 'operations-server-append-error-ignored'],
+    needs: [need.fault('disk'), need.crash],
+    test: { ...ofReplicas, limits: 'default' },
+    // All disks are full for a while, and all nodes crash afterwards.
+    faults: (random, { t }) => [
+      onAll(0, 2 * t, full),
+      onAll(between(random, 3 * t, 4 * t), 10, crash(random)),
+    ],
+    isReached: is.some(
       is.of('disk', { code: 'ENOSPC' }),
       is.hitCalls,
       is.onAll,
@@ -310,10 +385,14 @@ const table = {
   },
   'full-follower': {
     title: 'a full disk without a restart',
-    bug: 'replica-wedges',
-    needs: [need.swarm, need.fault('disk')],
-    focus: scripted('full-follower', { limits: 'default', finalChecks: { replication: 1 } }),
-    sign: is.some(
+    bugs: ['replica-wedges'],
+    needs: [need.fault('disk')],
+    test: { ...ofReplicas, limits: 'default', finalChecks: { replication: 1 } },
+    // The disk of a follower, or of the only node, is full for two election timeouts.
+    faults: (_, { t, nodes }) => [
+      { at: 0, for: 2 * t, fault: full, target: nodes.length > 1 ? 'follower' : 'one' },
+    ],
+    isReached: is.some(
       is.of('disk', { code: 'ENOSPC' }),
       is.hitCalls,
       is.restarted(false),
@@ -322,135 +401,152 @@ const table = {
   },
   'paused-leader': {
     title: "a read at a paused leader after its successor's write",
-    bug: 'lease-survives-pause',
-    needs: [need.swarm, need.replicas, need.fault('pause'), need.overwrites],
-    focus: scripted('paused-leader', oneKey),
-    sign: is.some(is.of('pause'), is.onLeader, shows.readAtResumption),
+    bugs: ['lease-survives-pause', 'raft-server-read-without-quorum'],
+    needs: [need.replicas, need.fault('pause'), need.overwrites],
+    test: { ...ofReplicas, workloadOptions: oneKey },
+    // Isolates and pauses the leader. It resumes with requests in its sockets, and before it can
+    // learn of its successor.
+    faults: (_, { t }) => [
+      { at: 0, for: 6 * t, fault: isolate, target: 'leader' },
+      { at: 1, for: 4 * t, fault: { kind: 'pause' }, target: 'leader' },
+    ],
+    isReached: is.some(is.of('pause'), is.onLeader, shows.readAtResumption),
   },
   locks: {
     title: 'a lock during an outage',
-    bug: 'store-forgets-locks',
+    bugs: ['store-forgets-locks'],
     needs: [
       need.swarm,
       need.crash,
-      (setting) => need.operation('acquire')(setting) === true,
+      need.when((setting) => need.operation('acquire')(setting).kind === 'met'),
       need.workload('lock'),
     ],
-    focus: { sequences: ['crashes'], size: 'replicated', pace: 'steady', workloadName: 'lock' },
-    sign: is.some(
+    test: { sequences: ['crashes'], size: 'replicated', load: 'steady', workloadName: 'lock' },
+    isReached: is.some(
       is.outage,
       is.afterWrite(({ f }) => f === 'acquire'),
-      shows.laterAcquire,
+      ({ endNs }, { writes }) => writes.some(({ op }) => op.f === 'acquire' && op.time >= endNs),
     ),
   },
   backlog: {
     title: 'a backlog above 4 MiB',
-    bug: 'replica-big-batch',
-    needs: [
-      need.swarm,
-      need.isolation,
-      need.workload('register'),
-      need.ownIo,
-      need.strings(16e3, 'register'),
-    ],
-    focus: scripted('backlog', {
+    bugs: ['replica-big-batch'],
+    needs: [need.isolation, need.workload('register'), need.ownIo, need.strings(16e3, 'register')],
+    test: {
+      ...ofReplicas,
       workloadName: 'register',
       workloadOptions: { cas: false, readShare: 0, activeKeys: 2, operationsPerKey: 150 },
       bytes: 3 * backlogBytes,
       limits: 'default',
       finalChecks: { replication: 1 },
-    }),
-    sign: is.some(is.outage, is.duringBytes(backlogBytes), shows.laterRequest),
+    },
+    // A follower is down for most of the test. A partitioned node would keep its clients waiting.
+    faults: (_, space) => {
+      const fault = allows(space, 'kill') ? { kind: 'kill' } : refuse;
+      return [{ at: 0, for: 0.8 * (space.endMs ?? 12 * space.t), fault, target: 'follower' }];
+    },
+    isReached: is.some(is.outage, is.duringBytes(backlogBytes), shows.laterRequest),
     remedy: smallerValues,
   },
   // Many keys, so that no later write replaces the lost one.
   'failed-sync': {
     title: 'a power loss just after a failed sync',
-    bug: 'store-retries-fsync',
-    needs: [
-      need.simulation,
-      need.swarm,
-      need.ownAdapter,
-      need.ownIo,
-      need.fault('disk'),
-      need.fault('power-loss'),
-    ],
-    focus: scripted('failed-syncs', { limits: 'default', workloadOptions: { activeKeys: 200 } }),
-    sign: is.some(is.of('disk', { only: 'fsync' }), is.hitCalls, shows.lastWriteBeforePowerLoss),
+    bugs: ['store-retries-fsync'],
+    needs: [...ofOwnFiles, need.fault('disk'), need.fault('power-loss')],
+    test: { ...ofReplicas, limits: 'default', workloadOptions: { activeKeys: 200 } },
+    sequence: 'failed-syncs',
+    // The sync of one write fails on all nodes, which lose power once they have had time to
+    // acknowledge it. The next write to its page would make it durable, so the delays begin short.
+    faults: (_, { t }) => {
+      const rounds = upTo(4).flatMap((round) => {
+        const [at, delay] = [Math.round(3.5 * round * t), Math.ceil(t / 100) * 2 ** round];
+        return [
+          { ...onAll(at, 1.5 * t, failedSync), until: { disk: 'write', delay } as const },
+          { ...onAll(at + 1, 10, blackout), on: { disk: 'write', delay: delay + 2 } as const },
+        ];
+      });
+      // A node may refuse writes until it restarts, and then fires no trigger.
+      return [...rounds, onAll(endOf(rounds) + t, 10, blackout)];
+    },
+    isReached: is.some(
+      is.of('disk', { only: 'fsync' }),
+      is.hitCalls,
+      shows.lastWriteBeforePowerLoss,
+    ),
     remedy: 'ignore this if the server does not sync its writes',
   },
 
   'start-crash': {
     title: 'a crash in a first start',
-    bug: 'store-bad-init',
-    needs: [need.simulation, need.swarm, need.ownAdapter, need.ownIo, need.fault('kill')],
-    joins: [4, 'swarm'],
-    sign: ({ history }) => remarksIn(history).some(({ f }) => f === startCrashRemark),
+    bugs: ['store-bad-init'],
+    needs: [need.swarm, ...ofOwnFiles, need.fault('kill')],
+    oneIn: [4, 'swarm'],
+    isReached: ({ history }) => remarksIn(history).some(({ f }) => f === startCrashRemark),
     remedy: 'ignore this if a starting node writes no file',
   },
   'large-values': {
     title: 'padded values',
-    bug: 'long-value-cut',
+    bugs: ['long-value-cut'],
     needs: [need.strings(31)],
-    joins: [2, 'swarm'],
-    sign: shows.valueOver(31),
+    oneIn: [2, 'swarm'],
+    isReached: shows.valueOver(31),
     remedy: smallerValues,
   },
   'huge-values': {
     title: 'values over 1 MB',
-    bug: 'store-drops-huge',
+    bugs: ['store-drops-huge'],
     needs: [need.ownIo, need.strings(1e6)],
-    joins: [16, 'swarm'],
-    sign: shows.valueOver(1e6),
+    oneIn: [16, 'swarm'],
+    isReached: shows.valueOver(1e6),
     remedy: smallerValues,
   },
   bursts: {
     title: 'bursts of requests',
-    bug: 'burst-overflows',
+    bugs: ['burst-overflows'],
     needs: [need.freeRate],
-    joins: [5, 'swarm'],
-    sign: shows.writeOfBurst,
+    oneIn: [5, 'swarm'],
+    isReached: shows.writeOfBurst,
   },
-  magnitudes: { joins: [2, 'swarm'] },
-  'many-clients': { joins: [8, 'swarm'] },
-  'short-connections': { joins: [8, 'swarm'] },
-  'odd-values': { joins: [4, 'swarm'] },
-  'late-damage': { joins: [4, 'swarm'] },
-  'split-messages': { joins: [8, 'all'] },
-  'held-messages': { joins: [4, 'long'] },
-  'hasty-shutdowns': { joins: [4, 'all'] },
+  magnitudes: { oneIn: [2, 'swarm'] },
+  'many-clients': { oneIn: [8, 'swarm'] },
+  'short-connections': { oneIn: [8, 'swarm'] },
+  'odd-values': { oneIn: [4, 'swarm'] },
+  'late-damage': { oneIn: [4, 'swarm'] },
+  'split-messages': { oneIn: [8, 'all'] },
+  'held-messages': { oneIn: [4, 'long'] },
+  'hasty-shutdowns': { oneIn: [4, 'all'] },
   // The final checks.
-  failover: { joins: [4, 'all'] },
-  transfers: { joins: [7, 'long'] },
-  pauses: { joins: [10, 'long'] },
-  reconfiguration: { joins: [10, 'long'] },
-  isolation: { joins: [20, 'long'] },
-  'long-outage': { joins: [20, 'long'] },
+  failover: { oneIn: [4, 'all'] },
+  transfers: { oneIn: [7, 'long'] },
+  pauses: { oneIn: [10, 'long'] },
+  reconfiguration: { oneIn: [10, 'long'] },
+  isolation: { oneIn: [20, 'long'] },
+  'long-outage': { oneIn: [20, 'long'] },
 
   // The tests above reach these, with the help of the adapter.
   'clock-ahead': {
     title: 'clocks set ahead',
-    bug: 'last-write-wins',
+    bugs: ['last-write-wins'],
     needs: [need.swarm, need.fault('clock'), need.overwrites],
-    sign: is.some(is.jump(1), shows.overwriteElsewhere),
+    isReached: is.some(is.jump(1), shows.overwriteElsewhere),
   },
   membership: {
     title: 'a membership change',
-    bug: 'fixed-quorum',
+    bugs: ['fixed-quorum'],
     needs: [need.leader, need.declared('membership')],
-    sign: is.some(is.of('membership'), shows.laterWrite),
+    isReached: is.some(is.of('membership'), shows.laterWrite),
   },
   transfer: {
     title: 'a leadership transfer',
-    bug: 'lease-survives-transfer',
+    bugs: ['lease-survives-transfer'],
     needs: [need.leader, need.declared('transfer')],
-    sign: is.some(is.of('transfer'), shows.readAtFormerLeader),
+    isReached: is.some(is.of('transfer'), shows.readAtFormerLeader),
   },
   snapshot: {
     title: 'an installed snapshot',
-    bug: 'install-skips-state',
+    bugs: ['install-skips-state'],
     needs: [need.leader, need.snapshotEvent],
-    sign: shows.readFromSnapshot,
+    isReached: shows.readFromSnapshot,
     remedy: `give \`hunt.limits\` a low snapshot threshold, or ${need.adding(need.linesToAdd.snapshot)}`,
     ownRemedy: 'snapshot',
   },

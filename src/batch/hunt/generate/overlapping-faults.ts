@@ -3,64 +3,57 @@
  * these decide which messages are late or lost, and what a node remembers.
  */
 
+import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
-import { voteOf } from './election-sequences.ts';
-import type { Span } from './layouts.ts';
+import type { Placed } from './layouts.ts';
 import { crashAfterSnapshot } from './recovery-sequences.ts';
-import {
-  type Anchor,
-  afterwards,
-  between,
-  crash,
-  holding,
-  isolate,
-  type Slot,
-} from './sequence.ts';
-import { allows, canCrash, type FaultSpace } from './space.ts';
+import { between } from './sampling.ts';
+import { type Anchor, afterwards, crash, hold, holding, isolate } from './sequence.ts';
+import { allows, canCrash, type FaultSpace, triggerOf } from './space.ts';
 
-type Interference = (random: Random, anchor: Anchor, space: FaultSpace) => Slot;
+type SmallFault = (random: Random, anchor: Anchor, space: FaultSpace) => ScheduleEntry;
 
 const heldMs = (random: Random, t: number): number => between(random, t / 2, 4 * t);
 
-const heldLink: Interference = (random, anchor, { nodes, t }) => ({
+const heldLink: SmallFault = (random, anchor, { nodes, t }) => ({
   ...anchor,
   for: heldMs(random, t),
   fault: holding([shuffle(random, nodes).slice(0, 2)]),
 });
 
 /** If only some connections are held, newer messages overtake theirs. */
-const heldNode: Interference = (random, anchor, { t, holdsConnections }) => {
+const heldNode: SmallFault = (random, anchor, { t, holdsConnections }) => {
   const direction = pick(random, ['out', 'out', 'in']);
   const connections =
     holdsConnections && pick(random, ['one', 'established', undefined, undefined]);
-  const fault = { ...isolate, direction, style: 'hold', ...(connections && { connections }) };
+  const fault = { ...hold, direction, ...(connections && { connections }) };
   return { ...anchor, for: heldMs(random, t), fault };
 };
 
 /** Connections break, too briefly for an election. */
-const lostMessages: Interference = (random, anchor, { t }) => ({
+const lostMessages: SmallFault = (random, anchor, { t }) => ({
   ...anchor,
   for: between(random, t / 8, t / 2),
   fault: { ...isolate, direction: pick(random, ['in', 'out', 'both']) },
 });
 
 /** A voter has time to send its response first. */
-const restart: Interference = (random, anchor, { hopMs = 1 }) => ({
+const restart: SmallFault = (random, anchor, { hopMs = 1 }) => ({
   ...afterwards(anchor, between(random, hopMs, 3 * hopMs)),
   ...(random.below(4) === 0 && { target: pick(random, ['majority', 'all']) }),
   for: 1,
   fault: crash(random),
 });
 
-const transfer: Interference = (_, anchor) => ({
+const transfer: SmallFault = (_, anchor) => ({
   ...anchor,
   for: 1,
   fault: { kind: 'transfer', overlap: true, once: true },
 });
 
-const chooseInterference = (random: Random, space: FaultSpace): Interference =>
+const chooseFault = (random: Random, space: FaultSpace): SmallFault =>
   weighted(random, [
     [heldLink, 2],
     [heldNode, 3],
@@ -77,25 +70,25 @@ const longestGap = 7;
  * others get a crash after the next snapshot. All count as part of that sequence, so that shrinking
  * removes them with it.
  */
-export function interference(
+export function overlappingFaults(
   random: Random,
   space: FaultSpace,
-  { sequence, fromMs, untilMs }: Span,
-): readonly Slot[] {
+  { sequence, fromMs, untilMs }: Placed,
+): readonly ScheduleEntry[] {
   if (random.below(2) === 0) {
     const crashes = random.below(2) === 0 ? crashAfterSnapshot(random, fromMs + 1, space) : [];
-    return crashes.map((slot) => ({ ...slot, sequence }));
+    return crashes.map((entry) => ({ ...entry, sequence }));
   }
-  const generate = chooseInterference(random, space);
-  const vote = voteOf(space);
+  const generate = chooseFault(random, space);
+  const vote = triggerOf(space, 'voteGranted', 'promised');
   const gapMs = (): number => between(random, 0, longestGap * space.t);
-  const slots: Slot[] = [];
+  const entries: ScheduleEntry[] = [];
   for (let at = fromMs + Math.round(gapMs() / 3); at < untilMs; at += gapMs()) {
     const anchor =
       vote && random.below(2) === 0
         ? { at, on: { ...vote, count: between(random, 1, 2) }, target: triggerTarget }
         : { at, target: pick(random, space.nodes) };
-    slots.push({ ...generate(random, anchor, space), sequence });
+    entries.push({ ...generate(random, anchor, space), sequence });
   }
-  return slots;
+  return entries;
 }
