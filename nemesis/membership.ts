@@ -28,9 +28,10 @@ const schema = z
     /**
      * `replace`: replaces each target with a new node, one at a time. `add`: adds a new node.
      * `remove`: removes the targets. `demote`: makes them learners. `restore`: makes the last node
-     * that was demoted or removed a voter again.
+     * that was demoted or removed a voter again. `erase`: gives a removed node an empty disk, as if
+     * a new machine had its name.
      */
-    change: z.enum(['add', 'remove', 'replace', 'demote', 'restore']).default('replace'),
+    change: z.enum(['add', 'remove', 'replace', 'demote', 'restore', 'erase']).default('replace'),
     /** Isolates the targets first, until the heal, so that the change happens without them. */
     cutOff: z.boolean().optional(),
     /**
@@ -230,6 +231,8 @@ async function change(parameters: Membership, firing: Firing): Promise<Observed>
   const { targets, world } = firing;
   const [first, ...rest] = targets;
   const operator = operatorOf(world);
+  if (parameters.change === 'erase')
+    throw new Unavailable('this system cannot erase a removed node');
   const method = parameters.change === 'demote' ? 'demote' : 'changeMembers';
   const send = operator[method]?.bind(operator);
   if (send === undefined) throw new Unavailable('this system cannot demote a voter');
@@ -305,7 +308,7 @@ export const membership: ShippedFault<Membership> = {
   summary: 'adds, removes or replaces cluster members under load',
   schema,
   group: 'operations',
-  storageEffect: () => 'delays-all',
+  storageEffect: ({ change }) => (change === 'erase' ? 'erases' : 'delays-all'),
   onRequest: true,
   state: 'changing',
   sentence(subject, { change, cutOff: isCutOff, decommission }) {
@@ -316,12 +319,14 @@ export const membership: ShippedFault<Membership> = {
       return `${who} ${isOrAre(subject)} removed from the cluster${how}${decommission ? ', and stopped for good' : ''}`;
     if (change === 'demote') return `${who} ${isOrAre(subject)} demoted to learner${how}`;
     if (change === 'restore') return 'a former voter returns';
+    if (change === 'erase')
+      return `${who} ${isOrAre(subject)} replaced by a machine with an empty disk`;
     if (change === undefined) return `the membership changes (target: ${who})`;
     return `${who} ${isOrAre(subject)} replaced by ${subject.isOne ? 'a new node' : 'new nodes, one by one'}${how}`;
   },
   plans,
   spares: ({ change }, targets) =>
-    ['remove', 'demote', 'restore'].includes(change) ? 0 : change === 'add' ? 1 : targets,
+    ['remove', 'demote', 'restore', 'erase'].includes(change) ? 0 : change === 'add' ? 1 : targets,
   harms({ cutOff: isCutOff, crash }, { targets, nodes, random }): readonly Harm[] {
     if (crash === true) return targets.map((node) => ({ kind: 'down', node }));
     const cut = isCutOff === true ? cutOf(targets, { nodes, random }) : undefined;

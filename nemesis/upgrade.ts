@@ -25,6 +25,9 @@ const schema = z.strictObject({
 });
 type Upgrade = z.infer<typeof schema>;
 
+/** The evidence of a rollback, in place of the changed options. */
+export const firstOptions = 'its first options';
+
 /** Resolves with the changed options once the node is ready. */
 async function restart({ owner, world }: Firing, node: Node, options: Upgrade['options']) {
   const changed = await operatorOf(world).reconfigure(node, options);

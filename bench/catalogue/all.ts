@@ -6,6 +6,7 @@ import type { Bug, Project, Variant } from './bug.ts';
 import { asyncGoBugs } from './bugs/async-go.ts';
 import { chunkedRaftBugs } from './bugs/chunked-raft.ts';
 import { serverMutants, steppedMutants } from './bugs/mutants.ts';
+import { operationBugs } from './bugs/operations.ts';
 import { paxosBugs } from './bugs/paxos.ts';
 import { plantedServerBugs } from './bugs/planted-servers.ts';
 import { replicaBugs } from './bugs/replica.ts';
@@ -20,6 +21,7 @@ export const catalogue: readonly Bug[] = [
   ...smallRaftBugs,
   ...situationBugs,
   ...chunkedRaftBugs,
+  ...operationBugs,
   ...serviceBugs,
   ...paxosBugs,
   ...singleDecreeBugs,

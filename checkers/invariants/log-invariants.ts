@@ -51,7 +51,7 @@ interface NodeState {
   pending: Fact[];
   terms: WonTerms;
   /** From its start on, the node may rightly have lost any state. */
-  readonly erasedBy: Disturbance | undefined;
+  erasedBy: Disturbance | undefined;
 }
 
 const nameOf = ({ rule, event }: Fact): string =>
@@ -155,6 +155,11 @@ export class LogInvariants {
     const terms = node.terms.observe(event, node.kept);
     if (terms) node.pending.push(...terms.won);
     if (terms?.conflict) this.#report(...terms.conflict);
+  }
+
+  /** For an erasure that was not known when the check began. */
+  erase(erasure: Disturbance): void {
+    for (const node of erasure.nodes) this.#stateOf(node).erasedBy ??= erasure;
   }
 
   #erasureBefore({ node, timeNs }: LogEvent): Disturbance | undefined {

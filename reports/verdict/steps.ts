@@ -117,9 +117,10 @@ function faultSteps(faults: readonly FaultFigures[], toMs: number): EvidenceStep
     const attempt = isAborted
       ? `attempted until ${duration(fault.startMs)}, with an indeterminate outcome`
       : `being injected until ${duration(fault.startMs)}`;
-    // The offset of a clock stays after its jump.
-    const isJump = fault.kind === 'clock' && Object(fault.parameters).mode === 'jump';
-    const until = isJump ? '' : ` until ${duration(fault.endMs)}`;
+    // The offset of a clock stays after its jump, and an erased disk does not return.
+    const { mode, change } = Object(fault.parameters);
+    const isLasting = (fault.kind === 'clock' && mode === 'jump') || change === 'erase';
+    const until = isLasting ? '' : ` until ${duration(fault.endMs)}`;
     const text = `Fault${isInjected ? until : ` ${attempt}`}: ${plain(firingInWords(fault))}.${more}`;
     return { kind: 'fault', timeMs: isInjected ? fault.startMs : onsetMs(fault), text };
   });

@@ -8,6 +8,7 @@ import { existsSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import { isAbsolute, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { firstOptions } from '#nemesis/upgrade';
 import { all } from '#nemesis/world/serial';
 import { type Operator, Unavailable } from '#nemesis/world/world';
 import { withCode } from '#packages/core/error-code';
@@ -320,7 +321,7 @@ class Nodes implements UserProgram, OperatorHooks {
     if (options === undefined) this.#optionOverrides.delete(node);
     else this.#optionOverrides.set(node, options);
     const now = await this.#launchSettings(node);
-    if (!isDeepStrictEqual(now, seen)) return options ?? 'its first options';
+    if (!isDeepStrictEqual(now, seen)) return options ?? firstOptions;
     if (before === undefined) this.#optionOverrides.delete(node);
     else this.#optionOverrides.set(node, before);
     throw new Unavailable(`${node} would be started with the same command and environment`);

@@ -57,7 +57,7 @@ const actionSchema = z.discriminatedUnion('do', [
     by: z.enum(['crash', 'pause', 'clock']),
     ms: z.number().positive().optional(),
   }),
-  /** The operator sends a request about the node `subject`. */
+  /** The operator sends a request about `subject`. One that is decommissioned returns empty. */
   z.strictObject({
     ...common,
     do: z.literal('operate'),
@@ -69,7 +69,7 @@ const actionSchema = z.discriminatedUnion('do', [
   z.strictObject({ ...common, do: z.literal('step'), node }),
   /** The node's oldest outstanding write becomes durable. */
   z.strictObject({ ...common, do: z.literal('sync'), node }),
-  /** A removed node stops for good, if all members have confirmed its removal. */
+  /** A removed node stops, if all members have confirmed its removal. */
   z.strictObject({ ...common, do: z.literal('decommission'), node }),
   z.strictObject({
     ...common,
@@ -97,6 +97,8 @@ export const episodeSchema = z.strictObject({
   links: z.enum(['reliable', 'fifo', 'datagram']),
   /** How many further nodes may join. */
   spares: z.int().min(0).max(10),
+  /** Whether the operator may add a decommissioned node again, with an empty disk. */
+  replaces: z.literal(true).optional(),
   /** For the final check `survivors`: how many nodes stay down, and by which fault. */
   outage: z.strictObject({ nodes: z.int().min(1), kind: z.enum(['kill', 'pause']) }).optional(),
   /**

@@ -129,6 +129,7 @@ export interface StepLoop {
   readonly workloads: readonly string[];
   /** As the adapter declares them. */
   readonly operations: readonly string[];
-  explorer(): Promise<Explorer>;
+  /** Undefined if the test runs a second build, because a search has one process. */
+  explorer(spec: TestSpec): Promise<Explorer | undefined>;
   load(): Promise<(context: LoopContext) => LoopCluster>;
 }

@@ -1,145 +1,123 @@
 import assert from 'node:assert/strict';
-import { Operations } from '#src/adapter/stepped/episode/operations';
-import { scripted, send } from './set-up.ts';
+import { explore, scripted, send, setupWith, write } from './set-up.ts';
 
-/** n1 leads. The operations get the calls that a recording makes. */
-function operating() {
-  const witnesses = [];
-  const script = scripted({ spares: ['n4'] }, witnesses);
-  const operations = new Operations(script.world);
-  witnesses.push({
-    requested: (action) => operations.requested(action, 'n1'),
-    refused: (action) => operations.refused(action),
-    delivered: (message) => operations.delivered(message),
-    effect(node, { type, role }) {
-      if (role === 'leader') operations.elected(node);
-      if (role === 'candidate') operations.campaigned(node);
-      if (type === 'members') operations.reported(node);
-    },
-  });
-  script.emit(leads('n1', 1), { type: 'role', node: 'n2', role: 'follower', term: 1 });
-  /** n1 sends n2 a message. The result delivers it, and n2 responds with the effects. */
-  function beat() {
-    script.emit(send('n1', 'n2', {}));
-    const { by, nth, shape } = script.world.outbox.at(-1);
-    return (...effects) =>
-      script.act({ do: 'deliver', from: 'n1', node: 'n2', by, nth, shape }, ...effects);
+const names = ['n1', 'n2', 'n3'];
+const reported = (members, nodes = members) =>
+  nodes.map((node) => ({ type: 'members', node, members }));
+const startsIn = (inputs) => inputs.filter(({ type }) => type === 'start');
+
+describe('a replacement', () => {
+  /** A world in which n3 has stored a record, has been removed, and is stopped. */
+  function removed({ nodes = names, replaces = true } = {}) {
+    const script = scripted({ nodes, spares: ['n9'], episode: { replaces } });
+    const { act, emit, world } = script;
+    const operate = (f, subject, ...effects) =>
+      act({ do: 'operate', node: 'n1', f, subject }, ...effects);
+    const invoke = () => act({ do: 'invoke', node: 'n1', op: { f: 'write', key: 'k', value: 1 } });
+    const respond = () => emit({ type: 'respond', node: 'n1', id: world.clients.lastId });
+    const remove = (node) => {
+      const rest = world.nodeOf('n1').members.filter((one) => one !== node);
+      operate('remove-member', node, ...reported(rest));
+    };
+    emit(...reported(nodes), write('n3', 'vote'), send('n3', 'n1', 'old'), send('n1', 'n3', 'old'));
+    remove('n3');
+    const stop = (node = 'n3') => act({ do: 'decommission', node });
+    const update = () => [invoke(), respond()];
+    return { ...script, operate, invoke, respond, remove, stop, update };
   }
-  return {
-    ...script,
-    operations,
-    beat,
-    request: (f, subject) => script.act({ do: 'operate', node: 'n1', f, subject }),
-    report: (members, ...nodes) =>
-      script.emit(...nodes.map((node) => ({ type: 'members', node, members }))),
-    outcomes: () => operations.all().map(({ outcome }) => outcome.kind),
+
+  it('starts the node empty and without members, also after a restart', () => {
+    const { operate, stop, update, inject } = removed();
+    stop();
+    update();
+    const starts = [...operate('add-member', 'n3'), ...inject({ kind: 'kill' }, 'n3')()];
+    assert.deepEqual(
+      startsIn(starts).map(({ node, nodes, records }) => [node, nodes, records]),
+      Array(2).fill(['n3', [], []]),
+    );
+  });
+
+  it('delivers the messages of the old machine, but none for it', () => {
+    const { operate, stop, update, act, world } = removed();
+    const [from, to] = world.outbox.map(({ from, to, by, nth, shape }) => ({
+      do: 'deliver',
+      from: from.name,
+      node: to.name,
+      by,
+      nth,
+      shape,
+    }));
+    stop();
+    update();
+    operate('add-member', 'n3');
+    assert.equal(act(from).at(-1).body.value, 'old');
+    assert.deepEqual(act(to), []);
+  });
+
+  const unsafe = {
+    'the episode does not allow it': [
+      { replaces: false },
+      ({ stop, update }) => [stop(), update()],
+    ],
+    'no update has followed the stop': [{}, ({ stop, update }) => [update(), stop()]],
+    'the update began before the stop': [{}, (one) => [one.invoke(), one.stop(), one.respond()]],
+    'a member counts the node again': [
+      {},
+      ({ stop, update, emit }) => [stop(), update(), emit(...reported(names, ['n2']))],
+    ],
+    'a former member still runs': [
+      { nodes: [...names, 'n4'] },
+      ({ stop, update, remove }) => [stop(), remove('n4'), update()],
+    ],
   };
-}
-
-const leads = (node, term = 2) => ({ type: 'role', node, role: 'leader', term });
-
-describe('a transfer in an episode', () => {
-  function outcomeAfter(events) {
-    const script = operating();
-    script.beat()();
-    const deliverEarlier = script.beat();
-    script.request('transfer', 'n2');
-    events({ ...script, deliverEarlier });
-    return script.outcomes().join();
+  for (const [why, [options, prepare]] of Object.entries(unsafe)) {
+    it(`is skipped if ${why}`, () => {
+      const script = removed(options);
+      prepare(script);
+      assert.ok(script.world.nodeOf('n3').isDecommissioned);
+      assert.deepEqual(script.operate('add-member', 'n3'), []);
+    });
   }
 
-  const campaigns = { type: 'role', node: 'n2', role: 'candidate', term: 2 };
-
-  it('counts when its target is elected after a message of the leader', () => {
-    for (const effects of [[leads('n2')], [campaigns, leads('n2')]]) {
-      assert.equal(
-        outcomeAfter(({ beat }) => beat()(...effects)),
-        'installed',
-      );
-    }
-  });
-
-  for (const [cause, events] of Object.entries({
-    'has not heard from the leader since': ({ emit }) => emit(leads('n2')),
-    'got only a message from before the request': ({ deliverEarlier }) =>
-      deliverEarlier(leads('n2')),
-    'was a candidate already': ({ emit, beat }) => {
-      emit(campaigns);
-      beat()(leads('n2'));
-    },
-    'had its clock set ahead': ({ inject, beat }) => {
-      inject({ kind: 'clock', offsetMs: 3000 }, 'n2');
-      beat()(campaigns, leads('n2'));
-    },
-  })) {
-    it(`does not count if its target is elected at once, but ${cause}`, () =>
-      assert.equal(outcomeAfter(events), 'aborted'));
-  }
-
-  it('does not count without an election', () => {
-    assert.equal(
-      outcomeAfter(({ emit }) => emit()),
-      'aborted',
-    );
-  });
-
-  it('does not count if its target is elected much later, or after another node', () => {
-    assert.equal(
-      outcomeAfter(({ act, beat }) => {
-        beat()(campaigns);
-        act({ do: 'time', ms: 5000 }, leads('n2'));
-      }),
-      'aborted',
-    );
-    assert.equal(
-      outcomeAfter(({ beat }) => beat()(leads('n3'), leads('n2', 3))),
-      'aborted',
-    );
-  });
-
-  it('does not count if its target already led, and is elected again', () => {
-    const { request, emit, outcomes } = operating();
-    request('transfer', 'n1');
-    emit(leads('n1'));
-    assert.deepEqual(outcomes(), ['aborted']);
-  });
-
-  it('does not count after a refusal', () => {
-    const refusal = { type: 'refuse', node: 'n1', id: 1 };
-    assert.equal(
-      outcomeAfter(({ emit }) => emit(refusal, leads('n2'))),
-      'skipped',
-    );
+  it('is made by the adversary, which then delivers old messages again', () => {
+    const setup = setupWith({ spares: ['n4'], episode: { replaces: true, spares: 1, ms: 10_000 } });
+    const hasOldMessage = (seed) => {
+      const { nodes, trace } = explore(setup, seed).world;
+      const { name } = nodes.find((one) => one.wasReplaced) ?? {};
+      const at = trace.findIndex(({ f, subject }) => f === 'add-member' && subject === name);
+      return at >= 0 && trace.slice(at).some(({ from, by }) => from === name && by < trace[at].id);
+    };
+    assert.ok([1, 2, 3, 4, 5, 6, 7, 8].some(hasOldMessage));
   });
 });
 
-describe('a membership change in an episode', () => {
-  const all = ['n1', 'n2', 'n3', 'n4'];
+describe('an upgrade in an episode', () => {
+  const versions = { options: { v: 1 }, upgraded: { v: 2 } };
 
-  it('counts once a majority of the new voters reports it', () => {
-    const { request, report, outcomes, operations } = operating();
-    request('add-member', 'n4');
-    report(all, 'n1', 'n4');
-    assert.deepEqual([outcomes(), operations.members], [['aborted'], all.slice(0, 3)]);
-    report(all.toReversed(), 'n2');
-    assert.deepEqual([outcomes(), operations.members], [['installed'], all]);
+  it('keeps the records, lasts over a restart, and is rolled back by the next one', () => {
+    const { emit, inject } = scripted(versions);
+    emit(write('n1', 'vote', { async: true }));
+    const starts = ['upgrade', 'kill', 'upgrade'].flatMap((kind) => inject({ kind }, 'n1')());
+    assert.deepEqual(
+      startsIn(starts).map(({ options, records }) => [options.v, records.length]),
+      [
+        [2, 1],
+        [2, 1],
+        [1, 1],
+      ],
+    );
   });
 
-  it('is not confirmed by the node that leaves', () => {
-    const { request, report, outcomes } = operating();
-    request('remove-member', 'n3');
-    report(['n1', 'n2'], 'n1', 'n3');
-    assert.deepEqual(outcomes(), ['aborted']);
-    report(['n1', 'n2'], 'n2');
-    assert.deepEqual(outcomes(), ['installed']);
-  });
-
-  it('is not confirmed by the change of another node', () => {
-    const { request, report, outcomes } = operating();
-    request('remove-member', 'n3');
-    request('add-member', 'n2');
-    request('add-member', 'n4');
-    report(all, ...all);
-    assert.deepEqual(outcomes(), ['aborted', 'aborted', 'installed']);
+  it('reaches every node, and then returns all to the first build', () => {
+    const setup = setupWith({ ...versions, episode: { faults: ['upgrade'], ms: 20_000 } });
+    const goesAndReturns = (seed) => {
+      const builds = {};
+      const states = startsIn(explore(setup, seed).steps.flat()).map(({ node, options }) => {
+        builds[node] = options.v;
+        return names.map((name) => builds[name]).join('');
+      });
+      return /222.*111/.test(states.join());
+    };
+    assert.ok([1, 2, 3, 4].some(goesAndReturns));
   });
 });

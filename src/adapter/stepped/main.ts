@@ -1,4 +1,4 @@
-/** The server of one real stepped node: `main.ts CONFIG.json`. It exits when stdin closes. */
+/** The server of one real stepped node: `main.ts CONFIG.json START`. It exits when stdin closes. */
 
 import { spawn } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
@@ -7,6 +7,7 @@ import type { NodeConfig } from '../../builtin/node/config.ts';
 import { fatalMarks } from '../../builtin/node/error-message.ts';
 import { RunningNode } from '../../builtin/node/node.ts';
 import type { RaftLibrary } from '../../system-kind/messages/raftpb.ts';
+import type { Program } from './builds.ts';
 import { ContractError } from './contract-error.ts';
 import { eventLine } from './events.ts';
 import { Exchange } from './exchange.ts';
@@ -15,20 +16,24 @@ import { lineHandlerOf } from './module.ts';
 import { importModule } from './module-loader.ts';
 import { Preamble } from './preamble.ts';
 import { SteppedReplica } from './replica.ts';
-import type { Program } from './system.ts';
 import { UnsupportedUse } from './unsupported.ts';
 
 /** The configuration of the process that runs one stepped node in a real cluster. */
 export interface ServerConfig {
-  readonly program: Program;
   /** The library whose protobuf messages the node sends, if any. */
   readonly library?: RaftLibrary | undefined;
-  readonly node: Omit<NodeConfig, 'seed'>;
+  readonly node: Omit<NodeConfig, 'seed' | 'options'>;
 }
 
-const { program, library, node }: ServerConfig = JSON.parse(
-  readFileSync(process.argv[2] ?? '', 'utf8'),
-);
+/** The settings of one start, which an upgrade changes. */
+export interface ServerStart {
+  readonly program: Program;
+  readonly options: NodeConfig['options'];
+}
+
+const [configFile = '', start = ''] = process.argv.slice(2);
+const { library, node }: ServerConfig = JSON.parse(readFileSync(configFile, 'utf8'));
+const { program, options }: ServerStart = JSON.parse(start);
 
 let unwritten = '';
 
@@ -95,7 +100,7 @@ const exchange: Exchange = new Exchange({
 });
 
 await new RunningNode({
-  config: { ...node, seed: Date.now() },
+  config: { ...node, options, seed: Date.now() },
   createReplica: (setup, wake) =>
     new SteppedReplica(setup, {
       exchange,

@@ -1,7 +1,7 @@
 /** The command that runs a stepped program, which may be a module, as an ordinary process. */
 
 import { fileURLToPath } from 'node:url';
-import type { Program } from './system.ts';
+import type { Program } from './builds.ts';
 
 /**
  * A module's effects go to descriptor 3, so that its library may print to descriptor 1. The shell

@@ -77,7 +77,7 @@ export class SimulatedProgram implements RunningProgram {
     const write =
       'module' in program
         ? this.#importModule(program.module, program.cwd, seedsRandom)
-        : this.#launch(tracedWords(simulation.nodeEnv) ?? program.words, program.cwd);
+        : this.#launch(tracedWords(simulation.nodeEnv, program) ?? program.words, program.cwd);
   }
 
   close(): void {

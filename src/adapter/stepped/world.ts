@@ -1,5 +1,6 @@
 /** Simulated stepped nodes as faults, operators and final checks see them, in either driver. */
 
+import { firstOptions } from '#nemesis/upgrade';
 import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
 import type { MembersInForce } from '#nemesis/world/members-in-force';
 import type { World } from '#nemesis/world/world';
@@ -84,7 +85,7 @@ export function steppedWorld(surface: Omit<World, 'nodes' | 'leaders'>, parts: W
     async setOptions(name: string, options: Options | undefined) {
       const node = nodeOf(name);
       node.program = { ...node.program, options: { ...parts.options, ...options } };
-      return node.program.options;
+      return options ?? firstOptions;
     },
   };
   const start = (node: string) => nodeOf(node).start();

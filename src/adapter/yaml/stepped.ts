@@ -5,7 +5,7 @@ import { allowed, fieldsOf } from '#packages/core/shape';
 import { logPatternFields } from '../../system-kind/events/log-rules.ts';
 import { type ClientNetwork, clientNetworks } from '../../system-kind/step-loop.ts';
 import { huntData, systemData } from '../problems.ts';
-import type { System } from '../system.ts';
+import type { Options, System } from '../system.ts';
 
 const operations = [
   'read',
@@ -19,6 +19,7 @@ const operations = [
   'membership',
   'learners',
   'rejoin',
+  'replace',
   'single-voter',
 ] as const;
 
@@ -56,6 +57,8 @@ const sharedFields = [
 
 export interface SteppedAdapter extends Pick<System, (typeof sharedFields)[number] | 'logs'> {
   readonly stepped: Stepped;
+  /** The options of an upgraded node, and its `command` or `module` if that is another. */
+  readonly upgrade?: Pick<Stepped, 'command' | 'module'> & Options;
   readonly hunt?: object;
   readonly consistencyModel?: string;
 }
@@ -68,12 +71,24 @@ export const nodeAdapterFields: Readonly<Record<string, z.ZodType>> = {
   consistencyModel: allowed(z.string(), 'the name of a model'),
 };
 
+const programFields = {
+  command: systemData.decoder,
+  module: allowed(z.string().regex(/\.[cm]?[jt]s$/), 'a TypeScript or JavaScript file'),
+};
+
+/** These operations refine `membership`. */
+const ofMembership = ['learners', 'rejoin', 'replace', 'single-voter'];
+
 export const steppedSchema = fieldsOf(
   {
     ...nodeAdapterFields,
+    upgrade: z
+      .object(programFields)
+      .partial()
+      .catchall(allowed(z.union([z.string(), z.number(), z.boolean()]), 'a value of that option'))
+      .refine(({ command, module }) => !command || !module, 'either `command` or `module`'),
     stepped: fieldsOf({
-      command: systemData.decoder,
-      module: allowed(z.string().regex(/\.[cm]?[jt]s$/), 'a TypeScript or JavaScript file'),
+      ...programFields,
       tickMs: allowed(z.number().min(10).max(60_000), 'a number from 10 to 60000'),
       fifo: allowed(z.boolean(), 'true or false'),
       source: allowed(z.boolean(), 'true or false'),
@@ -92,8 +107,8 @@ export const steppedSchema = fieldsOf(
         ({ operations: given }) =>
           !Array.isArray(given) ||
           given.includes('membership') ||
-          !given.some((one) => ['learners', 'rejoin', 'single-voter'].includes(one)),
-        '`membership` beside `learners`, `rejoin` or `single-voter`',
+          !given.some((one) => ofMembership.includes(one)),
+        '`membership` beside `learners`, `rejoin`, `replace` or `single-voter`',
       )
       .refine(
         ({ operations: given, fixedLearners }) =>

@@ -1,6 +1,7 @@
 /** Runs the built-in node program, `src/builtin/node/main.ts`, on a real cluster. */
 
 import { join } from 'node:path';
+import { firstOptions } from '#nemesis/upgrade';
 import { type Operator, Unavailable } from '#nemesis/world/world';
 import type { DevicesOf } from '../../cluster/devices.ts';
 import {
@@ -115,7 +116,7 @@ export function builtinProgram(program: BuiltinProgramOptions): Program<NodeStat
   const reconfigure: OperatorParts['reconfigure'] = (node, options) => {
     if (options === 'first' || upgraded === undefined) {
       changed.delete(node);
-      return 'its first options';
+      return firstOptions;
     }
     const settings = upgraded(options === 'others' ? undefined : options);
     const { options: its, limits } = settings;

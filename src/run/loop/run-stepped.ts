@@ -20,10 +20,11 @@ export const named = (spec: TestSpec): Named => ({
 });
 
 /** Undefined unless the program shares one ordinary process, and is not traced. */
-export async function explorerFor({ system, sim, env }: TestSpec): Promise<Explorer | undefined> {
+export async function explorerFor(spec: TestSpec): Promise<Explorer | undefined> {
+  const { system, sim, env } = spec;
   const { isolated, shim } = sim?.stepLoop ?? { shim: true };
   if (isolated || shim || env?.[traceVariable] !== undefined) return undefined;
-  return programSimulatorOf(system)?.loop?.explorer();
+  return programSimulatorOf(system)?.loop?.explorer(spec);
 }
 
 /**

@@ -13,8 +13,9 @@ import { allNodes } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { ProgramRun } from './jobs.ts';
 
-/** Whether any fault of the schedule erases a node's storage. */
-export const erasesStorage = ({ schedule }: TestSpec): boolean =>
+/** Whether any fault of the schedule, or the episode, may erase a node's storage. */
+export const erasesStorage = ({ schedule, episode }: TestSpec): boolean =>
+  episode?.replaces === true ||
   schedule.some(({ fault }) => storageEffectOf(fault.kind, fault) === 'erases');
 
 /**

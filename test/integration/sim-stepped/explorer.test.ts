@@ -36,6 +36,8 @@ describe('the explorer', () => {
     'promise-not-stored',
     'late-request-lowers-session',
     'snapshot-omits-sessions',
+    'stale-ack',
+    'rollback-drops-entries',
   ]) {
     it(`finds ${bug}, and passes its twin with the same seed`, async () => {
       const [faulty, twin] = [await subjectOf(bug, 'bug'), await subjectOf(bug, 'twin')];

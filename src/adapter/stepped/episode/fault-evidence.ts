@@ -2,6 +2,7 @@
 
 import { linkText } from '#nemesis/links-around';
 import { cutOff } from '#nemesis/schedule/strikes';
+import { firstOptions } from '#nemesis/upgrade';
 import { type Counts, type Miss, observed } from '#packages/core/observation';
 import { type Fault, unsyncedIn } from '../explorer/faults.ts';
 import type { Link } from '../explorer/links.ts';
@@ -67,6 +68,18 @@ function watchCrash({ spec, nodes }: Fault): Observe {
   return () => ({ strike, observation: observed(counts, unwritten) });
 }
 
+/** Like the fault of a schedule, it names the options with which each node restarts. */
+function watchUpgrade({ nodes }: Fault, { setup }: World): Observe {
+  const restarted = Object.fromEntries(
+    nodes.map(({ name, options }) => [name, options === setup.options ? firstOptions : options]),
+  );
+  return () => ({
+    detail: { restarted },
+    strike: { kind: 'killed', nodes: namesOf(nodes) },
+    observation: { kind: 'observed', counts: { 'nodes upgraded': nodes.length } },
+  });
+}
+
 /** Call it before the fault takes effect. `writes` counts those of some nodes so far. */
 export function watchFault(
   fault: Fault,
@@ -81,6 +94,7 @@ export function watchFault(
       observation: { kind: 'observed', counts: { [label]: nodes.length } },
     });
   if (spec.kind === 'partition') return watchPartition(fault, world);
+  if (spec.kind === 'upgrade') return watchUpgrade(fault, world);
   if (unsyncedIn(spec)) return watchCrash(fault);
   if (spec.kind === 'pause') return at('paused', 'nodes paused');
   if (spec.kind === 'clock') return at('clock', 'clocks changed');

@@ -60,8 +60,8 @@ class Processes implements Witness {
     this.#roundTrips = roundTrips;
   }
 
-  started({ name, index }: Pick<WorldNode, 'name' | 'index'>): void {
-    const [exchange, effects] = [this.#roundTrips.attach(name), [] as Effect[]];
+  started({ name, index, options }: Pick<WorldNode, 'name' | 'index'> & Partial<WorldNode>): void {
+    const [exchange, effects] = [this.#roundTrips.attach(name, options), [] as Effect[]];
     exchange.attach(name, { receive: (effect) => effects.push(effect), wake: () => undefined });
     this.#exchanges.set(name, exchange);
     this.#effects[index] = effects;

@@ -136,6 +136,19 @@ export class Recording implements Witness {
     this.operations.decommissioned(node);
   }
 
+  replaced({ name }: WorldNode): void {
+    const { nowNs } = this.#world;
+    this.#faults.push({
+      spec: { kind: 'membership', change: 'erase' },
+      resolved: [name],
+      leader: this.#leader,
+      beginNs: nowNs,
+      endNs: nowNs,
+      outcome: { kind: 'installed' },
+      observation: { kind: 'observed', counts: { 'disks erased': 1 } },
+    });
+  }
+
   injected(fault: Fault): void {
     const { spec, nodes } = fault;
     const writes = (of: readonly WorldNode[]): number =>

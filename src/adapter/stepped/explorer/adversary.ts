@@ -18,6 +18,7 @@ import { Plan } from './plan.ts';
 import type { Policy } from './policy.ts';
 import { blackout, type Probe } from './probes.ts';
 import type { Profile } from './profile.ts';
+import { Replacement } from './replacement.ts';
 import { backlogPerBeat, Requests, readOf } from './requests.ts';
 import { Retries } from './retries.ts';
 import { Rewinds } from './rewinds.ts';
@@ -57,6 +58,7 @@ export class Adversary implements Policy {
   readonly #mail: Mail;
   readonly #means: Means;
   readonly #retries: Retries | undefined;
+  readonly #replacement: Replacement | undefined;
   /** By signature: how often it has occurred. */
   readonly #counts = new Map<number, number>();
   readonly #rewinds = new Rewinds();
@@ -89,6 +91,7 @@ export class Adversary implements Policy {
     this.#mail = new Mail(world, profile, this.#dice);
     this.#means = { plan: this.#plan, mail: this.#mail, requests: new Requests(world, this.#dice) };
     this.#retries = world.own && new Retries(this.#means, world.own);
+    this.#replacement = world.setup.episode.replaces && new Replacement(this.#means);
     this.#lengthMs = lengthMs;
     this.#deposeAtMs = 4 * world.setup.electionTimeoutMs;
   }
@@ -106,7 +109,7 @@ export class Adversary implements Policy {
 
   react(action: Action, effects: readonly Effect[]): void {
     if (this.#mail.isEased || this.#isEnding || this.#plan.length > limits.planned) return;
-    if (this.#retries?.isAtClient(action)) return;
+    if (this.#retries?.isAtClient(action) || this.#replacement?.needsCalm) return;
     const only = 'node' in action ? this.#world.nodeOf(action.node) : undefined;
     if (only) this.#reactAt(only, action, effects);
     else for (const node of this.#world.nodes) this.#reactAt(node, action, effects);
@@ -122,6 +125,8 @@ export class Adversary implements Policy {
     if (action?.do === 'heal') mail.flush();
     if (action?.do === 'time') mail.release();
     if (this.#profile.scalesDown && world.membership.hasRequests) this.#decommission();
+    // Another election would reset what the leader knows of the new machine.
+    if (this.#replacement?.follow() && this.#dice.chance(0.6)) this.#endAfter(beatsPerTimeout);
     if (this.#reactions.length > 0) this.#makeDueMoves();
     const isQueuing = action !== undefined && 'queued' in action;
     for (const node of world.nodes) {
@@ -183,7 +188,9 @@ export class Adversary implements Policy {
     this.#followUps = 0;
     plan.pass(beats);
     plan.healDue(world.elapsedMs + beats * plan.beatMs);
-    if (!this.#mail.isEased && !this.#isEnding && !this.#retries?.needsCalm) this.#planMoves(beats);
+    const needsCalm = this.#retries?.needsCalm || this.#replacement?.needsCalm;
+    if (!this.#mail.isEased && !this.#isEnding && !needsCalm) this.#planMoves(beats);
+    if (!this.#isEnding) this.#replacement?.advance();
     if (!this.#isIdle) this.#planRequests(beats);
     return true;
   }
@@ -327,17 +334,19 @@ export class Adversary implements Policy {
     sender: WorldNode | undefined,
   ): void {
     const world = this.#world;
-    if (probe.endsAfter !== undefined) {
-      [this.#isEnding, this.#reactions] = [true, []];
-      this.#isIdle = this.#dice.chance(0.7);
-      this.#endMs = world.elapsedMs + probe.endsAfter * this.#plan.beatMs;
-    }
+    if (probe.endsAfter !== undefined) this.#endAfter(probe.endsAfter);
     const move = { make: (means: Means) => probe.make(means, node, sender) };
     this.#reactions.push({
       move,
       target: node,
       due: world.trace.length + (probe.lag ?? 0) * world.nodes.length,
     });
+  }
+
+  #endAfter(beats: number): void {
+    [this.#isEnding, this.#reactions] = [true, []];
+    this.#isIdle = this.#dice.chance(0.7);
+    this.#endMs = this.#world.elapsedMs + beats * this.#plan.beatMs;
   }
 
   /** The node itself, the sender of its message, or a leader. */

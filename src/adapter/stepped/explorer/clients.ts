@@ -32,6 +32,8 @@ export class Clients {
   /** The updates and the reads that have succeeded. */
   updates = 0;
   reads = 0;
+  /** The highest ID of those updates. */
+  updateId = 0;
   /** Of the latest of those updates. */
   updatedKey = '';
   /** By key, in the order of first use: the value of the last operation that succeeded. */
@@ -130,7 +132,10 @@ export class Clients {
       const { value } = completion;
       this.seen.set(op.key, op.f === 'cas' ? (value as unknown[])[1] : value);
       if (op.f === 'read') this.reads += 1;
-      else if (op.f !== 'delete') [this.updates, this.updatedKey] = [this.updates + 1, op.key];
+      else if (op.f !== 'delete') {
+        [this.updates, this.updatedKey] = [this.updates + 1, op.key];
+        this.updateId = Math.max(this.updateId, id);
+      }
     }
     for (const witness of this.#witnesses) witness.completed?.(operation, completion, server);
   }

@@ -16,7 +16,7 @@ export interface Fault {
 
 /** Returns what a crash does to unsynced writes; undefined for any other fault. */
 export function unsyncedIn(spec: FaultSpec): Unsynced | undefined {
-  if (spec.kind === 'kill') return 'kept';
+  if (spec.kind === 'kill' || spec.kind === 'upgrade') return 'kept';
   if (spec.kind !== 'power-loss') return undefined;
   return spec['unsynced'] === 'torn' ? 'torn' : 'lost';
 }

@@ -1,10 +1,11 @@
 /** Runs quick episodes on a program, in the fastest way that gives each the result it has alone. */
 
 import { perCommand } from '#packages/core/command-scope';
+import type { Program } from '../builds.ts';
 import { commonStartMs } from '../clock.ts';
 import { contractVersion, effectsIn } from '../contract.ts';
 import { ContractError } from '../contract-error.ts';
-import type { Program, SteppedSystem } from '../system.ts';
+import type { SteppedSystem } from '../system.ts';
 import type { Batch } from './in-module.ts';
 import { lineOf, runInLanes } from './lanes.ts';
 import { falseAssertion, fatalLine, type Result, type Shared, type Task } from './quick-episode.ts';

@@ -10,7 +10,7 @@ export class Link {
   readonly messages: Message[] = [];
   /** The partitions that block it. */
   cuts = 0;
-  /** Unless it carries datagrams, no earlier message can arrive any more. */
+  /** No earlier message can arrive any more. */
   next = 0;
 }
 
@@ -60,7 +60,11 @@ export class Links {
 
   /** A new process gets nothing that was sent on a connection to an earlier one. */
   reconnect(to: WorldNode): void {
-    if (this.#kind === 'datagram') return;
+    if (this.#kind !== 'datagram') this.discardTo(to);
+  }
+
+  /** No message that has been sent to this node arrives any more. */
+  discardTo(to: WorldNode): void {
     for (let from = 0; from < this.#count; from += 1) {
       const link = this.#links[from * this.#count + to.index] as Link;
       link.next = link.messages.length;

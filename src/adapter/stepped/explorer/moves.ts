@@ -124,6 +124,21 @@ function outage({ plan }: Means, node: WorldNode): void {
   plan.inject(crashOf(plan), [node], plan.dice.between(1, 4) * timeout);
 }
 
+/**
+ * Takes the next node through a rolling upgrade, or through its rollback. The direction changes
+ * once all have the same build, and sometimes earlier.
+ */
+function upgrade({ plan }: Means, node: WorldNode): void {
+  const { dice, nodes, world } = plan;
+  const running = nodes.filter(({ isUp }) => isUp);
+  const due = () =>
+    running.filter(({ options }) => (options === world.setup.options) !== plan.rollsBack);
+  if (due().length === 0 || dice.chance(0.15)) plan.rollsBack = !plan.rollsBack;
+  const next = due().includes(node) ? node : dice.pick(due());
+  if (next)
+    plan.inject({ kind: 'upgrade' }, [next], dice.chance(0.7) ? 0 : dice.between(2, timeout));
+}
+
 function pause({ plan }: Means, node: WorldNode): void {
   plan.healAll('pause');
   if (plan.dice.chance(0.5)) plan.healAll('partition');
@@ -214,6 +229,14 @@ export const moves: Readonly<Record<string, Move>> = {
     isWork: true,
     isPossible: (setup) => needs('transfer')(setup) || setup.spares.length > 0,
     make: ({ plan }, node) => operate(plan, node),
+  },
+  upgrade: {
+    weight: 12,
+    share: 1,
+    deposes: 2,
+    isFault,
+    isPossible: (setup) => needs('upgrade')(setup) && setup.upgraded !== undefined,
+    make: upgrade,
   },
   slowLink: impairment('slow-link', (beatMs) => ({ latencyMs: Math.ceil((beatMs * timeout) / 2) })),
   loss: impairment('loss'),

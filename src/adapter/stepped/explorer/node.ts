@@ -30,6 +30,10 @@ export class WorldNode {
   isUp = false;
   isPaused = false;
   isDecommissioned = false;
+  /** Whether a new machine has taken its name. */
+  wasReplaced = false;
+  /** For its next start. */
+  options: object;
 
   // As it has reported them.
   role: Extract<Effect, { type: 'role' }>['role'] = 'follower';
@@ -53,7 +57,8 @@ export class WorldNode {
   /** Defined while a blocking write is not durable: the effects that wait for it. */
   held: Effect[] | undefined;
 
-  constructor(name: string, index: number) {
+  constructor(name: string, index: number, options: object = {}) {
+    this.options = options;
     this.name = name;
     this.index = index;
   }
@@ -75,6 +80,12 @@ export class WorldNode {
       if (write.async) this.owedSyncs += 1;
     }
     return hasReplaced;
+  }
+
+  /** A machine with an empty disk takes the name of this decommissioned node. */
+  replace(): void {
+    [this.isDecommissioned, this.wasReplaced] = [false, true];
+    [this.durable, this.members, this.term] = [[], undefined, 0];
   }
 
   /** Ends its process. `bits` decide how many writes survive if they are `torn`. */

@@ -26,7 +26,9 @@ function changesAt({ world }: Plan, server: WorldNode): Request[] {
 export function operate(plan: Plan, node: WorldNode): void {
   const { world, dice } = plan;
   const server = node.role === 'leader' ? node : dice.pick(plan.servers);
-  const changes = world.setup.spares.length > 0 ? changesAt(plan, server) : [];
+  // Any other change would prevent the replacement.
+  const isReplacing = world.setup.episode.replaces && !world.nodes.some((one) => one.wasReplaced);
+  const changes = world.setup.spares.length > 0 && !isReplacing ? changesAt(plan, server) : [];
   if (plan.allows('transfer') && (changes.length === 0 || dice.chance(0.3))) {
     const others = plan.nodes.filter((one) => one !== server);
     if (others.length > 0) plan.operate(server, 'transfer', dice.pick(others));

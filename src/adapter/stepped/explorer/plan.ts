@@ -19,6 +19,8 @@ export class Plan {
   readonly world: World;
   readonly dice: Dice;
   readonly beatMs: number;
+  /** The direction of the rolling upgrade. */
+  rollsBack = false;
   readonly #actions: Action[] = [];
   #injected: Injected[] = [];
 

@@ -55,5 +55,9 @@ export function rulesWitness(
     onNodeEvent: () => undefined,
     onActivity: undefined,
   });
-  return new Observing(observer, recorder);
+  const replaced: Witness['replaced'] = ({ name }) => {
+    const span = { fromNs: nowNs(), untilNs: Infinity };
+    invariants.erase({ kind: 'membership', nodes: [name], ...span, effect: 'erases' });
+  };
+  return Object.assign(new Observing(observer, recorder), { replaced });
 }

@@ -3,10 +3,10 @@
  */
 
 import type { Assertion } from '#checkers/assertions';
+import type { Program } from '../builds.ts';
 import { maxLineLength } from '../contract.ts';
 import { InputCounts } from '../input-counts.ts';
 import { type Borrowed, borrowProcess } from '../loop/programs.ts';
-import type { Program } from '../system.ts';
 
 /** The process has exited, timed out, or printed something other than its responses. */
 export class ProcessLost extends Error {}

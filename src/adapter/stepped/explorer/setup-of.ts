@@ -15,6 +15,7 @@ export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Na
   const { options, timing } = stepped.settings(spec.systemOptions as Options);
   const { operations = usualOperations, fifo = false } = stepped.declared;
   const { actions: _actions, search: _search, ...episode } = spec.episode as Episode;
+  const { upgrade } = stepped.system;
   const goroutines = stepped.stalls && sim?.goroutines;
   const { fatal, ignore } = logRulesOf(stepped.system.logs);
   return {
@@ -28,6 +29,7 @@ export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Na
     fixedLearners: stepped.declared.fixedLearners,
     spares: spares.slice(0, episode.spares),
     options: options as object,
+    upgraded: upgrade && { ...(options as object), ...upgrade },
     electionTimeoutMs: timing.electionTimeoutMs,
     tickMs: timing.heartbeatMs,
     opTimeoutMs: spec.longOpTimeoutMs ?? spec.opTimeoutMs,

@@ -17,6 +17,8 @@ export interface Setup extends Pick<TestSpec, WorkloadFields | 'inferred'> {
   /** The nodes that may join. */
   readonly spares: readonly string[];
   readonly options: object;
+  /** The options of an upgraded node, if the adapter has an `upgrade`. */
+  readonly upgraded?: object | undefined;
   readonly electionTimeoutMs: number;
   readonly tickMs: number;
   readonly opTimeoutMs: number;

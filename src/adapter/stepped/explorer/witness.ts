@@ -32,6 +32,8 @@ export interface Witness {
   requested?(action: OperatorAction): void;
   refused?(action: OperatorAction): void;
   decommissioned?(node: WorldNode): void;
+  /** Called before the first start of the new machine. */
+  replaced?(node: WorldNode): void;
   injected?(fault: Fault): void;
   healed?(fault: Fault): void;
 }

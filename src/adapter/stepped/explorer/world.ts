@@ -63,10 +63,12 @@ export class World {
 
   constructor(setup: Setup, seed: number, workload: Workload, witnesses: readonly Witness[]) {
     this.setup = setup;
-    this.nodes = [...setup.nodes, ...setup.spares].map((name, i) => new WorldNode(name, i));
+    this.nodes = [...setup.nodes, ...setup.spares].map(
+      (name, i) => new WorldNode(name, i, setup.options),
+    );
     this.links = new Links(setup.episode.links, this.nodes.length);
     this.clients = new Clients(setup.clients, workload, witnesses);
-    this.membership = new Membership(this.nodes, setup.nodes.length, setup.operations);
+    this.membership = new Membership(this.nodes, setup, this.clients);
     this.#seed = seed;
     this.#byName = new Map(this.nodes.map((node) => [node.name, node]));
     this.#witnesses = witnesses;
@@ -215,7 +217,7 @@ export class World {
   }
 
   #start(node: WorldNode): void {
-    const { nodes, options, tickMs, schedule } = this.setup;
+    const { nodes, tickMs, schedule } = this.setup;
     const bits = mix(this.#seed, 64 * ++node.starts + node.index);
     // Each start has a time of its own, because a library may use that as its seed or its epoch.
     if (this.nowNs > 0) this.#setTime(this.nowNs + 1e6);
@@ -224,13 +226,13 @@ export class World {
     node.nextTickMs = this.elapsedMs + node.skewMs + 1 + (mix(bits, 1) % Math.ceil(tickMs));
     this.links.reconnect(node);
     for (const witness of this.#witnesses) witness.started?.(node);
-    const { name } = node;
+    const { name, options } = node;
     this.#step.push({
       type: 'start',
       node: name,
       now,
       version: contractVersion,
-      nodes: node.index < nodes.length ? nodes : [],
+      nodes: node.index < nodes.length && !node.wasReplaced ? nodes : [],
       records: [...node.durable],
       options,
       seed: bits >>> 1,
@@ -253,16 +255,25 @@ export class World {
     const subject = this.#byName.get(action.subject);
     if (subject === undefined || !this.membership.allows(action.f, subject)) return false;
     this.membership.note(action.f, subject);
-    if (subject.starts === 0) this.#start(subject);
+    const isReplaced = subject.isDecommissioned;
+    if (isReplaced) this.#replace(subject);
+    if (isReplaced || subject.starts === 0) this.#start(subject);
     node.queued.push(this.clients.operate(action));
     this.#run(node);
     return true;
   }
 
+  /** The new machine gets no message for the old one, which it could take for a response. */
+  #replace(node: WorldNode): void {
+    node.replace();
+    this.links.discardTo(node);
+    for (const witness of this.#witnesses) witness.replaced?.(node);
+  }
+
   #decommission(node: WorldNode): boolean {
     if (!this.membership.isGone(node)) return false;
     this.#crash(node, 'kept');
-    node.isDecommissioned = true;
+    this.membership.decommission(node);
     for (const witness of this.#witnesses) witness.decommissioned?.(node);
     return true;
   }
@@ -286,6 +297,7 @@ export class World {
     const fault = { id, spec, nodes, cuts: cutsOf(spec, nodes, this.nodes) };
     const unsynced = unsyncedIn(spec);
     this.faults.set(id, fault);
+    if (spec.kind === 'upgrade') for (const node of nodes) this.#switchBuild(node);
     for (const witness of this.#witnesses) witness.injected?.(fault);
     for (const [from, to] of fault.cuts) this.links.of(from, to).cuts += 1;
     for (const node of nodes) {
@@ -298,6 +310,12 @@ export class World {
       }
     }
     return true;
+  }
+
+  /** An upgraded node is rolled back. */
+  #switchBuild(node: WorldNode): void {
+    const { options, upgraded = options } = this.setup;
+    node.options = node.options === options ? upgraded : options;
   }
 
   #heal(id: number): boolean {

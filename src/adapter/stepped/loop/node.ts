@@ -67,12 +67,15 @@ export class LoopNode implements SimProcess {
   /** Defined while it is paused. */
   #backlog: Arrival[] | undefined;
   #lastRequest = 0;
+  /** Whether it starts without initial members. */
+  #joins: boolean;
 
   constructor(parts: NodeParts) {
     const { id, key, context, options } = parts;
     const { timeline } = context;
     this.#parts = parts;
     this.id = id;
+    this.#joins = !context.nodes.includes(id);
     this.program = parts.program;
     this.clock = new NodeClock(clockSetupOf(options).startMs ?? uptimeMsOf(mix(key, 1)));
     this.disk = new LoopDisk({
@@ -116,6 +119,8 @@ export class LoopNode implements SimProcess {
   /** Continues with the disk, the clock and the process that an episode has left. */
   takeOver(node: WorldNode, reports: Reports | undefined): void {
     this.starts = node.starts;
+    this.program = { ...this.program, options: { ...node.options } };
+    this.#joins ||= node.wasReplaced;
     this.disk.restore(node.durable);
     this.clock.jump(this.#stamp.timeNs, node.skewMs);
     if (node.isUp && reports) this.#connect(reports, runningOf(node));
@@ -129,7 +134,7 @@ export class LoopNode implements SimProcess {
     const headStartMs = startMs === undefined || running ? 0 : index;
     this.replica = new SteppedReplica(
       {
-        config: { self: id, members: context.nodes.includes(id) ? context.nodes : [], timing },
+        config: { self: id, members: this.#joins ? [] : context.nodes, timing },
         options,
         durable: this.disk.records,
         random: countingRandom(mix(key, 3 + this.starts), context.timeline),
@@ -141,7 +146,7 @@ export class LoopNode implements SimProcess {
           reports.onEvent(event);
           this.#onEvent(event);
         },
-        exchange: roundTrips.attach(id),
+        exchange: roundTrips.attach(id, options),
         wake: () => undefined,
         hasTimers,
         stalls: this.#parts.stalls,

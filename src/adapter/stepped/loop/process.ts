@@ -8,9 +8,9 @@ import { type Guardian, startGuardian } from '../../../cluster/guardian.ts';
 import { unreaped } from '../../../cluster/unreaped.ts';
 import { readBusySeconds } from '../../../sim/runtime/kernel/turns.ts';
 import { AssertionFile } from '../assertion-file.ts';
+import type { Program } from '../builds.ts';
 import { wordsOf } from '../module-command.ts';
 import { Preamble } from '../preamble.ts';
-import type { Program } from '../system.ts';
 import { tracedWords } from '../trace/command.ts';
 import { StderrFile } from './stderr-file.ts';
 
@@ -68,7 +68,7 @@ export class OrdinaryProcess {
   #guardian: Promise<Guardian | undefined> | undefined;
 
   constructor(program: Program, env: object | undefined) {
-    const [file = '', ...args] = tracedWords(env) ?? wordsOf(program);
+    const [file = '', ...args] = tracedWords(env, program) ?? wordsOf(program);
     // In its own process group, so that Ctrl-C does not look like a crash.
     const child = spawn(file, args, {
       cwd: program.cwd,

@@ -5,9 +5,10 @@ import { afterCommand, perCommand } from '#packages/core/command-scope';
 import { getOrCreate } from '#packages/core/maps';
 import { describeExit } from '../../../sim/runtime/exit-reason.ts';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
+import type { Program } from '../builds.ts';
 import { ProgramEnd, type ProgramHooks, type RunningProgram } from '../program.ts';
 import { SimulatedProgram } from '../simulated-program.ts';
-import type { Program, SteppedSystem } from '../system.ts';
+import type { SteppedSystem } from '../system.ts';
 import { type Listener, OrdinaryProcess } from './process.ts';
 
 /** A new process now and then bounds what a program leaks from test to test. */

@@ -1,6 +1,7 @@
 /** The processes of one test of the step loop, and the round trips to them. */
 
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
+import { type Program, programFor } from '../builds.ts';
 import type { Exchange } from '../exchange.ts';
 import { InputCounts } from '../input-counts.ts';
 import type { ProgramOutput } from '../output.ts';
@@ -17,8 +18,8 @@ export class RoundTrips {
   readonly #context: LoopContext;
   readonly #hooks: ProgramHooks;
   readonly #isIsolated: boolean;
-  /** By node, or with the empty name if they share it. */
-  readonly #programs = new Map<string, RunningProgram>();
+  /** By node, or by build if they share it. */
+  readonly #programs = new Map<string | Program, RunningProgram>();
   #wait: (PromiseWithResolvers<void> & { pending: number }) | undefined;
   #failure: Error | undefined;
 
@@ -45,18 +46,19 @@ export class RoundTrips {
     };
   }
 
-  /** Returns the exchange of a node that starts. */
-  attach(node: string): Exchange {
-    const name = this.#isIsolated ? node : '';
-    const program =
-      this.#programs.get(name) ??
-      startProgram(this.#stepped, this.#context, this.#hooks, name || undefined);
-    this.#programs.set(name, program);
-    return program.exchange;
+  /** Returns the exchange of a node that starts with these options. */
+  attach(node: string, options: unknown = this.#context.spec.systemOptions): Exchange {
+    const program = programFor(this.#stepped, options);
+    const name = this.#isIsolated ? node : undefined;
+    const running =
+      this.#programs.get(name ?? program) ??
+      startProgram({ ...this.#stepped, program }, this.#context, this.#hooks, name);
+    this.#programs.set(name ?? program, running);
+    return running.exchange;
   }
 
   detach(node: string): void {
-    this.#programs.get('')?.exchange.detach(node);
+    for (const { exchange } of this.#programs.values()) exchange.detach(node);
     this.#programs.get(node)?.close(false);
     this.#programs.delete(node);
   }

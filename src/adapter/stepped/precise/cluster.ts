@@ -1,6 +1,7 @@
 /** Stepped nodes on the driver, network and write-ahead log of the built-in algorithms. */
 
 import { BadInput } from '#packages/core/errors';
+import { getOrCreate } from '#packages/core/maps';
 import type { ReplicaSetup } from '../../../builtin/consensus/replica.ts';
 import { fatalMarks } from '../../../builtin/node/error-message.ts';
 import { PortableCluster } from '../../../builtin/sim/cluster.ts';
@@ -13,6 +14,7 @@ import { SimulatedEvents } from '../../../system-kind/events/simulated-events.ts
 import type { SimulatedContext, SimulatedNode } from '../../../system-kind/simulated-system.ts';
 import { shortStepMs } from '../../../system-kind/step-loop.ts';
 import type { Options } from '../../system.ts';
+import { type Program, programFor } from '../builds.ts';
 import { ClientPool } from '../clients/pool.ts';
 import { serverOf } from '../clients/server.ts';
 import { type ClockSetup, clockSetupOf } from '../clock.ts';
@@ -32,6 +34,7 @@ const shortestStepNs = 1000;
 
 export class SteppedCluster {
   readonly cluster: PortableCluster;
+  /** Of the build with which the nodes start. */
   readonly program: SimulatedProgram;
   readonly output: ProgramOutput;
   readonly trace: TraceRecorder | undefined;
@@ -44,6 +47,8 @@ export class SteppedCluster {
   lastId = 0;
   /** By node: that of its latest process. */
   readonly #replicas = new Map<string, SteppedReplica>();
+  readonly #programs = new Map<Program, SimulatedProgram>();
+  readonly #stepped: SteppedSystem;
   readonly #context: SimulatedContext;
   readonly #clocks: ClockSetup;
   readonly #stalls: ReplicaParts['stalls'];
@@ -53,7 +58,7 @@ export class SteppedCluster {
     const program = stepped.settings(context.options as Options);
     const options = simulation.environment as SimOptions;
     const all = [...nodes, ...spares];
-    this.#context = context;
+    [this.#stepped, this.#context] = [stepped, context];
     this.output = new ProgramOutput({
       logOf: (node) => this.observer.logOf(node),
       nowNs: () => simulation.timeline.nowNs(),
@@ -81,7 +86,7 @@ export class SteppedCluster {
       onActivity: context.onActivity,
     });
     this.trace = traceRecorder(simulation.nodeEnv, () => simulation.timeline.nowNs());
-    this.program = this.#startProgram(stepped, all, options.stepMs);
+    this.program = this.#programFor(context.options);
     this.cluster = new PortableCluster(
       {
         nodes,
@@ -111,24 +116,34 @@ export class SteppedCluster {
     return this.nodes.get(this.cluster.node(name).id) as SimulatedNode;
   }
 
+  /** The nodes of one build share a process. */
+  #programFor(options: unknown): SimulatedProgram {
+    const program = programFor(this.#stepped, options);
+    return getOrCreate(this.#programs, program, () =>
+      this.#startProgram({ ...this.#stepped, program }),
+    );
+  }
+
   /** Inputs collect until the next multiple of `stepMs`. */
-  #startProgram(stepped: SteppedSystem, nodes: string[], stepMs = 0): SimulatedProgram {
-    const { simulation, shortStepsFromNs = Infinity } = this.#context;
+  #startProgram(stepped: SteppedSystem): SimulatedProgram {
+    const { simulation, nodes, spares = [], shortStepsFromNs = Infinity } = this.#context;
+    const { stepMs = 0 } = simulation.environment as SimOptions;
     const { timeline } = simulation;
     const nextStepNs = (nowNs: number): number => {
       const ms = nowNs < shortStepsFromNs ? stepMs : shortStepMs;
       const stepNs = Math.max(shortestStepNs, Math.round(ms * 1e6));
       return (Math.floor(nowNs / stepNs) + 1) * stepNs;
     };
-    const flush = { fire: () => this.program.exchange.flush() };
-    return new SimulatedProgram(stepped, simulation, {
-      nodes,
+    const flush = { fire: () => program.exchange.flush() };
+    const program: SimulatedProgram = new SimulatedProgram(stepped, simulation, {
+      nodes: [...nodes, ...spares],
       hasClients: stepped.clientNetwork !== undefined,
       output: this.output,
       onTrace: this.trace?.record,
       schedule: () => timeline.push(nextStepNs(timeline.nowNs()), flush),
       onError: (error) => simulation.abort(testErrorOf(stepped.file, error)),
     });
+    return program;
   }
 
   #createPool(stepped: SteppedSystem, nodes: string[], sim: SimOptions): ClientPool | undefined {
@@ -193,13 +208,14 @@ export class SteppedCluster {
     const account = simulation.work.account(id);
     machine.starts += 1;
     simulation.logs.set(id, log);
+    for (const { exchange } of this.#programs.values()) exchange.detach(id);
     const reports = this.observer.started(id);
     const config = { ...setup.config, members: nodes.includes(id) ? nodes : [] };
     const replica = new SteppedReplica(
       { ...setup, config },
       {
         ...reports,
-        exchange: this.program.exchange,
+        exchange: this.#programFor(setup.options).exchange,
         wake,
         hasTimers: this.#clocks.hasTimers,
         stalls: this.#stalls,

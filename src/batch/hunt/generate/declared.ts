@@ -58,7 +58,7 @@ export function usualKindsOf({ system, systemOptions = {}, nodes }: HuntSubject)
 }
 
 /** To declare an operation is to say that it is safe. */
-const operationKinds = ['maintenance', 'membership', 'transfer'];
+const operationKinds = ['maintenance', 'membership', 'transfer', 'upgrade'];
 
 /** Why a default hunt does not use this kind; undefined if it does. */
 function whyOmitted(

@@ -180,7 +180,13 @@ export function episodeTest(
   const episodes = Math.ceil(
     episodesPerSeed * Math.min(1, 3 / nodes) * Math.min(1, (timeouts.longest * t) / ms),
   );
-  const faults = kinds.filter(isExploredKind);
+  const replaces =
+    changes &&
+    loop.operations.includes('replace') &&
+    stratified([true, false, false], seed, 'replace');
+  // An episode with two builds has no search, so most are without one.
+  const upgrades = kinds.length === 1 || stratified([true, false, false], seed, 'upgrade');
+  const faults = kinds.filter((kind) => isExploredKind(kind) && (upgrades || kind !== 'upgrade'));
   return {
     ...spec,
     focus: changes ? 'operations' : 'elections',
@@ -193,6 +199,7 @@ export function episodeTest(
       faults,
       links: linksOf(kinds, loop, seed),
       spares,
+      ...(replaces && { replaces }),
       ...(outage && { outage }),
       search: { episodes: isRecorded ? Math.ceil(episodes / 2) : episodes },
     },

@@ -27,6 +27,7 @@ const exploredKinds = [
   'disk',
   'membership',
   'transfer',
+  'upgrade',
 ];
 
 export const isExploredKind = (kind: string): boolean => exploredKinds.includes(kind);
