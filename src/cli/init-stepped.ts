@@ -6,6 +6,7 @@ import { parse } from 'yaml';
 import { BadInput } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import { printLine } from '#packages/core/invocation';
+import { shellWord } from '#packages/core/shell-word';
 import { readUserYaml } from '#packages/core/user-files/yaml';
 import { plain } from '#reports/kit/text';
 import { describedSystem } from '../adapter/described.ts';
@@ -19,21 +20,59 @@ import { maelstromAdapter } from '../systems/maelstrom/adapter.ts';
 import type { MaelstromDraft } from './draft/glues.ts';
 import { type Glue, glues, languages, threadsNode } from './draft/glues.ts';
 import { nameOfFolder, treeAt } from './draft/inspect.ts';
-import { chooseGlue, needsNamespaces, pythonThreadsIn } from './draft/library.ts';
+import {
+  chooseGlue,
+  isSingleDecree,
+  needsNamespaces,
+  pythonThreadsIn,
+  unimportableGo,
+} from './draft/library.ts';
 import { maelstromText, steppedText } from './draft/node-text.ts';
 import { socketsText } from './draft/sockets-text.ts';
 import { fields } from './draft/text.ts';
-import type { Tree } from './draft/toolchain.ts';
+import { sourceText, type Tree } from './draft/toolchain.ts';
 import { checkAdapterFile, checkCommand, refuseToReplace, writeAdapter } from './init-files.ts';
 import { updateGlue } from './init-update.ts';
 import { projectFile, projectFiles } from './project.ts';
 
-function notesOn(glue: Glue, reason: string, tree: Tree): readonly string[] {
+/** `init` replaces no file, so another choice begins with this command. */
+export const removal = (file: string): string =>
+  `rm -r ${[file, join(dirname(file), nodeFolder)].map(shellWord).join(' ')}`;
+
+function goLinkNotes(tree: Tree): readonly string[] {
+  const files = unimportableGo(tree);
+  const main = files.find((file) => /^func main\(/m.test(sourceText(tree, file)));
+  if (files.length === 0) return [];
+  const links = files.flatMap((file) => (file === main ? [] : shellWord(join('..', file))));
+  return [
+    'note: the algorithm is in a package main, which cannot be imported',
+    ...(links.length > 0
+      ? [`  link its files instead: ln -s ${links.join(' ')} ${nodeFolder}`]
+      : []),
+    ...(main ? [`  copy what the node needs of ${main}, without its func main`] : []),
+  ];
+}
+
+/** What the user must know before filling in the node. */
+function caveatsOf({ language, isServer }: Glue, tree: Tree): readonly string[] {
+  if (language === 'go') return goLinkNotes(tree);
+  return language === 'rust' && isServer
+    ? [
+        'note: the first build optimizes all dependencies for cheaper tests, which can take several minutes; later builds take seconds',
+      ]
+    : [];
+}
+
+function notesOn(glue: Glue, reason: string, tree: Tree, file: string): readonly string[] {
   const threads = glue.language === 'python' && !glue.isServer && pythonThreadsIn(tree);
   const others = glues.filter((one) => one !== glue && one.language === glue.language);
   return [
     `chose the glue for ${glue.purpose}, because ${reason}`,
     ...others.map(({ name, purpose }) => `  for ${purpose}, use --stepped ${name}`),
+    `  to choose again, first run: ${removal(file)}`,
+    ...(!glue.isServer && isSingleDecree(tree, glue.language)
+      ? ['note: if it decides one value, its only operation is `decide` (docs/single-decree.md)']
+      : []),
     ...(threads
       ? [
           `note: ${threads}; if the algorithm needs threads, test it as a Maelstrom node (docs/maelstrom.md)`,
@@ -84,7 +123,7 @@ export function writeStepped(
   );
   checkAdapterFile(file);
   if (folder !== '.') printLine(plain(`found the algorithm in ${folder}`));
-  for (const note of reason ? notesOn(glue, reason, tree) : []) printLine(plain(note));
+  for (const note of reason ? notesOn(glue, reason, tree, file) : []) printLine(plain(note));
   if (typeof program === 'string') {
     writeNode(file, steppedText(glue, name, program, draft), sources);
   } else if ('words' in program) {
@@ -98,6 +137,7 @@ export function writeStepped(
     printLine('note: threads cannot be stepped, so it is a Maelstrom node, whose hunts are slower');
     writeNode(file, maelstromText(name, program), sources);
   }
+  for (const note of caveatsOf(glue, tree)) printLine(plain(note));
   const [node, source] = sources.at(-1) ?? [];
   const edit = source?.includes('TODO') ? `edit the lines marked TODO in ${node}, then ` : '';
   printLine(`next: ${edit}run: ${checkCommand(file)} --save-mapping`);

@@ -20,7 +20,7 @@ import { eventKinds } from '../system-kind/events/events.ts';
 import { newCommand } from './command.ts';
 import type { GrpcRequests } from './draft/grpc.ts';
 import { inspectForCommand, inspectProject, type Project, treeAt } from './draft/inspect.ts';
-import { glueNames, libraryIn } from './draft/library.ts';
+import { chooseGlue, glueNames, isSingleDecree, libraryIn } from './draft/library.ts';
 import { maelstromNodeIn } from './draft/maelstrom.ts';
 import { nestedProjects } from './draft/nested.ts';
 import { objections } from './draft/node-server.ts';
@@ -41,7 +41,8 @@ import {
   writeAdapter,
   writeIfNew,
 } from './init-files.ts';
-import { updateNode, writeMaelstrom, writeStepped } from './init-stepped.ts';
+import { writeSingleDecree } from './init-single-decree.ts';
+import { removal, updateNode, writeMaelstrom, writeStepped } from './init-stepped.ts';
 import { projectFile, projectFiles } from './project.ts';
 
 type Flags = Partial<Answers> & {
@@ -338,19 +339,28 @@ function writeIfNode(project: Project, name = project.name): boolean {
   }
   const library = libraryIn(project, tree);
   if (!library) return false;
-  const { language, hasServer } = library;
+  const { language, hasServer, lacksClientApi } = library;
+  const glue = `npx dissent init --stepped ${language}-sockets`;
+  if (isSingleDecree(tree, language) && chooseGlue(language, tree, true).glue.isServer) {
+    printLine(
+      `found a Paxos with its own sockets that decides one value; if it has a log, run: ${glue}`,
+    );
+    writeSingleDecree(project, name);
+    return true;
+  }
   if (hasServer) {
     printLine(
       `note: for much faster tests of the algorithm alone, use \`init node.yaml --stepped ${language}\``,
     );
-    printLine(
-      `note: if no program serves key-value requests, use \`init node.yaml --stepped ${language}-sockets\``,
-    );
+    printLine(`note: if its server has no key-value requests, run: rm ${projectFile} && ${glue}`);
     return false;
   }
-  printLine(
-    plain(`found ${project.manifest} and no server; if there is one, use \`init ${projectFile}\``),
-  );
+  const server = lacksClientApi ? ' that serves reads over HTTP, gRPC or the Redis protocol' : '';
+  const again = `${removal(projectFile)} && npx dissent init ${projectFile}`;
+  printLine(plain(`found ${project.manifest} and no server${server}`));
+  printLine(`  if there is one, run: ${again}`);
+  if (lacksClientApi)
+    printLine(`  to test it through its own protocol, run: ${again} --client python`);
   printObjection(project);
   writeStepped(projectFile, language, name, true);
   return true;

@@ -8,6 +8,7 @@ import { dissentInProcess } from '#test/support/command';
 
 const crate = { 'Cargo.toml': '[package]\nname = "my-paxos"\n' };
 const spawns = 'fn acceptor() { std::thread::spawn(|| inbox.recv()); }';
+const listens = `${spawns} TcpListener env::args()`;
 
 const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = [
   [
@@ -55,9 +56,48 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
   ],
   ['timers', { 'package.json': '{}', 'lib/raft.js': 'setTimeout(vote)' }, /glue for .* timers/],
   [
-    'a server if the program listens',
-    { ...crate, 'src/main.rs': `${spawns} TcpListener env::args()` },
-    /--stepped rust`\n.*--stepped rust-sockets`\nfound Cargo.toml and the server/,
+    'a server if the program serves reads over HTTP',
+    { ...crate, 'src/main.rs': `${listens} axum::route("/kv/{key}")` },
+    /--stepped rust`\n.*rm dissent.yaml && npx dissent init --stepped rust-sockets\nfound Cargo.toml and the server/,
+  ],
+  [
+    'a server if the program serves reads over gRPC',
+    { ...crate, 'src/main.rs': listens, 'kv.proto': 'service Kv { rpc Read(A) returns (B); }' },
+    /found Cargo.toml and the server/,
+  ],
+  [
+    'glue for a program with its own protocol',
+    { ...crate, 'src/main.rs': `${listens} "GET" => store.get(key)` },
+    /no server that serves reads.*init dissent.yaml --client python.*glue for .* own sockets.*first build/s,
+  ],
+  [
+    'glue for a program whose HTTP and gRPC serve no reads',
+    {
+      ...crate,
+      'src/main.rs': `${listens} axum::route("/get_status")`,
+      'raft.proto':
+        'service Raft { rpc ClientRequest(A) returns (B); rpc GetPeers(A) returns (B); }',
+    },
+    /glue for .* own sockets/,
+  ],
+  [
+    'links to the files of a package main',
+    {
+      'go.mod': 'module raft',
+      'raft.go': 'package main\nfunc RequestVote() { net.Listen() }',
+      'main.go': 'package main\nfunc main() { run(os.Args) }',
+    },
+    /ln -s ..\/raft.go dissent-node\n.* of main.go, without its func main/,
+  ],
+  [
+    'an adapter with `decide` for a Paxos without a log',
+    { ...crate, 'src/main.rs': `${listens} Prepare` },
+    /decides one value.*wrote adapter.mjs/s,
+  ],
+  [
+    'glue for a Paxos with slots',
+    { ...crate, 'src/main.rs': `${listens} Prepare { slot }` },
+    /glue for .* own sockets/,
   ],
   [
     'glue if the only program is an example without clients',
@@ -76,7 +116,7 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
   ],
   [
     'a server if an example takes arguments and serves clients',
-    { ...crate, 'src/lib.rs': spawns, 'examples/server.rs': 'env::args(); axum::serve()' },
+    { ...crate, 'src/lib.rs': spawns, 'examples/server.rs': 'env::args(); axum::route("/get")' },
     /found Cargo.toml and the server/,
   ],
   [
@@ -104,7 +144,7 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
     {
       'setup.py': '',
       'run.py': 'from raft import Node\nport = sys.argv[1]\nfor p in peers:\n  add(Node(p))',
-      'raft.py': 'import socket\ndef request_vote(): pass',
+      'raft.py': 'import socket, flask\ndef request_vote(): route("/<key>")',
     },
     /found setup.py and the server run.py/,
   ],
@@ -123,7 +163,7 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
       'setup.py': '',
       'kv_server_store.py': "if __name__ == '__main__': Store()",
       'launch.py':
-        'import config, socket\ndef request_vote(): pass\nif __name__ == "__main__": pass',
+        'import config, flask\ndef request_vote(): route("/kv")\nif __name__ == "__main__": pass',
       'config.py': 'def load(): return os.environ',
     },
     /the server launch.py/,
@@ -185,6 +225,17 @@ describe('init in a library', () => {
       /"..\/..\/node\/src\/raft\/mod.rs"\]\nmod raft;/,
     );
     assert.match(read('dissent-node/Cargo.toml'), /path = "..\/wire".*version = "1".*"derive"/s);
+  });
+
+  it('includes a program without modules, and runs its build script', async () => {
+    await dissent('init', {
+      'Cargo.toml': `${crate['Cargo.toml']}[build-dependencies]\ntonic-build = "0.12"`,
+      'build.rs': 'fn main() {}',
+      'src/main.rs': listens,
+    });
+    assert.match(read('dissent-node/src/main.rs'), /"..\/..\/src\/main.rs"\]\nmod program;/);
+    assert.match(read('dissent-node/build.rs'), /include!\("..\/build.rs"\)/);
+    assert.match(read('dissent-node/Cargo.toml'), /build-dependencies\]\ntonic-build/);
   });
 
   it('lets the crate with the algorithm decide, and depends on it', async () => {

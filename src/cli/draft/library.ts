@@ -1,17 +1,16 @@
 /** Reads a library's sources, to choose its glue. */
 
+import { dirname } from 'node:path';
 import { BadInput } from '#packages/core/errors';
-import { algorithmPackage } from './algorithm.ts';
+import { algorithmPackage, consensusScore } from './algorithm.ts';
+import { hasClientApi } from './client-api.ts';
 import { isCourse } from './courses.ts';
 import { type Glue, glues, type Language, languages } from './glues.ts';
 import type { Project } from './inspect.ts';
 import { codeOf, network } from './node-server.ts';
-import type { Tree } from './toolchain.ts';
+import { isAuxiliary, type Tree } from './toolchain.ts';
 
 /** Tests and examples often drive a synchronous library with threads and timers. */
-const isAuxiliary = (file: string): boolean =>
-  /(?:^|[/_.-])(?:tests?|spec|examples?|demos?|bench\w*|docs?|scripts)[/_.-]/.test(file);
-
 export const withoutAuxiliaries = (tree: Tree): Tree => ({
   ...tree,
   files: tree.files.filter((file) => !isAuxiliary(file)),
@@ -30,11 +29,26 @@ function search(tree: Tree, language: Language, pattern: RegExp): string | undef
 
 const consensus = /request_?vote|append_?entries|acceptor|ballot|(?:\.|::)candidate\b/i;
 
+const manyDecisions =
+  /slot|\bkeys?\b|instances\b|instance_?(?:id|n)|log_?(?:index|entr)|commit_?index|append_?entries|\bseq\b|multi_?paxos/i;
+
+/** Whether it implements Paxos, without a log or keys. */
+export function isSingleDecree(tree: Tree, language: Language): boolean {
+  const has = (pattern: RegExp): boolean =>
+    search(withoutAuxiliaries(tree), language, pattern) !== undefined;
+  return has(/acceptor|paxos/i) && has(/prepare/i) && !has(manyDecisions);
+}
+
+export interface Library {
+  readonly language: Language;
+  /** Whether a program runs one node, and serves reads in a protocol that an adapter can speak. */
+  readonly hasServer: boolean;
+  /** A program runs one node, but lacks such reads. */
+  readonly lacksClientApi?: boolean;
+}
+
 /** Defined for a project without a program, and for one that implements a consensus algorithm. */
-export function libraryIn(
-  project: Project,
-  tree: Tree,
-): { readonly language: Language; readonly hasServer: boolean } | undefined {
+export function libraryIn(project: Project, tree: Tree): Library | undefined {
   if (isCourse(tree)) return { language: 'go', hasServer: false };
   const language = (Object.keys(languages) as Language[]).find((one) =>
     Object.values(languages[one]).some((pattern) => pattern.test(project.manifest)),
@@ -44,10 +58,25 @@ export function libraryIn(
   if (hasNoProgram) return { language, hasServer: false };
   if (search(tree, language, consensus) === undefined) return undefined;
   // Without a manifest, the programs are not known.
-  const hasServer = project.isUnknown
+  const runsNode = project.isUnknown
     ? search(tree, language, network) !== undefined
     : project.objection === undefined;
-  return { language, hasServer };
+  const sources = tree.files.filter((file) => languages[language].sources.test(file));
+  // With a preset, the algorithm is a dependency, which no glue fits.
+  const lacksClientApi =
+    runsNode && !project.server.preset && !hasClientApi(project, tree, sources);
+  return { language, hasServer: runsNode && !lacksClientApi, lacksClientApi };
+}
+
+/** The files of the Go package with the algorithm, if that is `main` and so cannot be imported. */
+export function unimportableGo(tree: Tree): readonly string[] {
+  const files = tree.files.filter((file) => /(?<!_test)\.go$/.test(file));
+  const [best = []] = [...Map.groupBy(files, dirname).values()]
+    .map((own) => ({ own, score: consensusScore({ ...tree, files: own }) }))
+    .filter(({ score }) => score > 0)
+    .sort((a, b) => b.score - a.score)
+    .map(({ own }) => own);
+  return best.filter((file) => /^package main\b/m.test(codeOf(tree, file)));
 }
 
 /** No glue controls them. */

@@ -6,6 +6,7 @@ import { type WebProject, webServerFor } from './python-web.ts';
 import {
   type Candidate,
   has,
+  isAuxiliary,
   listOf,
   readToml,
   sourceText,
@@ -141,7 +142,7 @@ export const python: Toolchain = {
     );
     const calls = (name: string): boolean =>
       sources
-        .filter((file) => !/(?:^|\/)(?:test|script|tool|example)s?\//.test(file))
+        .filter((file) => !isAuxiliary(file))
         .some((file) => new RegExp(`(?<!def )\\b${name}\\(`).test(sourceText(tree, file)));
     const scripts = sources
       .filter((file) => !declared.some(({ source }) => source === file))

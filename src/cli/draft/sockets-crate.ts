@@ -14,8 +14,8 @@ function rebased(value: unknown, folder: string): unknown {
 }
 
 /** The node needs them to implement the library's traits, and they are compiled anyway. */
-function dependenciesOf(manifest: Table, workspace: Table, library: string): Table {
-  const entries = Object.entries(tableAt(manifest, 'dependencies')).flatMap(([name, value]) => {
+function dependenciesOf(declared: Table, workspace: Table, library: string): Table {
+  const entries = Object.entries(declared).flatMap(([name, value]) => {
     const { optional, workspace: inherits, features } = tableAt(value);
     if (optional === true) return [];
     if (inherits !== true) return [[name, rebased(value, library)]];
@@ -40,8 +40,25 @@ function modulesOf(tree: Tree, main: string): string {
         : [];
     },
   );
-  return lines.join('');
+  if (lines.length > 0 || text === '') return lines.join('');
+  return `// Declare as pub what the node needs of it.\n#[allow(dead_code)]\n#[path = ${JSON.stringify(join('../..', main))}]\nmod program;\nuse program::*;\n`;
 }
+
+/** Included modules find generated code, such as tonic's, in the OUT_DIR of the node's crate. */
+const buildScript = (library: string): string => `// Runs the program's build script in its folder.
+mod program {
+    include!(${JSON.stringify(join('..', library, 'build.rs'))});
+
+    pub fn run() -> std::process::ExitCode {
+        std::process::Termination::report(main())
+    }
+}
+
+fn main() -> std::process::ExitCode {
+    std::env::set_current_dir(${JSON.stringify(join('..', library))}).unwrap();
+    program::run()
+}
+`;
 
 /** Its files, by their path. The last is the one to fill in. */
 export function nodeCrate(tree: Tree, library: string): Readonly<Record<string, string>> {
@@ -50,6 +67,7 @@ export function nodeCrate(tree: Tree, library: string): Readonly<Record<string, 
   const { name, edition } = tableAt(manifest, 'package');
   const isLibrary =
     typeof name === 'string' && ('lib' in manifest || has(tree, join(library, 'src/lib.rs')));
+  const generates = !isLibrary && has(tree, join(library, 'build.rs'));
   const text = stringify({
     package: {
       name: nodeFolder,
@@ -57,17 +75,34 @@ export function nodeCrate(tree: Tree, library: string): Readonly<Record<string, 
       edition: edition === '2024' ? edition : '2021',
     },
     dependencies: {
-      ...dependenciesOf(manifest, workspace, library),
+      ...dependenciesOf(tableAt(manifest, 'dependencies'), workspace, library),
       ...(isLibrary && { [name]: { path: join('..', library) } }),
     },
-    // Optimized for cheaper tests, but with assertions, overflow checks and debug information.
-    profile: { dev: { 'opt-level': 1 } },
+    ...(generates && {
+      'build-dependencies': dependenciesOf(
+        tableAt(manifest, 'build-dependencies'),
+        workspace,
+        library,
+      ),
+    }),
+    // Optimized for cheaper tests, but with assertions and overflow checks. Debug information for
+    // the variables of dependencies only lengthens the first build.
+    profile: {
+      dev: {
+        'opt-level': 1,
+        package: {
+          '*': { debug: 'line-tables-only' },
+          ...(isLibrary && { [name]: { debug: true } }),
+        },
+      },
+    },
     workspace: {},
   });
   const modules = isLibrary ? '' : modulesOf(tree, join(library, 'src/main.rs'));
   return {
     'Cargo.toml': `${text.trimEnd()}\n`,
     ...(has(tree, 'Cargo.lock') && { 'Cargo.lock': sourceText(tree, 'Cargo.lock') }),
+    ...(generates && { 'build.rs': buildScript(library) }),
     'src/main.rs': example('starters/rust-sockets/main.rs').replace(
       'mod dissent_server;\n',
       (own) => own + modules,

@@ -19,7 +19,8 @@ events:
   snapshot: 'event: installed snapshot (?<index>\d+)'
   # If the node reports its role to the glue:
   # leader: 'event: leader in term (?<term>\d+)'
-  # follower: 'event: (?:follower|candidate) in term'
+  # candidate: 'event: candidate in term (?<term>\d+)'
+  # follower: 'event: follower in term'
 logs:
   fatal: ['event: applied twice']     # remove it if the library may commit a command twice by design
 

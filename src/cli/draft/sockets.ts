@@ -74,7 +74,7 @@ export const socketGlues: readonly Glue[] = [
     name: 'python-sockets',
     language: 'python',
     evidence:
-      /\bsocket\.socket\b|\b(?:create_server|start_server|create_datagram_endpoint|serve_forever)\b|\bgrpc\.(?:aio\.)?server\b|\bzmq\.(?:asyncio\.)?Context\b|\bweb\.Application\b|\b(?:Flask|FastAPI|(?:TCP|UDP|HTTP|RPC|Threaded)Server)(?=\()/,
+      /\bsocket\.socket\b|\bAF_INET\b|\bsocketserver\b|\bwebsockets\.serve\b|\b(?:create_server|start_server|create_datagram_endpoint|serve_forever)\b|\bgrpc\.(?:aio\.)?server\b|\bzmq\.(?:asyncio\.)?Context\b|\bweb\.Application\b|\b(?:Flask|FastAPI|\w*(?:TCP|UDP|HTTP|RPC|Threaded)Server)(?=\()/,
     draft: pythonDraft,
   },
   {
@@ -82,7 +82,7 @@ export const socketGlues: readonly Glue[] = [
     name: 'rust-sockets',
     language: 'rust',
     evidence:
-      /\b(?:TcpListener|TcpSocket|UdpSocket|HttpServer)\b|\b(?:axum|warp)::serve\b|\bServer::(?:builder|bind)\b|\btcp::listen\b|\bzmq::Context\b/,
+      /\b(?:TcpListener|TcpSocket|UdpSocket|HttpServer)\b|\b(?:axum|warp)::serve\b|\bServer::(?:builder|bind)\b|\btcp::listen\b|\b(?:rocket::build|tiny_http::Server|Endpoint::server)\b|\bzmq::Context\b/,
     draft: (tree, library) => ({
       build: `cargo build --manifest-path ${folder}/Cargo.toml --target-dir ${folder}/target`,
       program: { words: [`${folder}/target/debug/${folder}`] },

@@ -53,6 +53,10 @@ export const output = 'build/dissent';
 
 export const has = ({ root }: Tree, file: string): boolean => existsSync(join(root, file));
 
+/** Whether a file is a test, an example or the like, and no part of the product. */
+export const isAuxiliary = (file: string): boolean =>
+  /(?:^|[/_.-])(?:tests?|spec|examples?|demos?|bench\w*|docs?|scripts?|tools?)[/_.-]/.test(file);
+
 /** For searching only, so bytes of a legacy encoding do not matter. */
 export function sourceText({ root }: Tree, file: string): string {
   const bytes = readFileSync(join(root, file));
