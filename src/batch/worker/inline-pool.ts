@@ -6,6 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { HarnessFailure } from '#packages/core/errors';
 import { serialQueue } from '#packages/core/serial-queue';
 import { fromSentError, toSentError } from '../../run/execute/sent-error.ts';
+import { stoppedBy } from '../../run/programs/job-signal.ts';
 import type { Job } from './jobs.ts';
 
 export class InlinePool implements AsyncDisposable {
@@ -22,14 +23,15 @@ export class InlinePool implements AsyncDisposable {
       await setImmediate();
       if (this.#closed.signal.aborted) throw new HarnessFailure('called off');
       try {
-        return structuredClone(await runJob(job, this.#closed.signal));
+        const { signal } = this.#closed;
+        return structuredClone(await stoppedBy(signal, () => runJob(job, signal)));
       } catch (error) {
         throw fromSentError(toSentError(error, 'in a job'));
       }
     });
   }
 
-  /** Rejects the queued jobs, and waits for the running one, or for its current test. */
+  /** Rejects the queued jobs, stops the running one's simulation, and waits for that job. */
   [Symbol.asyncDispose](): Promise<void> {
     this.#closed.abort(new HarnessFailure('called off'));
     return this.#enqueue(() => undefined);

@@ -50,6 +50,8 @@ export interface ProgramJob {
   /** No later job repeats any of this one's workload. */
   readonly savesOnlyStart?: boolean;
   readonly busyLoop?: BusyLoop;
+  /** For its progress lines. Has no effect on the run. */
+  readonly purpose?: SlowTest['purpose'];
   /** Only starts the cluster, and fits the test to its clients. */
   readonly isTrial?: boolean;
   /**

@@ -18,6 +18,7 @@ import { outside } from '../../sim/runtime/kernel/running.ts';
 import type { NodeEvent, Simulation } from '../../sim/runtime/kernel/simulation.ts';
 import { LineCoverage } from '../../sim/runtime/native/coverage/line-coverage.ts';
 import { defaultSimOptions } from '../../sim/test-options.ts';
+import { roleEvents } from '../../system-kind/events/recorder.ts';
 import type { EventOffer } from '../../system-kind/protocol.ts';
 import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import type { ProgramSimulator } from '../../system-kind/simulator.ts';
@@ -94,6 +95,8 @@ export class ProgramTest {
   readonly #removals = new Map<string, ReturnType<typeof watchRemovals>>();
   readonly #triggers = programEvents((run) => this.#simulation.harness.at(0, run));
   readonly #budget: WorkBudget;
+  /** By node: the ballot of its latest candidacy. */
+  readonly #ballots = new Map<string, string | undefined>();
   readonly #activity = new SuspicionObserver();
   #history: History | undefined;
   #nodes: SimulatedSystem['nodes'] = [];
@@ -295,7 +298,8 @@ export class ProgramTest {
       const busiest = largestShares(used, reported.used);
       const start = this.#history ? undefined : startProgress(simulation);
       const [workloadMs, activity] = [time * 1000, rewrittenFile(simulation.machines)];
-      this.#host.onSlow({ seed, realMs, virtualMs, start, workloadMs, busiest, activity });
+      const doing = { busiest, activity, outage: this.#budget.outage, purpose: this.#job.purpose };
+      this.#host.onSlow({ seed, realMs, virtualMs, start, workloadMs, ...doing });
       reported = { realMs, used };
     };
   }
@@ -394,6 +398,7 @@ export class ProgramTest {
 
   #onProtocolEvent(event: LogEvent): void {
     if (this.startSteps === undefined) this.#startEvents.push(event);
+    if (event.ev === roleEvents.candidate) this.#countCandidacy(event);
     const isViolated = this.#isViolated?.(event);
     const step = { node: event.node, source: 'event', text: event.ev } as const;
     const isRecording = this.#control.phase === 'recording';
@@ -404,6 +409,13 @@ export class ProgramTest {
     this.features?.state.event(event);
     if (isRecording && isViolated)
       this.#simulation.harness.at(0, () => this.#control.stop('an invariant was violated'));
+  }
+
+  /** A node's log and its messages may both report one. */
+  #countCandidacy({ node, ballot }: LogEvent): void {
+    if (ballot !== undefined && this.#ballots.get(node) === ballot) return;
+    this.#ballots.set(node, ballot);
+    this.#budget.candidacies += 1;
   }
 
   #onEnd(end: NodeEnd): void {

@@ -11,6 +11,7 @@ import { show } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { programSimulatorOf, systems } from '../../systems/index.ts';
 import { hostDifferences } from './host-differences.ts';
+import { withJobSignal } from './job-signal.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
 import { sharedWorker } from './shared-worker.ts';
 import { type Observers, SimWorker, type WorkerOptions } from './worker.ts';
@@ -75,7 +76,7 @@ async function withSteppedRuns(
 
 /** Simulates a job as `runProgram` does, but in a new process. */
 export const runFresh = (job: ProgramJob, observers: Observers): Promise<ProgramRun> =>
-  withSteppedRuns(job, (one) => runInNewProcess(one, observers));
+  withSteppedRuns(job, (one) => runInNewProcess(one, withJobSignal(observers)));
 
 async function runInNewProcess(job: ProgramJob, observers: Observers): Promise<ProgramRun> {
   if (runsHere(job)) return runHere({ ...job, reusesProcess: false }, observers);
@@ -115,7 +116,7 @@ export async function runProgram(
   options: Observers & WorkerOptions = {},
 ): Promise<ProgramRun> {
   if (options.inspectPort !== undefined) return runInspected(job, options);
-  return withSteppedRuns(job, (one) => runOnce(one, options));
+  return withSteppedRuns(job, (one) => runOnce(one, withJobSignal(options)));
 }
 
 async function runOnce(job: ProgramJob, options: Observers & WorkerOptions): Promise<ProgramRun> {
@@ -166,7 +167,8 @@ export async function runProgramTwice(
   if (sharedWorker() !== undefined && !runsHere(job)) return runProgram(logged, options);
   const over = new AbortController();
   const both = AbortSignal.any([over.signal, ...(signal ? [signal] : [])]);
-  const check = () => runFresh({ ...logged, files: undefined }, { signal: both });
+  const check = () =>
+    runFresh({ ...logged, files: undefined, purpose: 'repetition' }, { signal: both });
   const known = earlierOf(job.spec);
   const needsFresh = known?.isVerified === false && options.inspectPort === undefined;
   const checking = known === undefined ? check() : undefined;

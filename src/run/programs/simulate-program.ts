@@ -25,6 +25,7 @@ export async function simulateProgram(
     files,
     logsEvents: files !== undefined,
     captures,
+    ...(captures && !files && { purpose: 'inference' as const }),
     findsFeatures: features,
     coversLines: options.coversLines,
     findsPoints,
@@ -58,7 +59,8 @@ export async function traceHashOf(
     savesOnlyStart: true,
   };
   const job = { spec: migrated(spec), stopsAtCrash: true, findsPoints, endsEarly, ...saving };
-  return (await (isFresh ? runFresh : runProgram)(job, {})).traceHash;
+  const run = isFresh ? runFresh : runProgram;
+  return (await run({ ...job, purpose: 'repetition' }, {})).traceHash;
 }
 
 /**
@@ -83,7 +85,7 @@ export async function simulatedTrial(
       : {};
   }
   const adapter = adapterOf(spec.system);
-  const job = { spec, stopsAtCrash: true, isTrial: true };
+  const job = { spec, stopsAtCrash: true, isTrial: true, purpose: 'trial' } as const;
   if (adapter !== undefined && kind?.file === undefined) {
     if (simulatesBuild(adapter, spec.systemOptions as Options)) return { isNative: false };
     // The tests report a cluster that does not start.

@@ -5,13 +5,30 @@
 
 import { cpus, loadavg } from 'node:os';
 import { BroadcastChannel } from 'node:worker_threads';
-import { duration, plural } from '#reports/kit/text';
+import { duration, grouped, plural } from '#reports/kit/text';
 
 export interface StartProgress {
   readonly virtualMs: number;
   /** The latest log line of any node, after the node's name. */
   readonly lastLine: string | undefined;
 }
+
+/** Clients are waiting although no fault is in effect. */
+export interface Outage {
+  readonly ms: number;
+  /** Between nodes. */
+  readonly messages: number;
+  /** As far as the protocol events show them. */
+  readonly candidacies: number;
+  /** There are far more candidacies than the election timeout explains. */
+  readonly isElectionStorm: boolean;
+}
+
+const purposes = {
+  trial: 'a trial start, before the first test',
+  inference: 'a run that infers the mapping of messages',
+  repetition: 'a repetition that checks determinism',
+} as const;
 
 /** The progress of a simulated test that takes long in real time. */
 export interface SlowTest {
@@ -28,6 +45,9 @@ export interface SlowTest {
   readonly messages?: number;
   /** Which node is doing what. */
   readonly activity?: string | undefined;
+  readonly outage?: Outage | undefined;
+  /** Only for a run that is no test of its own. */
+  readonly purpose?: keyof typeof purposes | undefined;
   /** Instead of starting a cluster, the explorer chooses an episode, and then plays it. */
   readonly phase?: 'search' | 'episode' | undefined;
 }
@@ -81,12 +101,21 @@ export function watchTest(progress?: Progress): Disposable {
   };
 }
 
-function describe(test: SlowTest): string {
-  const { seed, realMs, virtualMs, start, workloadMs, busiest, messages } = test;
-  const still = `seed ${seed} is still simulating after ${duration(realMs)}`;
-  const activity = test.activity === undefined ? '' : ` · ${test.activity}`;
-  if (test.phase === 'search')
-    return `seed ${seed} is still searching after ${duration(realMs)}${activity}`;
+function outageText({ ms, messages, candidacies, isElectionStorm }: Outage): string {
+  const unserved = `no operation has succeeded for ${duration(ms)} without a fault`;
+  return isElectionStorm
+    ? `election storm: ${unserved}, while the nodes started ${grouped(candidacies)} elections`
+    : `${unserved}, while the nodes sent ${plural(messages, 'message')}`;
+}
+
+/** Continues "the test is". */
+export function stateOf(test: SlowTest): string {
+  const { realMs, virtualMs, start, workloadMs, busiest, messages, outage, purpose } = test;
+  const still = `still simulating after ${duration(realMs)}`;
+  const activity = [purpose && purposes[purpose], outage && outageText(outage), test.activity]
+    .map((part) => (part === undefined ? '' : ` · ${part}`))
+    .join('');
+  if (test.phase === 'search') return `still searching after ${duration(realMs)}${activity}`;
   if (test.phase === 'episode')
     return `${still}: at ${duration(start?.virtualMs ?? 0)} of its episode${activity}`;
   const cost = messages === undefined ? `CPU: ${busiest}` : plural(messages, 'message');
@@ -102,17 +131,23 @@ function describe(test: SlowTest): string {
 /** A hunt alone keeps every core busy, so only a load well above that counts. */
 const isMachineOverloaded = (): boolean => (loadavg()[0] ?? 0) > 2 * Math.max(1, cpus().length);
 
+/** Receives what any thread announces, until the result is disposed of. */
+export function followSlowTests(listener: (test: SlowTest | string) => void): Disposable {
+  const channel = new BroadcastChannel(channelName);
+  channel.onmessage = (event) => listener((event as { data: SlowTest | string }).data);
+  channel.unref();
+  return { [Symbol.dispose]: () => channel.close() };
+}
+
 /** Prints about one line per `slowTestMs`, however many tests run at once. */
 export function printSlowTests(
   print: (line: string) => void,
   isOverloaded: () => boolean = isMachineOverloaded,
 ): Disposable {
-  const channel = new BroadcastChannel(channelName);
   let printedMs = Number.NEGATIVE_INFINITY;
   let hasAdvised = false;
   let hasNamedBuild = false;
-  channel.onmessage = (event) => {
-    const test = (event as { data: SlowTest | string }).data;
+  return followSlowTests((test) => {
     if (typeof test === 'string') {
       if (!hasNamedBuild) print(`note: ${test}`);
       hasNamedBuild = true;
@@ -120,7 +155,7 @@ export function printSlowTests(
     }
     if (performance.now() - printedMs < 0.9 * slowTestMs) return;
     printedMs = performance.now();
-    print(describe(test));
+    print(`seed ${test.seed} is ${stateOf(test)}`);
     if (hasAdvised || test.busiest === undefined || test.realMs < (test.virtualMs ?? 0)) return;
     hasAdvised = true;
     print(
@@ -128,7 +163,5 @@ export function printSlowTests(
         ? 'This machine is overloaded, which slows the simulation.'
         : 'This simulation is slower than real time: --world real may be faster.',
     );
-  };
-  channel.unref();
-  return { [Symbol.dispose]: () => channel.close() };
+  });
 }

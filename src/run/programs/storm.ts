@@ -4,6 +4,7 @@
  */
 
 import { stallTimeouts } from '../../system-kind/stall.ts';
+import type { Outage } from './slow-tests.ts';
 
 /** The state of a run. Counts are totals since its start. */
 export interface Reading {
@@ -12,6 +13,8 @@ export interface Reading {
   readonly messages: number;
   /** By process. */
   readonly steps: ReadonlyMap<string, number>;
+  /** Omitted if the protocol events do not show them. */
+  readonly candidacies?: number;
   readonly invoked: number;
   readonly succeeded: number;
   /** No fault is in effect, and all nodes run. */
@@ -55,6 +58,11 @@ const explosionMessages = 100_000;
  * may succeed for as long as defines a stall.
  */
 const costlyLoop = { messages: 5000, steps: 500_000, timesUsualSteps: 5, timesUsualRate: 2 };
+
+/** Less is an ordinary failover. */
+const outageTimeouts = 5;
+/** A correct node campaigns at most once per election timeout, and a declared one may be wrong. */
+const electionStorm = { candidacies: 100, timesExpected: 5 };
 
 const stepsOf = ({ steps }: Reading): number => steps.values().reduce((a, b) => a + b, 0);
 
@@ -102,6 +110,20 @@ export class StormDetector {
         now.messages - onset.messages >= this.#allowed(messages, now),
     );
     return isSustained ? onset : this.#costlyLoop(now, timeoutNs);
+  }
+
+  /** Describes the current outage to the user. It is no verdict, as the cluster may yet recover. */
+  outageAt(now: Reading): Outage | undefined {
+    const { nodes, electionTimeoutMs } = this.#limits;
+    const from = this.#outage;
+    if (!now.isHealthy || !now.isWaiting || now.succeeded > from.succeeded) return undefined;
+    const ms = (now.nowNs - from.nowNs) / 1e6;
+    const candidacies = (now.candidacies ?? 0) - (from.candidacies ?? 0);
+    const expected = (nodes * ms) / electionTimeoutMs;
+    const isElectionStorm =
+      candidacies >= Math.max(electionStorm.candidacies, electionStorm.timesExpected * expected);
+    if (!isElectionStorm && ms < outageTimeouts * electionTimeoutMs) return undefined;
+    return { ms, messages: now.messages - from.messages, candidacies, isElectionStorm };
   }
 
   #costlyLoop(now: Reading, timeoutNs: number): Reading | undefined {

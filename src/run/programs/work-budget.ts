@@ -16,6 +16,7 @@ import { stallRemark } from '../../system-kind/stall.ts';
 import { overBudgetRemark } from '../analyze/over-budget.ts';
 import { Activity } from './activity.ts';
 import { largestShares } from './shares.ts';
+import type { Outage } from './slow-tests.ts';
 import { type Reading, StormDetector, type StormLimits } from './storm.ts';
 
 /** The budget grows with the test, by several times what etcd needs. */
@@ -33,6 +34,8 @@ interface Recording {
 }
 
 export class WorkBudget {
+  /** The elections that nodes have started. The caller counts them. */
+  candidacies = 0;
   readonly #simulation: Simulation;
   readonly #limits: StormLimits;
   readonly #run: Pick<Control, 'remark' | 'stop'>;
@@ -55,6 +58,10 @@ export class WorkBudget {
     return this.#healEarly.signal;
   }
 
+  get outage(): Outage | undefined {
+    return this.#recording?.storms.outageAt(this.#read(this.#recording));
+  }
+
   startHistory(recording: Recording): void {
     this.#stepsPerStart = this.#spent() / Math.max(1, this.#starts());
     this.#recording = {
@@ -72,6 +79,7 @@ export class WorkBudget {
       nowNs: this.#simulation.timeline.nowNs() - originNs,
       messages: messages + Math.floor(bytes / bytesPerStep),
       steps: this.#simulation.work.byName('steps'),
+      candidacies: this.candidacies,
       invoked,
       succeeded,
       isWaiting,

@@ -3,8 +3,10 @@ import { globSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mock } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import { BadInput, Interrupted, Undecided } from '#packages/core/errors';
 import { InputCounts } from '#src/adapter/stepped/input-counts';
+import { InlinePool } from '#src/batch/worker/inline-pool';
 import { symptomsIn, type Verdict } from '#src/run/analyze/verdict';
 import { announceSlowTest, printSlowTests, watchTest } from '#src/run/programs/slow-tests';
 import { startProgress } from '#src/run/programs/start-progress';
@@ -40,6 +42,21 @@ describe('the work budget of a simulated program', function () {
     assert.ok(run.endNs < 8e9);
     assert.equal((await runInMemory(spec, { findsPoints: true })).traceHash, run.traceHash);
   });
+
+  it('is not waited for by a command that is stopped', async () => {
+    const spec = await specOf('storm', 1000, { time: 3600, recoveryTimeoutMs: 3_600_000 });
+    const pool = new InlinePool();
+    const job = pool.run({ name: 'runSimulated', args: [spec, { by: [] }] });
+    await setTimeout(500);
+    await pool[Symbol.asyncDispose]();
+    assert.equal(
+      await job.then(
+        (run) => Object(run).ended,
+        () => 'aborted',
+      ),
+      'aborted',
+    );
+  }).timeout(60_000);
 
   it('lets a test of an earlier release run to its recorded end', async () => {
     const spec = await specOf('storm', 1, { sim: {}, time: 12, rate: 3, recoveryTimeoutMs: 500 });
@@ -197,6 +214,26 @@ describe('the storm detector', () => {
     });
     assert.equal(findsStorm(0, 5, flood(2)), true);
     assert.equal(findsStorm(0, 5, flood(100)), false);
+  });
+});
+
+describe('an outage in a slow test', () => {
+  function outageAfter(ms: number, now: Partial<Reading>) {
+    const counts = { messages: 0, steps: new Map(), invoked: 9, succeeded: 0 };
+    const start = { ...counts, nowNs: 0, isHealthy: true, isWaiting: true };
+    const detector = new StormDetector({ nodes: 3, electionTimeoutMs: 200, factor: 1 }, start);
+    return detector.outageAt({ ...start, nowNs: ms * 1e6, ...now });
+  }
+
+  it('is an election storm only with far more candidacies than timeouts', () => {
+    assert.equal(outageAfter(900, { candidacies: 270 })?.isElectionStorm, true);
+    assert.equal(outageAfter(20_000, { candidacies: 300 })?.isElectionStorm, false);
+  });
+
+  it('is no failover, and ends with a fault or a success', () => {
+    assert.equal(outageAfter(600, { candidacies: 9 }), undefined);
+    assert.equal(outageAfter(9000, { candidacies: 900, isHealthy: false }), undefined);
+    assert.equal(outageAfter(9000, { candidacies: 900, succeeded: 1 }), undefined);
   });
 });
 

@@ -1,0 +1,100 @@
+/** Abandons the simulated tests that are still running well after a hunt's time budget. */
+
+import { duration } from '#reports/kit/text';
+import {
+  followSlowTests,
+  type SlowTest,
+  slowTestMs,
+  stateOf,
+} from '../../run/programs/slow-tests.ts';
+import { budgetClock } from '../budget-clock.ts';
+import { type HuntCounts, noCounts } from '../formats/hunt-result.ts';
+
+/** A tiny budget asks for one test, which may have to start a large program first. */
+const leastMs = 40_000;
+
+/** A running test reports every `slowTestMs`, unless a single step takes longer. */
+const staleMs = 2 * slowTestMs;
+
+function remedyFor({ outage, virtualMs }: SlowTest, seconds: number): string {
+  const budget = `--time-budget ${2 * seconds}s`;
+  if (outage?.isElectionStorm)
+    return `check that a candidate resets its election timer, and that \`electionTimeoutMs\` is right; for a verdict, use --runs 1 instead`;
+  if (outage) return 'for a verdict, use --runs 1 instead';
+  return virtualMs === undefined
+    ? `use ${budget} or more, or --world real`
+    : `use ${budget} or more, an optimized build, --nodes 3, or --world real`;
+}
+
+/** The hunt's signal is then that of the deadline. */
+export interface WithDeadline {
+  readonly deadline?: Deadline | undefined;
+}
+
+export class Deadline implements Disposable {
+  /** Aborted by the deadline, or with the hunt's own signal. */
+  readonly signal: AbortSignal;
+  readonly #expired = new AbortController();
+  readonly #limitMs: number;
+  readonly #watching = new DisposableStack();
+  /** By seed: the latest report of each slow test that has not finished. */
+  readonly #reports = new Map<number, { readonly test: SlowTest; readonly atMs: number }>();
+
+  constructor(budgetSeconds: number, signal: AbortSignal | undefined) {
+    const budgetMs = 1000 * budgetSeconds;
+    this.#limitMs = Math.max(leastMs, budgetMs + Math.max(slowTestMs, budgetMs / 10));
+    this.signal = AbortSignal.any([this.#expired.signal, ...(signal ? [signal] : [])]);
+    this.#watching.use(
+      followSlowTests((test) => {
+        if (typeof test !== 'string')
+          this.#reports.set(test.seed, { test, atMs: performance.now() });
+      }),
+    );
+    this.#watching.use(
+      budgetClock().after(this.#limitMs, () => {
+        this.#watching.dispose();
+        if (!this.signal.aborted) this.#expired.abort();
+      }),
+    );
+  }
+
+  get hasExpired(): boolean {
+    return this.#expired.signal.aborted;
+  }
+
+  /** A failure is verified and saved however long that takes. */
+  onFinished(seed: number, hasFailed: boolean): void {
+    this.#reports.delete(seed);
+    if (hasFailed) this.#watching.dispose();
+  }
+
+  /**
+   * Returns the abandoned tests that are inconclusive. One that merely began too late counts for
+   * nothing, as if it had not begun, and is passed to `onNote`. `seed` is the hunt's first.
+   */
+  abandoned(runs: number, seed: number, onNote?: (text: string) => void): HuntCounts {
+    const ended = `the time budget ended the hunt after ${duration(this.#limitMs)}`;
+    const tests = [...this.#reports.values()].flatMap(({ test, atMs }) =>
+      runs === 0 || performance.now() - atMs < staleMs ? test : [],
+    );
+    const isSuspect = ({ outage, realMs, purpose }: SlowTest): boolean =>
+      runs === 0 || (!purpose && (outage !== undefined || realMs > this.#limitMs / 2));
+    const seconds = Math.round(this.#limitMs / 1000);
+    const undecidedSeeds = tests.filter(isSuspect).map((test) => ({
+      seed: test.seed,
+      reason: `${ended}; ${remedyFor(test, seconds)}. Last seen ${stateOf(test)}`,
+    }));
+    if (undecidedSeeds.length === 0 && runs === 0) {
+      const reason = `${ended}, before its first test had been run and repeated; use --time-budget ${2 * seconds}s or more`;
+      undecidedSeeds.push({ seed, reason });
+    }
+    const undecided = undecidedSeeds.length;
+    if (undecided > 0) return { ...noCounts, runs: undecided, undecided, undecidedSeeds };
+    onNote?.(`note: ${ended}, so the tests that were still running do not count`);
+    return noCounts;
+  }
+
+  [Symbol.dispose](): void {
+    this.#watching.dispose();
+  }
+}
