@@ -1,4 +1,6 @@
-/** Decides from a program's sources whether an adapter could read its data without a client program. */
+/**
+ * Decides from a program's sources whether an adapter could read its data without a client program.
+ */
 
 import { basename } from 'node:path';
 import type { Project } from './inspect.ts';

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { cpSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { dissentInProcess } from '#test/support/command';
+
+const node = `
+import { Raft } from '../src/raft.js';
+import { Refused, Replica } from './dissent-server.mts';
+const replica = new Replica();
+const { number: id, dir, host, port } = replica;
+const peers = replica.peers.map((peer) => ({ ...peer, id: peer.number }));
+const raft = new Raft({ id, dir, host, port, peers });
+raft.on('commit', (command) => replica.apply(command));
+replica.serve((command) => {
+  if (!raft.propose(command)) throw new Refused();
+});`;
+
+describe('a simulated comparison of a library that reports no roles', () => {
+  it('takes them from its messages, and divides its downtime into phases', async () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'dissent-roles-'));
+    const cwd = folder.path;
+    const library = join(import.meta.dirname, '../../../examples/basic-raft/src');
+    cpSync(library, join(cwd, 'src'), { recursive: true });
+    writeFileSync(join(cwd, 'package.json'), '{ "name": "basic-raft", "type": "module" }');
+    await dissentInProcess(['init'], { cwd });
+    writeFileSync(join(cwd, 'dissent-node/node.mts'), node);
+    const kill = [{ at: 1000, for: 3000, target: 'leader', fault: { kind: 'kill' } }];
+    writeFileSync(join(cwd, 'kill.json'), JSON.stringify(kill));
+    const line =
+      'compare ./dissent.yaml raft --world sim --nodes 3 --schedule kill.json --time 6 --rate 10 --rounds 1 --seed 3';
+    const { all, exitCode } = await dissentInProcess(line.split(' '), { cwd });
+    assert.equal(exitCode, 0, all);
+    assert.match(all, /inferred: who leads basic-raft/);
+    assert.doesNotMatch(all, /No phases of downtime|is unknown/);
+  });
+});
