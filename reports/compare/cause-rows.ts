@@ -45,7 +45,7 @@ function missingPhasesNote({ systems, table }: Overview): string[] {
   return lacking.length === 0
     ? []
     : [
-        `No phases of downtime for ${listed(lacking)}: they need \`candidate\` and \`leader\` in the adapter's \`events\`, or a simulation with mapped messages, and no --no-trace.`,
+        `No phases of downtime for ${listed(lacking)}: declare \`events.candidate\` and \`events.leader\`, and omit --no-trace.`,
       ];
 }
 

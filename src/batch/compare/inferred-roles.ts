@@ -1,6 +1,6 @@
 /** Takes the roles of a simulated system that reports none from its messages, as a hunt does. */
 
-import { stoppedBy } from '../../run/programs/job-signal.ts';
+import { stoppedBy } from '../../run/execute/job-signal.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { subjectName } from '../../run/spec/subjects.ts';
 import { worldKindOf } from '../../run/spec/worlds.ts';

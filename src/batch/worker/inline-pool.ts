@@ -5,8 +5,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { HarnessFailure } from '#packages/core/errors';
 import { serialQueue } from '#packages/core/serial-queue';
+import { stoppedBy } from '../../run/execute/job-signal.ts';
 import { fromSentError, toSentError } from '../../run/execute/sent-error.ts';
-import { stoppedBy } from '../../run/programs/job-signal.ts';
 import type { Job } from './jobs.ts';
 
 export class InlinePool implements AsyncDisposable {

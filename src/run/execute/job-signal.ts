@@ -4,7 +4,7 @@
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Observers } from './worker.ts';
+import type { Observers } from '../programs/worker.ts';
 
 const current = new AsyncLocalStorage<AbortSignal>();
 
