@@ -85,7 +85,7 @@ export class Deadline implements Disposable {
       reason: `${ended}; ${remedyFor(test, seconds)}. Last seen ${stateOf(test)}`,
     }));
     if (undecidedSeeds.length === 0 && runs === 0) {
-      const reason = `${ended}, before its first test had been run and repeated; use --time-budget ${2 * seconds}s or more`;
+      const reason = `${ended}, which its trial runs, its first test and the repetition of that test had used up; use --time-budget ${4 * seconds}s or more, or an optimized build`;
       undecidedSeeds.push({ seed, reason });
     }
     const undecided = undecidedSeeds.length;

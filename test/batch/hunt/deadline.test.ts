@@ -30,9 +30,9 @@ describe('the deadline of a hunt', () => {
   it('names an election storm, which no finished test outweighs', async () => {
     const deadline = await expired({ ...slow, outage: storm });
     assert.ok(deadline.signal.aborted);
-    const [{ seed = 0, reason = '' } = {}] = deadline.abandoned(50, 1).undecidedSeeds ?? [];
-    assert.equal(seed, 7);
-    assert.match(reason, /after 40 s; .*election timer.*election storm: .* 1\s200 elections/);
+    const [first] = deadline.abandoned(50, 1).undecidedSeeds ?? [];
+    assert.equal(first?.seed, 7);
+    assert.match(first.reason, /after 40 s; .*election timer.*election storm: .* 1\s200 elections/);
   });
 
   it('leaves a hunt without a finished test inconclusive, and names the remedy', async () => {
