@@ -1,5 +1,6 @@
 /** The summary of a hunt for a terminal. */
 
+import { hostNames, schedulerNames } from '#packages/core/stepped-modes';
 import { duration, grouped, plain, plural } from '../kit/text.ts';
 import { activeTestsNeeded, missingEvidence } from './coverage.ts';
 import { coverageLines, excusedLines, listed } from './coverage-lines.ts';
@@ -67,12 +68,12 @@ const guidanceLines = ({ guidance = [], runs, failures }: HuntSummary): string[]
 
 const fallbackTexts = {
   isolated: {
-    how: 'with a process for each start of a node',
+    how: `with ${hostNames.isolated}`,
     why: 'the program keeps state in globals',
     remedy: 'keep all state, random generators included, in the node',
   },
   shim: {
-    how: 'in the simulated runtime',
+    how: `in ${hostNames.shim}`,
     why: 'the program does not repeat by itself',
     remedy:
       'take random numbers from `seed` and the time from `now`, and iterate over maps in sorted order',
@@ -90,19 +91,18 @@ const fallbackLines = ({ fallbacks = {} }: HuntSummary): string[] =>
     return `${head}, which took ${(ms / plainMs).toFixed(1)} times as long, because ${why}; ${remedy}`;
   });
 
-function slowerTestLines({ fallbacks = {}, runs, explored }: HuntSummary): string[] {
+function modeLines({ fallbacks = {}, runs, explored }: HuntSummary): string[] {
   const [outside = 0, longer = 0] = [fallbacks.outsideLoop?.tests, fallbacks.lengthened?.tests];
   const why =
     outside === runs
-      ? ': the loop has no regions, closed loops, custom workloads or faults, and not every kind of fault'
+      ? `: the ${schedulerNames.explorer} and the ${schedulerNames.loop} have no regions, closed loops, custom workloads or faults, and not every kind of fault`
       : '';
   const { difference } = fallbacks.shim ?? fallbacks.unrepeatable ?? {};
   return [
     fallbacks.unrepeatable !== undefined &&
       `${plural(fallbacks.unrepeatable.tests, 'test')} ran as ordinary processes and will not repeat, nor will their repros: the program depends on random numbers, the real time or the order of a map, and this platform cannot simulate those; use a Linux container or virtual machine, and see \`dissent doctor\``,
     difference !== undefined && `the first effect that differs between two runs: ${difference}`,
-    outside > 0 &&
-      `${plural(outside, 'test')} ran outside the step loop, in the precise simulator${why}`,
+    outside > 0 && `${plural(outside, 'test')} ran in the ${schedulerNames.precise}${why}`,
     Boolean(explored?.suspects) &&
       `in ${plural(explored?.suspects ?? 0, 'test')} the search suspected a failure that the full checks did not confirm`,
     longer > 0 &&
@@ -121,7 +121,7 @@ function caveats(result: HuntSummary, seedsMax: number): string[] {
   return [
     ...(result.valid === 'unknown' ? missingEvidence(result).map(plain) : []),
     ...fallbackLines(result),
-    ...slowerTestLines(result),
+    ...modeLines(result),
     ...(result.harnessFailure === undefined
       ? []
       : [`the hunt stopped early because the harness failed: ${plain(result.harnessFailure)}`]),

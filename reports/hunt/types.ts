@@ -2,6 +2,7 @@
 
 import type { Claim } from '#packages/core/claim';
 import type { SourceCoverage } from '#packages/core/source-coverage';
+import type { FallbackHost } from '#packages/core/stepped-modes';
 
 export interface SignatureRow {
   readonly signature: string;
@@ -88,12 +89,12 @@ export interface HuntSummary {
   readonly crashPoints?: readonly CrashPointRow[] | undefined;
   readonly protocol?: ProtocolRow | undefined;
   readonly explored?: Readonly<Record<'episodes' | 'inputs' | 'suspects', number>> | undefined;
-  /** Of the step loop. `ms` and `plainMs`: a sample of the tests, with the fallback and without. */
+  /** Of stepped nodes. `ms` and `plainMs`: a sample of the tests, with the fallback and without. */
   readonly fallbacks?:
     | Readonly<
         Partial<
           Record<
-            'isolated' | 'shim' | 'unrepeatable' | 'outsideLoop' | 'lengthened',
+            FallbackHost | 'unrepeatable' | 'outsideLoop' | 'lengthened',
             Readonly<Record<'tests' | 'ms' | 'plainMs', number>> & {
               readonly difference?: string | undefined;
               readonly error?: string | undefined;

@@ -165,7 +165,7 @@ export const coverageFields = {
   crashPoints: z.array(crashPointSchema).optional(),
   /** How deeply the protocol of an external system was tested. */
   protocol: protocolSchema.optional(),
-  /** The tests of the step loop that could not share one ordinary process. */
+  /** Stepped nodes: the tests in the precise simulator, or not in one ordinary process. */
   fallbacks: fallbacksSchema.optional(),
   /** Stepped nodes: the episodes that the tests and their searches have run, and their inputs. */
   explored: z.strictObject({ episodes: z.int(), inputs: z.int(), suspects: z.int() }).optional(),

@@ -1,4 +1,4 @@
-/** Runs a hunt's test in the step loop, and keeps what the choice of a mode would hide. */
+/** Runs a hunt's test in the step loop, and keeps what the choice of a host would hide. */
 
 import { codeOf } from '#packages/core/error-code';
 import { messageOf } from '#packages/core/errors';

@@ -1,13 +1,15 @@
 /**
- * Chooses how the step loop runs a program. One ordinary process for all nodes and tests is
- * fastest, but is right only if the program repeats by itself and keeps nothing in globals. So a
- * sample of the tests, and every new failure, also runs with a process for each start of a node.
+ * Chooses the host of a program in the explorer and the step loop. One ordinary process for all
+ * nodes and tests is fastest, but is right only if the program is deterministic and keeps nothing
+ * in globals. So a sample of the tests, and every new failure, also runs with a process for each
+ * start of a node.
  */
 
 import type { Claim } from '#packages/core/claim';
 import { perCommand } from '#packages/core/command-scope';
 import { codeOf } from '#packages/core/error-code';
 import { type ExcuseName, excuse, excused } from '#packages/core/excuse';
+import type { FallbackHost } from '#packages/core/stepped-modes';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -15,11 +17,32 @@ import { defaultSimOptions } from '../../sim/test-options.ts';
 import { type Fallback, type Fallbacks, untimedFallback } from '../formats/hunt-coverage.ts';
 import type { Run } from './runner.ts';
 
-type Mode = NonNullable<NonNullable<TestSpec['sim']>['stepLoop']>;
+type LoopOptions = NonNullable<NonNullable<TestSpec['sim']>['stepLoop']>;
+type RunWith = (options: LoopOptions) => Promise<LoopRun>;
 
 export interface LoopRun extends Run<SimulatedOutcome> {
   readonly fallbacks?: Fallbacks;
 }
+
+interface Decision {
+  /** The run of the test that counts. Without one, the test runs again in the fallback. */
+  readonly counts?: 'shared' | 'isolated';
+  /** The host of all later tests. */
+  readonly fallback?: FallbackHost;
+  /** For the failures that the test no longer has in the fallback. */
+  readonly excuse?: ExcuseName;
+}
+
+/** By what `diagnose` has found out about the program. */
+const decisions = {
+  deterministic: { counts: 'shared' },
+  // When a shared process exits, it takes the other nodes' effects with it, and any may be the
+  // cause.
+  crashes: { counts: 'isolated' },
+  'has-globals': { fallback: 'isolated' },
+  'reads-clock': { fallback: 'shim', excuse: 'real-clock' },
+  nondeterministic: { fallback: 'shim', excuse: 'unrepeated-failure' },
+} as const satisfies Record<string, Decision>;
 
 /** The intervals between two comparisons grow by this factor, up to a limit. */
 const sampling = { factor: 5, longest: 1000 };
@@ -30,12 +53,14 @@ const restartPatience = 6;
 const fewRestarts = 3;
 /** It waits three times as long to avoid a test with more than these. */
 const manyRestarts = 15;
-/** Under the shim, runs in one process and in many differ anyway, so some tests have many. */
+/**
+ * In the simulated runtime, runs in one process and in many differ anyway, so some tests have many.
+ */
 const isolatedOneIn = 8;
 
 const states = perCommand(() => new Map<string, LoopModes>());
 
-const inMode = (spec: TestSpec, stepLoop: Mode): TestSpec => ({
+const withOptions = (spec: TestSpec, stepLoop: LoopOptions): TestSpec => ({
   ...spec,
   sim: { ...(spec.sim ?? defaultSimOptions), stepLoop },
 });
@@ -58,18 +83,30 @@ const hasStall = ({ verdict }: SimulatedOutcome): boolean =>
  * an ordinary process. The simulated runtime also changes random numbers and the order of threads,
  * so the stall must end there, and return once that runtime's clock is frozen.
  */
-async function waitsForRealTime(
-  { outcome }: LoopRun,
-  run: (mode: Mode) => Promise<LoopRun>,
-): Promise<boolean> {
+async function waitsForRealTime({ outcome }: LoopRun, run: RunWith): Promise<boolean> {
   if (!hasStall(outcome) || symptomsIn(outcome.verdict).some(({ by }) => by !== 'liveness'))
     return false;
   // A program that the runtime cannot run keeps its failure.
-  const outcomeIn = async (mode: Mode) => (await run(mode).catch(() => undefined))?.outcome;
+  const outcomeIn = async (options: LoopOptions) =>
+    (await run(options).catch(() => undefined))?.outcome;
   const running = await outcomeIn({ shim: true });
   if (!running || running.verdict.kind === 'undecided' || hasStall(running)) return false;
   const frozen = await outcomeIn({ shim: true, frozenClock: true });
   return frozen !== undefined && hasStall(frozen);
+}
+
+/** Compares the runs of one test in one ordinary process and with a process for each start. */
+async function diagnose(
+  shared: LoopRun,
+  isolated: LoopRun,
+  run: RunWith,
+): Promise<keyof typeof decisions> {
+  const isSame = ({ outcome }: LoopRun): boolean =>
+    outcome.traceHash === isolated.outcome.traceHash;
+  if (isSame(shared))
+    return (await waitsForRealTime(shared, run)) ? 'reads-clock' : 'deterministic';
+  if (!isSame(await run({ isolated: true }))) return 'nondeterministic';
+  return hasCrash(shared) && hasCrash(isolated) ? 'crashes' : 'has-globals';
 }
 
 /** The ordinary runs of a test, which a run in the simulated runtime replaces. */
@@ -99,10 +136,10 @@ function withExcuses(outcome: SimulatedOutcome, discarded: Discarded): Simulated
 type RunTest = (spec: TestSpec) => Promise<SimulatedOutcome>;
 
 /** Resolves with the first effect that differs between two runs of the test, if any does. */
-type FindDifference = (spec: TestSpec, mode: { isolated: true }) => Promise<string | undefined>;
+type FindDifference = (spec: TestSpec, options: { isolated: true }) => Promise<string | undefined>;
 
 class LoopModes {
-  #fallback: keyof Mode | undefined;
+  #fallback: FallbackHost | undefined;
   #tests = 0;
   #dueAt = 1;
   #hasCompared = false;
@@ -116,8 +153,8 @@ class LoopModes {
     isFollowed: boolean,
   ): Promise<LoopRun> {
     let spec = given;
-    const timed = async (mode: Mode) => {
-      const [test, startMs] = [inMode(spec, mode), performance.now()];
+    const timed = async (options: LoopOptions) => {
+      const [test, startMs] = [withOptions(spec, options), performance.now()];
       const outcome = await run(test);
       // Further runs must repeat this episode, and not search for another.
       spec = outcome.shortened ?? spec;
@@ -158,10 +195,7 @@ class LoopModes {
   }
 
   /** Returns the run that counts, unless the test must run again in a fallback. */
-  async #plain(
-    run: (mode: Mode) => Promise<LoopRun>,
-    isFollowed: boolean,
-  ): Promise<LoopRun | Discarded | undefined> {
+  async #plain(run: RunWith, isFollowed: boolean): Promise<LoopRun | Discarded | undefined> {
     const shared = await run({}).catch((error: unknown) => {
       // The simulated runtime has its own loader, in which a module may still start.
       if (this.#tests === 1 && codeOf(error) === 'exited-at-start') return undefined;
@@ -169,22 +203,12 @@ class LoopModes {
     });
     if (shared === undefined || !this.#needsComparison(shared.outcome, isFollowed)) return shared;
     this.#hasCompared = true;
-    const { traceHash } = shared.outcome;
-    const isolated = await run({ isolated: true });
-    const isSame = isolated.outcome.traceHash === traceHash;
-    if (isSame && !(await waitsForRealTime(shared, run))) return shared;
-    // When a shared process exits, it takes the other nodes' effects with it, and any may be the
-    // cause.
-    if (!isSame && hasCrash(shared) && hasCrash(isolated) && (await this.#repeats(isolated, run)))
-      return isolated;
-    this.#fallback = !isSame && (await this.#repeats(isolated, run)) ? 'isolated' : 'shim';
+    const runs = { shared, isolated: await run({ isolated: true }) };
+    const decision: Decision = decisions[await diagnose(shared, runs.isolated, run)];
+    if (decision.counts) return runs[decision.counts];
+    this.#fallback = decision.fallback;
     this.#dueAt = this.#tests;
-    if (this.#fallback === 'isolated') return undefined;
-    return { runs: [shared, isolated], excuse: isSame ? 'real-clock' : 'unrepeated-failure' };
-  }
-
-  async #repeats({ outcome }: LoopRun, run: (mode: Mode) => Promise<LoopRun>): Promise<boolean> {
-    return (await run({ isolated: true })).outcome.traceHash === outcome.traceHash;
+    return decision.excuse && { runs: Object.values(runs), excuse: decision.excuse };
   }
 
   #needsComparison(outcome: SimulatedOutcome, isFollowed: boolean): boolean {
@@ -206,7 +230,7 @@ class LoopModes {
 }
 
 /**
- * The result has the test as it ran. A mode that the user has chosen stays. `hasShim` tells whether
+ * The result has the test as it ran. A host that the user has chosen stays. `hasShim` tells whether
  * the simulated runtime can run the program on this platform. For `isFollowed`, see `Origin`.
  */
 export async function runInLoop(

@@ -66,7 +66,7 @@ function runInstead(job: ProgramJob, run: RunJob): Promise<ProgramRun> {
 const persisted = perCommand(() => ({ execution: '' }));
 
 /**
- * The same for every mode of the loop, and for the environment of a traced replay, as long as they
+ * The same for every host, and for the environment of a traced replay, as long as they
  * do not change the run.
  */
 function executionOf(job: ProgramJob, { shortened, traceHash }: ProgramRun): string {

@@ -2,6 +2,7 @@
  * The runs behind one test of stepped nodes: its search, the test itself, and a stall's repeats.
  */
 
+import { modeOf } from '#packages/core/stepped-modes';
 import type { Episode } from '../../system-kind/episode.ts';
 import { traceVariable } from '../../system-kind/source-trace.ts';
 import type { Explorer, Named } from '../../system-kind/step-loop.ts';
@@ -21,10 +22,8 @@ export const named = (spec: TestSpec): Named => ({
 
 /** Undefined unless the program shares one ordinary process, and is not traced. */
 export async function explorerFor(spec: TestSpec): Promise<Explorer | undefined> {
-  const { system, sim, env } = spec;
-  const { isolated, shim } = sim?.stepLoop ?? { shim: true };
-  if (isolated || shim || env?.[traceVariable] !== undefined) return undefined;
-  return programSimulatorOf(system)?.loop?.explorer(spec);
+  if (modeOf(spec).host !== 'shared' || spec.env?.[traceVariable] !== undefined) return undefined;
+  return programSimulatorOf(spec.system)?.loop?.explorer(spec);
 }
 
 /**

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isMainThread } from 'node:worker_threads';
 import { afterCommand, perCommand } from '#packages/core/command-scope';
 import { Interrupted, Undecided } from '#packages/core/errors';
+import { modeOf } from '#packages/core/stepped-modes';
 import { show } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { programSimulatorOf, systems } from '../../systems/index.ts';
@@ -56,7 +57,7 @@ function earlierOf(spec: ProgramJob['spec']): Execution | undefined {
 
 /** Whether its program is an ordinary process of the step loop, which needs no worker. */
 const runsHere = ({ spec, debug, coversLines, isTrial }: ProgramJob): boolean =>
-  spec.sim?.stepLoop !== undefined && !(spec.sim.stepLoop.shim || debug || coversLines || isTrial);
+  modeOf(spec).host !== 'shim' && !(debug || coversLines || isTrial);
 
 /** On demand, because the loop loads much of the harness, which loads this module. */
 const runHere = async (job: ProgramJob, observers: Observers): Promise<ProgramRun> =>

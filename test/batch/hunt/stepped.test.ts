@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { enterCommandScope } from '#packages/core/command-scope';
 import { withCode } from '#packages/core/error-code';
 import { SeedFailure } from '#packages/core/errors';
-import { excuse, excused } from '#packages/core/excuse';
+import { excuse, excused, excusesOf } from '#packages/core/excuse';
+import { modeOf } from '#packages/core/stepped-modes';
 import { huntNotes } from '#reports/hunt/console';
 import { sumOfCoverage } from '#src/batch/formats/hunt-coverage';
 import { loopTestCost, runCost } from '#src/batch/hunt/generate/cost';
@@ -169,7 +170,7 @@ describe('the tests of stepped nodes', () => {
   }
 });
 
-describe('the mode of the step loop', () => {
+describe('the host of a stepped program', () => {
   const restart = {
     entry: { fault: { kind: 'kill' } },
     outcome: { kind: 'installed' },
@@ -204,7 +205,7 @@ describe('the mode of the step loop', () => {
     }
     const { fallbacks } = results.reduce(sumOfCoverage, {});
     const notes = huntNotes({ fallbacks, failures: [], undecided: 0, idle: 0 }).join('\n');
-    return { modes: results.map(({ spec }) => spec.sim.stepLoop), runs, notes };
+    return { modes: results.map(({ spec }) => spec.sim.stepLoop), results, runs, notes };
   }
 
   it('is one process for a program that repeats, which few tests check', async () => {
@@ -214,7 +215,32 @@ describe('the mode of the step loop', () => {
     assert.equal(notes, '');
   });
 
-  it('is the shim for a stall that only its running clock ends', async () => {
+  it('follows from what a comparison of the hosts shows', async () => {
+    const stall = { verdict: { kind: 'failed', by: 'liveness', name: 'stall', signature: 's' } };
+    const differs = ({ isolated }) => ({ traceHash: isolated ? 'own' : 'shared' });
+    let count = 0;
+    // The program, the host of its first test and of its second, and the excuses of the first.
+    const table = [
+      [() => ({}), 'shared', 'shared', []],
+      [(mode) => ({ ...differs(mode), ends: [{}] }), 'isolated', 'shared', []],
+      [differs, 'isolated', 'isolated', []],
+      [(mode) => (mode.shim && !mode.frozenClock ? {} : stall), 'shim', 'shim', ['real-clock']],
+      [
+        (mode) => (mode.shim ? {} : { ...stall, traceHash: ++count }),
+        'shim',
+        'shim',
+        ['unrepeated-failure'],
+      ],
+    ];
+    for (const [program, ...expected] of table) {
+      const { results } = await hunt(program, 2);
+      const hosts = results.map(({ spec }) => modeOf(spec).host);
+      const excuses = results[0].outcome.claims.flatMap((one) => excusesOf(one.observation));
+      assert.deepEqual([...hosts, [...new Set(excuses.map(({ name }) => name))]], expected);
+    }
+  });
+
+  it('is the simulated runtime for a stall that only its running clock ends', async () => {
     const stall = { verdict: { kind: 'failed', by: 'liveness', name: 'stall', signature: 's' } };
     const symptoms = [stall.verdict, { by: 'crash', name: 'x', signature: 'x' }];
     const modeIf = async (plain, running, frozen) =>

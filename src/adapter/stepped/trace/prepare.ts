@@ -1,6 +1,7 @@
 /** Prepares the program of a stepped node for a traced run. */
 
 import { basename, dirname, join } from 'node:path';
+import { modeOf } from '#packages/core/stepped-modes';
 import type { PrepareTrace } from '../../../system-kind/source-trace.ts';
 import { copiesOfAdapter } from '../../sdk/find.ts';
 import type { SteppedSystem } from '../system.ts';
@@ -11,8 +12,8 @@ import type { SteppedSystem } from '../system.ts';
  */
 export const traceOf =
   ({ program, file }: SteppedSystem): PrepareTrace =>
-  async ({ sim }, scratch) => {
-    if ('module' in program && (sim?.stepLoop === undefined || sim.stepLoop.shim))
+  async (test, scratch) => {
+    if ('module' in program && modeOf(test).host === 'shim')
       throw new Error('a module is not traced in the simulated runtime');
     if ('module' in program) return {};
     const copies = copiesOfAdapter(join(program.cwd, basename(file)));
