@@ -11,6 +11,7 @@
 
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { type AssertionClaim, assertionPoint } from '#packages/core/assertion-points';
 import { excuse, excused } from '#packages/core/excuse';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
@@ -56,7 +57,7 @@ export const hasAssertions = (folder: string): boolean => assertionFiles(folder)
 /** The outcome of an assertion in a run. */
 export interface AssertionOutcome {
   readonly message: string;
-  readonly claim: 'always' | 'sometimes' | 'reachable' | 'unreachable';
+  readonly claim: AssertionClaim;
   /**
    * `reached`: it held when it was first evaluated. `never`: no node evaluated it, or its condition
    * was never true.
@@ -298,7 +299,10 @@ export function assertionsReached(
       .filter(({ claim, outcome, message }) =>
         outcome === 'never' ? missing.has(message) : claim !== 'unreachable',
       )
-      .map(({ message, claim, outcome }) => [`${claim}: ${message}`, outcome === 'never' ? 0 : 1]),
+      .map(({ message, claim, outcome }) => [
+        assertionPoint(claim, message),
+        outcome === 'never' ? 0 : 1,
+      ]),
   );
 }
 

@@ -27,6 +27,8 @@ export interface Anomaly {
   readonly signature?: string;
   /** A few sentences for a reader who has not seen the history. */
   readonly explanation: string;
+  /** For a terminal: the lines of a long explanation without its advice, and with less context. */
+  readonly brief?: readonly string[];
   readonly operations: readonly Operation[];
   /**
    * A possible cause other than the system under test. The explanation contains this sentence too.

@@ -13,6 +13,9 @@ import { ranksOf } from './rank.ts';
 /** Of what happened between two lines, this many first and last steps are shown. */
 const stepsAtEachEnd = 4;
 
+/** The brief form of an explanation has context only as far as it fits into this many lines. */
+const briefLinesMax = 6;
+
 export const assumptionHeading =
   'This assumes an inferred mapping. To correct it, run `dissent adapter --save-mapping`:';
 
@@ -115,19 +118,21 @@ function eventsBetween(cited: readonly LogEvent[], all: readonly LogEvent[]): re
     );
 }
 
-/** `assumptions`: the mapping of messages, if it is inferred. */
-export function anomalyOf(
-  conflict: Conflict,
+interface Step {
+  readonly ns: number;
+  readonly line: string;
+}
+
+const stepLine = (time: string, text: string): string => `${time.padStart(10)}  ${text}`;
+
+/** The faults and other events between the cited ones, indented further than those. */
+function contextSteps(
+  events: readonly LogEvent[],
   context: readonly LogEvent[],
   disturbances: readonly Disturbance[],
-  originNs: number,
-  assumptions: readonly Assumption[] = [],
-): Anomaly {
-  const { name, explanation, events, basis } = conflict;
-  const assumes = assumedIn(conflict, assumptions).map(plain);
+  time: (ns: number) => string,
+): Step[] {
   const [first, second] = [events[0], events.at(-1)] as [LogEvent, LogEvent];
-  const time = (ns: number): string => `${((ns - originNs) / 1e9).toFixed(3)} s`;
-  const step = (ns: number, text: string): string => `${time(ns).padStart(10)}  ${text}`;
   const isInvolved = (node: string): boolean => events.some((one) => one.node === node);
   const faults = disturbances
     .filter(({ nodes, effect }) => effect === 'none' || nodes.some(isInvolved))
@@ -143,18 +148,39 @@ export function anomalyOf(
   const own = eventsBetween(events, context).map((one) => ({ ns: one.timeNs, text: textOf(one) }));
   const between = [...faults, ...own]
     .sort((a, b) => a.ns - b.ns)
-    .map(({ ns, text }) => ({ ns, line: step(ns, `  ${text}`) }));
+    .map(({ ns, text }) => ({ ns, line: stepLine(time(ns), `  ${text}`) }));
   const omitted = between.length - 2 * stepsAtEachEnd;
   const gap = { ns: between[stepsAtEachEnd]?.ns ?? 0, line: `${' '.repeat(14)}… ${omitted} more` };
   if (omitted > 1) between.splice(stepsAtEachEnd, omitted, gap);
+  return between;
+}
+
+/** `assumptions`: the mapping of messages, if it is inferred. */
+export function anomalyOf(
+  conflict: Conflict,
+  context: readonly LogEvent[],
+  disturbances: readonly Disturbance[],
+  originNs: number,
+  assumptions: readonly Assumption[] = [],
+): Anomaly {
+  const { name, explanation, events, basis } = conflict;
+  const assumes = assumedIn(conflict, assumptions).map(plain);
+  const second = events.at(-1) as LogEvent;
+  const time = (ns: number): string => `${((ns - originNs) / 1e9).toFixed(3)} s`;
+  const between = contextSteps(events, context, disturbances, time);
   const cited = events
     .map((one) => citationOf(one, time))
-    .map(({ ns, text }) => ({ ns, line: step(ns, text) }));
+    .map(({ ns, text }) => ({ ns, line: stepLine(time(ns), text) }));
   const earlier = [...cited.slice(0, -1), ...between].sort((a, b) => a.ns - b.ns);
-  const lines = [
+  const proof = (omitted: readonly Step[]): string[] => [
     `${explanation}.`,
-    ...[...earlier, ...cited.slice(-1)].map(({ line }) => line),
+    ...[...earlier, ...cited.slice(-1)].flatMap((one) => (omitted.includes(one) ? [] : one.line)),
     ...(basis === undefined ? [] : [`${basis}.`]),
+  ];
+  // The violating step comes last, so the earliest context is the least useful.
+  const brief = proof(between.slice(0, Math.max(0, proof([]).length - briefLinesMax)));
+  const lines = [
+    ...proof([]),
     ...(assumes.length > 0 ? [assumptionHeading, ...assumes.map((one) => `- ${one}`)] : []),
     ...causesOf(conflict, second, disturbances),
   ];
@@ -162,6 +188,7 @@ export function anomalyOf(
     name,
     ...(conflict.variant && { signature: `${name} (${conflict.variant})` }),
     explanation: lines.map(plain).join('\n'),
+    brief: brief.slice(0, briefLinesMax).map(plain),
     operations: [],
     ...(assumes.length > 0 && { assumes }),
     events: events.map((event) => ({ ...event, timeNs: event.timeNs - originNs })),

@@ -12,6 +12,10 @@ export interface UnsyncedFile {
 
 export const nothingDiscarded = 'everything written had been synced';
 
+/** Classifies the result of `describeDiscarded` or `describeLoss`. */
+export const discardKindOf = (description: string): 'discard' | 'nothing-discarded' =>
+  description === nothingDiscarded ? 'nothing-discarded' : 'discard';
+
 /** Files and name changes that are listed; the others are counted. */
 const listedMax = 3;
 

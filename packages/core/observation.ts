@@ -37,6 +37,9 @@ export type Observation =
 /** The remedy of a check that does not concern a system. */
 export const notApplicable = 'this check does not apply';
 
+/** Begins the remedy of a situation that a longer hunt reaches by itself. */
+export const moreTests = 'run more tests';
+
 export const missed = (miss: Miss): Observation => ({ kind: 'missed', ...miss });
 
 /** A count of zero is no evidence, so every caller must say what it would mean. */

@@ -1,7 +1,8 @@
 /** What a hunt has not tested and how to reach it, the likeliest places of a bug first. */
 
+import { isGoal } from '#packages/core/assertion-points';
 import { isExcused, isMissed, type MissedClaim } from '#packages/core/claim';
-import { notApplicable } from '#packages/core/observation';
+import { moreTests, notApplicable } from '#packages/core/observation';
 import { claimTitle, evidenceText } from '../kit/claim-text.ts';
 import { dimensionsOf, situationsTitle } from './coverage.ts';
 import { invariantTexts } from './depth.ts';
@@ -39,11 +40,8 @@ function gapOf(claim: MissedClaim): Gap {
   }
   // The cause of a missed situation is its title.
   const { cause: what, remedy: how } = observation;
-  return { rank: how.startsWith('run more tests') ? 'longer hunt' : 'situation', what, how };
+  return { rank: how.startsWith(moreTests) ? 'longer hunt' : 'situation', what, how };
 }
-
-/** The coverage point of an assertion whose only purpose is to be reached. */
-const isGoal = (point: string): boolean => /^(?:sometimes|reachable): /.test(point);
 
 /** Their author has asked for each, so none is left to the report. */
 function goalTexts({ coverage }: HuntSummary): string[] {

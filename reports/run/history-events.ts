@@ -3,12 +3,13 @@
  * files.
  */
 
-import { nothingDiscarded } from '#nemesis/world/discarded';
+import { discardKindOf } from '#nemesis/world/discarded';
 import { remarksIn } from '#packages/core/history/long';
 import type { History, Operation } from '#packages/core/history/operation';
+import { exitMarks } from '#packages/core/log-marks';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import { plain, shorten } from '../kit/text.ts';
-import { finalCheckMark } from '../state/outages.ts';
+import type { Change } from '../trace/change.ts';
 import type { RunEvent } from './types.ts';
 
 const textMax = 600;
@@ -19,37 +20,57 @@ const exits: ReadonlyMap<string, string> = new Map([
   ['node-lost', 'was given up'],
 ]);
 
-const changes: ReadonlyMap<string, readonly [start: string, end: string]> = new Map([
+/** By the values that a history has for the steps of a final check. */
+const steps = {
+  killed: { kind: 'kill' },
+  restarted: { kind: 'start' },
+  paused: { kind: 'pause' },
+  resumed: { kind: 'resume' },
+  isolated: { kind: 'isolation' },
+  reconnected: { kind: 'reconnection' },
+} as const satisfies Record<string, Change>;
+
+type Step = keyof typeof steps;
+
+const stepsOfStrikes: ReadonlyMap<string, readonly [start: Step, end: Step]> = new Map([
   ['killed', ['killed', 'restarted']],
   ['paused', ['paused', 'resumed']],
 ]);
 
-function eventsOf({ type, f, time, node, error, value }: Operation): RunEvent[] {
-  const timeMs = time / 1e6;
-  const exit = exits.get(f);
-  if (exit !== undefined) {
-    const text = shorten(plain(`${exit}: ${error ?? 'no reason recorded'}`), textMax);
-    return [{ timeMs, node: plain(node ?? ''), kind: 'process', text, isNotable: true }];
-  }
-  if (f === 'outage') {
-    const text = plain(`${String(value)} ${finalCheckMark}`);
-    return [{ timeMs, node: plain(node ?? ''), kind: 'process', text, isNotable: true }];
-  }
-  if (f === 'phase')
-    return [{ timeMs, node: '', kind: 'process', text: plain(`phase ${String(value)}`) }];
-  if (type !== 'info' || (f !== 'power-loss' && f !== 'damage')) return [];
+function diskEventsOf({ f, time, value }: Operation): RunEvent[] {
   const { lost, damaged } = Object(Object(value).detail) as Record<string, object | undefined>;
   return Object.entries(lost ?? damaged ?? {}).flatMap(([name, told]: [string, unknown]) => {
     if (typeof told !== 'string' || told === 'was not running') return [];
     const text = shorten(plain(told.replace(/^pid \d+ is gone; /, '')), textMax);
+    const change = f === 'power-loss' ? { kind: discardKindOf(text) } : undefined;
     return {
-      timeMs,
+      timeMs: time / 1e6,
       node: plain(name),
       kind: 'disk',
       text,
-      ...(text !== nothingDiscarded && { isNotable: true }),
+      ...(change && { change }),
+      ...(change?.kind !== 'nothing-discarded' && { isNotable: true }),
     };
   });
+}
+
+function eventsOf(remark: Operation): RunEvent[] {
+  const { type, f, time, node, error = 'no reason recorded', value } = remark;
+  const event = { timeMs: time / 1e6, node: plain(node ?? ''), kind: 'process' } as const;
+  const exit = exits.get(f);
+  if (exit !== undefined) {
+    const text = shorten(plain(`${exit}: ${error}`), textMax);
+    const quotesLog =
+      f === 'node-exit' && Object.values(exitMarks).some((mark) => error.startsWith(mark));
+    const change = { kind: 'exit' } as const;
+    return [{ ...event, text, change, isNotable: true, ...(quotesLog && { quotesLog }) }];
+  }
+  if (f === 'outage') {
+    const text = plain(`${String(value)} by a final check`);
+    return [{ ...event, text, change: steps[value as Step], isNotable: true, isOfCheck: true }];
+  }
+  if (f === 'phase') return [{ ...event, node: '', text: plain(`phase ${String(value)}`) }];
+  return type === 'info' && (f === 'power-loss' || f === 'damage') ? diskEventsOf(remark) : [];
 }
 
 /** `faults`: those whose kills and pauses are not recorded otherwise. */
@@ -62,7 +83,7 @@ export function eventsInHistory(history: History, faults: readonly FaultFigures[
     strikes.flatMap(({ kind, node, startMs, endMs: untilMs }, i): RunEvent[] => {
       const event = { node: plain(node), kind: 'process' } as const;
       if (kind === 'stopping') return [{ ...event, timeMs: startMs, text: 'got SIGTERM' }];
-      const [start, end] = changes.get(kind) ?? [];
+      const [start, end] = stepsOfStrikes.get(kind) ?? [];
       if (start === undefined || end === undefined) return [];
       const shutdown = strikes.findLast((one, at) => at < i && one.node === node)?.outcome;
       const isKeptDown = kills.some(
@@ -70,8 +91,8 @@ export function eventsInHistory(history: History, faults: readonly FaultFigures[
       );
       const isBack = untilMs < endMs && !givenUp.includes(node) && !isKeptDown;
       return [
-        { ...event, timeMs: startMs, text: plain(shutdown ?? start) },
-        ...(isBack ? [{ ...event, timeMs: untilMs, text: end }] : []),
+        { ...event, timeMs: startMs, text: plain(shutdown ?? start), change: steps[start] },
+        ...(isBack ? [{ ...event, timeMs: untilMs, text: end, change: steps[end] }] : []),
       ];
     }),
   );

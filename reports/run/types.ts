@@ -11,6 +11,7 @@ import type { TraceEvent } from '#packages/core/trace';
 import type { SourceEvidence } from '../source/types.ts';
 import type { NodeStates } from '../state/types.ts';
 import type { ThreadDump } from '../threads/types.ts';
+import type { Change } from '../trace/change.ts';
 import type { ClientEventKind } from '../trace/event-log.ts';
 import type { Results } from './results.ts';
 
@@ -83,6 +84,11 @@ export interface EvidenceOperation {
   readonly node: string;
   /** As in the history: `write k1 5`, `read k1 → 3`. */
   readonly text: string;
+  readonly f: string;
+  /** Its key, or else its argument, as `text` has it. */
+  readonly subject?: string;
+  /** What `text` shows of the response. Omitted if that only repeats the request. */
+  readonly response?: 'value' | 'null' | 'refused';
   readonly outcome: Exclude<OutcomeName, 'refused'>;
   readonly error?: string;
   /** An excerpt of the server's response, if the client reports it. */
@@ -109,6 +115,12 @@ export interface RunEvent {
     | 'protocol'
     | 'message';
   readonly text: string;
+  /** Of a process or a disk. */
+  readonly change?: Change;
+  /** A final check caused this change, so it is not among the faults of the run. */
+  readonly isOfCheck?: true;
+  /** An exit whose text repeats the end of the node's log. */
+  readonly quotesLog?: true;
   /** Replaces the text in a lane. */
   readonly label?: string;
   /** A message's own type, if its label is the name of its mapping. */

@@ -2,6 +2,7 @@
 
 import { partitionPoint } from '#packages/core/search';
 import type { RunEvent } from '../run/types.ts';
+import type { Change } from '../trace/change.ts';
 
 export interface Outage {
   readonly node: string;
@@ -12,37 +13,34 @@ export interface Outage {
   readonly isOfCheck?: true;
 }
 
-/** Ends the text of an event that a final check caused. */
-export const finalCheckMark = 'by a final check';
-
-/** By the text of a stored event. Any other step of a final check ends its outage. */
-const states = [
-  [/^(killed|lost power|exited|stopped|was given up)/, 'down'],
-  [/^paused/, 'paused'],
-  [/^isolated/, 'isolated'],
-  [/^(started|restarted|resumed)/, 'up'],
-] as const;
+const states: Partial<Record<Change['kind'], Outage['state'] | 'up'>> = {
+  kill: 'down',
+  'power-loss': 'down',
+  exit: 'down',
+  pause: 'paused',
+  isolation: 'isolated',
+  start: 'up',
+  resume: 'up',
+  reconnection: 'up',
+};
 
 /** `events` are in order of time. */
 export function outagesIn(events: readonly RunEvent[]): Outage[] {
   const outages: Outage[] = [];
   const open = new Map<string, Outage>();
-  const change = ({ node, timeMs, text }: RunEvent, state: Outage['state'] | 'up'): void => {
+  const enter = ({ node, timeMs, isOfCheck }: RunEvent, state: Outage['state'] | 'up'): void => {
     const last = open.get(node);
     if (last?.state === state) return;
     if (last) last.toMs = timeMs;
     open.delete(node);
     if (state === 'up') return;
-    const isOfCheck = text.endsWith(finalCheckMark);
     const outage = { node, state, fromMs: timeMs, toMs: Infinity, ...(isOfCheck && { isOfCheck }) };
     outages.push(outage);
     open.set(node, outage);
   };
   for (const event of events) {
-    if (event.kind !== 'process') continue;
-    const state = states.find(([words]) => words.test(event.text))?.[1];
-    if (state !== undefined) change(event, state);
-    else if (event.text.endsWith(finalCheckMark)) change(event, 'up');
+    const state = event.change && states[event.change.kind];
+    if (state !== undefined) enter(event, state);
   }
   // The restart of a real process that stopped by itself is not recorded, but its responses are.
   for (const outage of outages.filter(({ state }) => state === 'down')) {

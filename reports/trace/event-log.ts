@@ -7,6 +7,7 @@ import type { History, Operation } from '#packages/core/history/operation';
 import { nodeCpuRemark } from '#packages/core/metrics/node-cpu';
 import { loadRemarks } from '#packages/core/metrics/open-loop';
 import { shorten, show } from '../kit/text.ts';
+import type { Change } from './change.ts';
 
 /**
  * The events of a program's own clients. A `call` is a message from or to one, and a `late-call`
@@ -44,6 +45,8 @@ export interface LoggedEvent {
   /** How long a message took. The simulator sets it on delivery, so a lost message has none. */
   latencyNs?: number;
   readonly text: string;
+  /** Of a process or a disk. Releases up to 0.10.0 omit it. */
+  readonly change?: Change;
   /** Until the log is written: the index of a message among the captured writes. */
   write?: number;
   /** The `id` of the request to which an event of a program's own client belongs. */

@@ -18,12 +18,18 @@ const operationsMax = 60;
 /** Longer explanations are truncated. */
 const explanationMax = 4000;
 
-/** The request and, for a failed precondition or a success with a result, the response. */
-export function describe({ invoke, completion, outcome }: Attempt): string {
+/** The printable parts of an operation. A response that repeats the request is undefined. */
+function partsOf({ invoke, completion, outcome }: Attempt) {
   const key = invoke.key === undefined ? '' : show(invoke.key, 40).replace(/^"(.*)"$/, '$1');
   const request = invoke.value === null ? '' : show(invoke.value);
   const response = responseOf(completion, outcome);
-  return callText([key, request], response === request ? undefined : response);
+  return { key, request, response: response === request ? undefined : response };
+}
+
+/** The request and, for a failed precondition or a success with a result, the response. */
+export function describe(attempt: Attempt): string {
+  const { key, request, response } = partsOf(attempt);
+  return callText([key, request], response);
 }
 
 function responseOf(
@@ -116,7 +122,7 @@ export function contradictionIn(
   const blamed = operations.find(({ impossible }) => impossible) ?? operations.at(-1);
   if (blamed === undefined) return {};
   const later = operations.find(({ startMs }) => startMs > (blamed.endMs ?? Infinity));
-  if (later !== undefined && !blamed.text.includes(' → '))
+  if (later !== undefined && blamed.response === undefined)
     return { before: blamed, observed: later };
   const [before] = allBefore(operations, blamed);
   return { ...(before && { before }), observed: blamed };
@@ -136,11 +142,17 @@ export function latestPredecessors(
 export function operationOf(attempt: Attempt, impossible: boolean): EvidenceOperation {
   const { invoke, completion, outcome } = attempt;
   const error = completion?.error;
+  const { key, request, response } = partsOf(attempt);
+  const subject = key || request;
+  const kind = outcome !== 'ok' ? 'refused' : completion?.value === null ? 'null' : 'value';
   return {
     index: invoke.index,
     process: invoke.processName ?? String(invoke.process),
     node: plain(completion?.node ?? invoke.node ?? ''),
     text: operationText(attempt),
+    f: shorten(plain(invoke.f), 40),
+    ...(subject !== '' && { subject }),
+    ...(response !== undefined && { response: kind }),
     outcome,
     ...(error === undefined ? {} : { error: shorten(plain(error), 200) }),
     ...(completion?.rawResponse && { rawResponse: shorten(plain(completion.rawResponse), 320) }),

@@ -82,7 +82,7 @@ function witnessOf(
     return { betweenMs: [(anomaly.events?.[0]?.timeNs ?? span.fromMs * 1e6) / 1e6, span.toMs] };
   // The first operation of a lost element's witness is its write.
   const first = operations.find(
-    (one) => one.outcome === 'ok' && one !== blamed && !one.text.startsWith('read'),
+    (one) => one.outcome === 'ok' && one !== blamed && !one.f.startsWith('read'),
   );
   const before = anomaly.name === 'lost' ? first : contradicted;
   const fromMs = Math.min(before?.endMs ?? Infinity, span.fromMs);
@@ -120,9 +120,10 @@ function sourceOf(
  * that of an earlier write.
  */
 function missesBlamedWrite({ before, observed, source }: Omit<Harm, 'kind'>): boolean {
-  if (!before?.impossible || !/^(write|delete) /.test(before.text) || observed === undefined)
+  if (!before?.impossible || !['write', 'delete'].includes(before.f) || observed === undefined)
     return false;
-  return /^read .*→ null$/.test(observed.text) || (source?.endMs ?? Infinity) < before.startMs;
+  const isInitial = observed.f === 'read' && observed.response === 'null';
+  return isInitial || (source?.endMs ?? Infinity) < before.startMs;
 }
 
 /**

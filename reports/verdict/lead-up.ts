@@ -47,13 +47,8 @@ const lastOfEach = (
 
 /** When the process began that the node was running at that time. */
 const startOf = ({ node, timeMs }: Place, list: readonly RunEvent[]): number =>
-  list.findLast(
-    (one) =>
-      one.kind === 'process' &&
-      one.node === node &&
-      one.timeMs <= timeMs &&
-      /^(?:re)?started\b/.test(one.text),
-  )?.timeMs ?? -Infinity;
+  list.findLast((one) => one.change?.kind === 'start' && one.node === node && one.timeMs <= timeMs)
+    ?.timeMs ?? -Infinity;
 
 /** What that process had received from its peers, in order of arrival. */
 function inputsOf(place: Place, list: readonly RunEvent[]): RunEvent[] {
@@ -221,15 +216,14 @@ function witnessLeadUp(last: RunEvent, list: readonly RunEvent[]): EvidenceStep[
  * its key.
  */
 function operationLeadUp(
-  { node, text, startMs, endMs }: EvidenceOperation,
+  { node, subject, startMs, endMs }: EvidenceOperation,
   list: readonly RunEvent[],
 ): EvidenceStep[] {
   const all = list.filter(
     ({ duplicateFrom, timeMs }) => duplicateFrom && timeMs <= (endMs ?? Infinity),
   );
   const during = all.filter((one) => one.node === node && one.timeMs >= startMs);
-  const [, key] = text.split(' ');
-  const ofKey = all.filter((one) => one.text.split(/[ ={}]/).some((word) => word === key));
+  const ofKey = all.filter((one) => one.text.split(/[ ={}]/).some((word) => word === subject));
   return lastOfEach(during.length > 0 ? during : ofKey, ({ label }) => label, most.inputs).map(
     (one) => inputStep(one),
   );

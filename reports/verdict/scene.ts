@@ -40,7 +40,7 @@ export function sceneOf(
   if (span === undefined) return undefined;
   const { lostBetweenMs, events: [first] = [] } = anomaly;
   const { before, observed } = contradictionIn(operations);
-  const isRead = observed?.outcome === 'ok' && observed.text.startsWith('read ');
+  const isRead = observed?.outcome === 'ok' && observed.f === 'read';
   const ownMs = harmMs?.[1] === anomaly.atMs ? harmMs?.[0] : undefined;
   const sinceMs = before?.endMs ?? (first && first.timeNs / 1e6) ?? ownMs;
   return {

@@ -3,7 +3,6 @@
  * to be the cause.
  */
 
-import { nothingDiscarded } from '#nemesis/world/discarded';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import { isStackFrame } from '#packages/core/panic';
 import { isStallLine } from '#packages/core/stall-marks';
@@ -14,7 +13,6 @@ import { duration, listed, plain, plural, seconds, shorten } from '../kit/text.t
 import { shapeOf } from '../run/event-window.ts';
 import type { EvidenceStep, Harm } from '../run/results.ts';
 import type { EvidenceOperation, RunEvent, RunEvents } from '../run/types.ts';
-import { finalCheckMark } from '../state/outages.ts';
 import { faultsBefore, type RunContext, restartBefore } from './circumstances.ts';
 import { leadUpSteps, type Outlier } from './lead-up.ts';
 import { logText } from './log-text.ts';
@@ -45,13 +43,8 @@ function operationStep(
   };
 }
 
-const responded = ({ text, outcome }: EvidenceOperation): string => {
-  const verb =
-    outcome !== 'ok'
-      ? `ended with ${outcome}:`
-      : text.includes(' → ')
-        ? 'returned'
-        : 'acknowledged';
+const responded = ({ text, outcome, response }: EvidenceOperation): string => {
+  const verb = outcome !== 'ok' ? `ended with ${outcome}:` : response ? 'returned' : 'acknowledged';
   return `${verb} “${text}”`;
 };
 
@@ -204,9 +197,9 @@ function rankOf({ kind, text, isNotable }: RunEvent): number {
   return rank === -1 ? severities.length : rank;
 }
 
-/** The same loss on several disks differs in its amounts and ages. */
+/** The same loss on several disks differs in its amounts and ages: numbers with their units. */
 const shapeIn = ({ kind, text }: RunEvent): string =>
-  kind === 'disk' ? text.replace(/[\d.]+ (?:m?s old|writes?|bytes?)/g, '') : shapeOf(text);
+  kind === 'disk' ? text.replace(/(?<=^|[ (])[\d.]+ \w+/g, '') : shapeOf(text);
 
 /**
  * The most severe events, one of each shape, preferring the nodes of the witness and then the
@@ -230,24 +223,23 @@ function chosen(
 }
 
 /** The unusual events; for divergent replicas, the log lines are those of the nodes that differ. */
-function isCandidate({ kind, node, text, isNotable }: RunEvent, harm: Harm): boolean {
+function isCandidate({ kind, node, text, change, isNotable }: RunEvent, harm: Harm): boolean {
   const { replicas, observed } = harm;
   // The evidence lists stalls separately.
   if (isStallLine(text)) return false;
   // That a power loss discarded nothing shows that a missing write had not even reached the file.
-  if (kind === 'disk' && text === nothingDiscarded)
+  if (change?.kind === 'nothing-discarded')
     return harm.kind !== 'unavailability' && observed !== undefined;
   if (kind !== 'log' || replicas === undefined) return isNotable === true;
   return replicas.differing.includes(node) && (isNotable ?? catchUp.test(text));
 }
 
 /** Stack frames, and what the step of the crash already quotes. */
-function isRedundant({ kind, node, text, line = 0 }: RunEvent, { crash }: Harm): boolean {
+function isRedundant(event: RunEvent, { crash }: Harm): boolean {
+  const { kind, node, text, line = 0, quotesLog = false } = event;
   if (kind === 'log' && isStackFrame(text)) return true;
   if (crash?.lines === undefined || crash.timeMs === undefined || node !== crash.node) return false;
-  return kind === 'log'
-    ? line >= crash.lines[0] || crash.message.includes(text)
-    : kind === 'process' && text.startsWith('exited: it ended');
+  return kind === 'log' ? line >= crash.lines[0] || crash.message.includes(text) : quotesLog;
 }
 
 function crashSteps({ crash }: Harm): EvidenceStep[] {
@@ -269,22 +261,18 @@ function diskText(event: RunEvent, events: readonly RunEvent[]): string {
   return `Disk of ${listed([...same].sort())}: ${event.text}.${more}`;
 }
 
-const isPlannedOutage = ({ kind, text, isNotable }: RunEvent): boolean =>
-  kind === 'process' && isNotable === true && text.endsWith(finalCheckMark);
-
 function eventSteps(
   events: readonly RunEvent[],
   [fromMs, toMs]: Interval,
   harm: Harm,
 ): EvidenceStep[] {
   // The cluster served through the earlier outages of its final checks.
-  const lastOutageMs =
-    events.findLast((one) => isPlannedOutage(one) && one.timeMs < toMs)?.timeMs ?? 0;
+  const lastOutageMs = events.findLast((one) => one.isOfCheck && one.timeMs < toMs)?.timeMs ?? 0;
   const near = withoutTracebacks(events).filter(
     (one) =>
       one.timeMs >= fromMs &&
       one.timeMs <= toMs + lateMs &&
-      !(isPlannedOutage(one) && !harm.observed && one.timeMs < lastOutageMs - lateMs) &&
+      !(one.isOfCheck && !harm.observed && one.timeMs < lastOutageMs - lateMs) &&
       isCandidate(one, harm) &&
       !isRedundant(one, harm),
   );

@@ -52,7 +52,7 @@ function messageHooks(
     if (record || capture) {
       const text = JSON.stringify(body);
       const write = capture?.add({ from, to: dest }, Buffer.from(text));
-      const onDelivery = record?.(src, 'message', text, dest, write);
+      const onDelivery = record?.(src, 'message', text, { to: dest, write });
       deliveries.set(body, () => {
         onDelivery?.();
         if (write !== undefined) capture?.delivered(write, Buffer.byteLength(text));

@@ -17,19 +17,19 @@ const message = (atMs, label, size) => ({
   bytes: Buffer.alloc(size).toString('base64'),
   ...(label && { decoded: [{ label }] }),
 });
-const disk = (atMs, text) => ({ timeNs: atMs * ms, node: 'n2', kind: 'disk', text });
+const disk = (atMs, kind) => ({ timeNs: atMs * ms, node: 'n2', kind: 'disk', change: { kind } });
 
 describe('cost by cause', () => {
   const log = [
     message(10, 'Append', 100),
-    disk(11.001, 'write wal'),
+    disk(11.001, 'wal-write'),
     // It arrives during the fsync, and did not cause it.
     message(11.5, 'Heartbeat', 20),
-    disk(13, 'fsync wal'),
-    disk(13, 'write wal'),
-    disk(14, 'fsync wal'),
-    disk(50, 'write wal'),
-    disk(51, 'fsync wal'),
+    disk(13, 'wal-sync'),
+    disk(13, 'wal-write'),
+    disk(14, 'wal-sync'),
+    disk(50, 'wal-write'),
+    disk(51, 'wal-sync'),
   ];
   const costOf = (events, samples = []) =>
     costIn({ samples, traffic: trafficOfLog(events).bins() }, [{ fromNs: 0, toNs: 100 * ms }], 2);

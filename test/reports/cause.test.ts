@@ -25,11 +25,16 @@ const leaderships: readonly Leadership[] = [
   { node: 'n3', term: 2, startMs: 1500, endMs: 9000 },
 ];
 
-const operation = (fields: Partial<EvidenceOperation>): EvidenceOperation => ({
+const operation = ({
+  text = 'read k0 → 1',
+  ...fields
+}: Partial<EvidenceOperation>): EvidenceOperation => ({
   index: 0,
   process: '0',
   node: 'n1',
-  text: 'read k0 → 1',
+  text,
+  f: text.replace(/ .*/, ''),
+  ...(text.includes('→') && { response: 'value' }),
   outcome: 'ok',
   startMs: 2000,
   endMs: 2010,

@@ -5,7 +5,7 @@ import { linearizable } from '#checkers/linearizable/linearizable';
 import { log } from '#checkers/log/log';
 import { lostWrites } from '#checkers/lost-writes/lost-writes';
 import { setFull } from '#checkers/set-full';
-import { nothingDiscarded } from '#nemesis/world/discarded';
+import { discardKindOf, nothingDiscarded } from '#nemesis/world/discarded';
 import { circumstancesOf, followerRead } from '#reports/verdict/circumstances';
 import { harmOf, harmOfStall } from '#reports/verdict/harm';
 import { headlineText, stallHeadline, violationHeadline } from '#reports/verdict/headline';
@@ -135,7 +135,12 @@ describe('the impact and evidence of a failure', () => {
   });
 
   it('says if a power loss discarded nothing', async () => {
-    const synced = { timeMs: 400, kind: 'disk', text: 'everything written had been synced' };
+    const synced = {
+      timeMs: 400,
+      kind: 'disk',
+      text: nothingDiscarded,
+      change: { kind: 'nothing-discarded' },
+    };
     const { steps } = await explained(
       overwritten,
       register,
@@ -153,7 +158,15 @@ describe('the impact and evidence of a failure', () => {
   it('tells the same loss on several disks once, and no clean disk in a stall', () => {
     const texts = [nothingDiscarded, '1 write to pid (12 bytes)', '2 writes to pid (9 bytes)'];
     const list = texts.map(
-      (text, i) => ({ timeMs: 1, node: `n${i}`, kind: 'disk', text, isNotable: true }) as const,
+      (text, i) =>
+        ({
+          timeMs: 1,
+          node: `n${i}`,
+          kind: 'disk',
+          text,
+          change: { kind: discardKindOf(text) },
+          isNotable: true,
+        }) as const,
     );
     const facts = { faults: [], leaderships: [], events: { list, isPartial: false }, endMs: 9 };
     assert.deepEqual(
@@ -318,7 +331,7 @@ describe('the impact and evidence of a failure', () => {
   });
 
   it('names only the outage in which a final check stalled', () => {
-    const outage = { kind: 'process', text: 'paused by a final check', isNotable: true };
+    const outage = { kind: 'process', text: 'paused', isNotable: true, isOfCheck: true };
     const list = [1, 2, 3].map((i) => ({ ...outage, timeMs: 1000 * i, node: `n${i}` }));
     const steps = stepsOf({ kind: 'other' }, factsOf([], list, 9000));
     assert.deepEqual(

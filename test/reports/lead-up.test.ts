@@ -60,7 +60,7 @@ describe('the lead-up to a failure', () => {
     const list = [
       sent(1, 2, 'Append prev=1'),
       logged(3, 'serving'),
-      logged(50, 'started', { kind: 'process' }),
+      logged(50, 'started', { kind: 'process', change: { kind: 'start' } }),
       ...['replaying', '/kv/wal.js:3', 'throw bad;', 'Error: bad'].map((text, i) =>
         logged(85 + i, text, { line: i + 2 }),
       ),
@@ -108,7 +108,14 @@ describe('the lead-up to a failure', () => {
   });
 
   it('has the late duplicates that may have affected a wrong response', () => {
-    const observed = { node: 'n2', text: 'read k1 → 0', outcome: 'ok', startMs: 80, endMs: 90 };
+    const observed = {
+      node: 'n2',
+      text: 'read k1 → 0',
+      subject: 'k1',
+      outcome: 'ok',
+      startMs: 80,
+      endMs: 90,
+    };
     const again = (ms, key) =>
       messageReader()({
         kind: 'duplicate',

@@ -50,7 +50,7 @@ describe('a lost message in a stall', () => {
   });
 
   it('is not blamed if it was resent, or if its link has a reason to be silent', () => {
-    const paused = { kind: 'process', node: 'c', text: 'paused', timeMs: 790 };
+    const paused = { kind: 'process', node: 'c', change: { kind: 'pause' }, timeMs: 790 };
     assert.deepEqual(
       [
         named([...silent, ...sends('a', 'c', 'Append', 900, 1000)]),
@@ -87,7 +87,7 @@ describe('the messages of a stall', () => {
   });
 
   it('do not blame a node that is paused, or that nothing reaches', () => {
-    const paused = { kind: 'process', node: 'c', text: 'paused', timeMs: 790 };
+    const paused = { kind: 'process', node: 'c', change: { kind: 'pause' }, timeMs: 790 };
     assert.match(told([...healthy('c', 800), paused]), /^c was paused, so 12 messages from a/);
     assert.match(told(sends('c', 'a', 'Hello', 0, 100)), /^c was running, but no message reached/);
   });
@@ -118,7 +118,7 @@ describe('the messages of a stall', () => {
       ...['a', 'b'].flatMap((to) => sends('c', to, 'Nack')),
       ...sends('a', 'c', 'Nack', 1300),
       ...healthy('d', 800),
-      { kind: 'process', node: 'd', text: 'paused', timeMs: 790 },
+      { kind: 'process', node: 'd', change: { kind: 'pause' }, timeMs: 790 },
     ]);
     assert.match(text, /^c rejected a .*\na rejected c .*$/);
   });

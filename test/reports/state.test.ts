@@ -113,28 +113,29 @@ describe('the observed state of nodes', () => {
   });
 
   it('follows unsynced files through renames, syncs, kills and power losses', () => {
-    const write = (path) => `write to ${path} (5 bytes at offset 0)`;
-    const texts = [
+    const write = (path) => ({ kind: 'write', path, bytes: 5 });
+    const changes = [
       write('a'),
       write('b'),
-      'rename of a to c',
-      'fdatasync of b',
-      'killed',
-      'lost power (lost)',
+      { kind: 'rename', path: 'a', to: 'c' },
+      { kind: 'sync', path: 'b' },
+      { kind: 'kill' },
+      { kind: 'discard' },
     ];
-    const events = timed(texts.map((text) => ({ text })));
-    const paths = texts.map((_, ms) => [...unsyncedAt(events, ms).keys()].join(''));
+    const events = timed(changes.map((change) => ({ change })));
+    const paths = changes.map((_, ms) => [...unsyncedAt(events, ms).keys()].join(''));
     assert.deepEqual(paths, ['a', 'ab', 'bc', 'c', 'c', '']);
   });
 
   it('tells the pause of a final check from an exit', () => {
-    const texts = ['paused by a final check', 'paused', 'resumed', 'exited with code 1'];
-    assert.deepEqual(
-      outagesIn(timed(texts.map((text) => ({ kind: 'process', node: 'a', text })))),
-      [
-        { node: 'a', state: 'paused', fromMs: 0, toMs: 2, isOfCheck: true },
-        { node: 'a', state: 'down', fromMs: 3, toMs: Infinity },
-      ],
-    );
+    const events = ['pause', 'pause', 'resume', 'exit'].map((kind, i) => ({
+      node: 'a',
+      change: { kind },
+      isOfCheck: i === 0,
+    }));
+    assert.deepEqual(outagesIn(timed(events)), [
+      { node: 'a', state: 'paused', fromMs: 0, toMs: 2, isOfCheck: true },
+      { node: 'a', state: 'down', fromMs: 3, toMs: Infinity },
+    ]);
   });
 });

@@ -3,10 +3,11 @@
  * that those of any simulated program have.
  */
 
-import { nothingDiscarded } from '#nemesis/world/discarded';
+import { discardKindOf } from '#nemesis/world/discarded';
 import { timedStallLine } from '#packages/core/stall-marks';
 import { shorten } from '#reports/kit/text';
 import type { NodeThreads } from '#reports/threads/types';
+import type { Change } from '#reports/trace/change';
 import { namedMessage } from '#reports/trace/message-text';
 import type { SimEvent } from '../../sim/events.ts';
 import type { RecordEvent } from '../../sim/runtime/kernel/event-logger.ts';
@@ -46,6 +47,15 @@ export interface ObserverParts {
   /** Gets each kind of effect and each type of message, in words. */
   readonly onActivity: ((node: string, what: string) => void) | undefined;
 }
+
+const changes: Partial<Record<SimEvent['kind'], Change>> = {
+  started: { kind: 'start' },
+  ended: { kind: 'exit' },
+  paused: { kind: 'pause' },
+  resumed: { kind: 'resume' },
+  write: { kind: 'wal-write' },
+  fsync: { kind: 'wal-sync' },
+};
 
 export class NodeObserver {
   /** The nodes that have written a record. */
@@ -134,20 +144,23 @@ export class NodeObserver {
     const { node, kind } = event;
     if (kind === 'write') this.writers.add(node);
     if (kind === 'write' || kind === 'fsync' || kind === 'rename') {
-      record?.(node, 'disk', `${kind} wal`);
+      record?.(node, 'disk', `${kind} wal`, { change: changes[kind] });
       onNodeEvent({ node, source: 'disk', text: kind });
     } else if (kind === 'crash') {
       const { unsynced, discarded } = event;
       this.#stacks.delete(node);
-      record?.(node, 'process', unsynced === 'kept' ? 'killed' : `lost power (${unsynced})`);
-      if (discarded)
-        record?.(node, discarded === nothingDiscarded ? 'disk' : 'discarded', discarded);
-    } else record?.(node, 'process', kind === 'ended' ? 'exited' : kind);
+      if (unsynced === 'kept') record?.(node, 'process', 'killed', { change: { kind: 'kill' } });
+      else
+        record?.(node, 'process', `lost power (${unsynced})`, { change: { kind: 'power-loss' } });
+      if (!discarded) return;
+      const change = { kind: discardKindOf(discarded) };
+      record?.(node, change.kind === 'discard' ? 'discarded' : 'disk', discarded, { change });
+    } else record?.(node, 'process', kind === 'ended' ? 'exited' : kind, { change: changes[kind] });
   }
 
   /** The arrow of a message ends at its first arrival. */
   redelivered(from: string, to: string, body: string): void {
-    this.#parts.record?.(from, 'duplicate', shorten(body, loggedCharacters), to);
+    this.#parts.record?.(from, 'duplicate', shorten(body, loggedCharacters), { to });
   }
 
   #print(node: string, line: string): void {
@@ -194,7 +207,7 @@ export class NodeObserver {
         ? binary
         : Buffer.from(typeof value === 'string' ? value : text);
     const write = capture?.add({ from, to, wireBytes: wireBytesOf(body) }, bytes);
-    const delivered = record?.(from, 'message', shorten(text, loggedCharacters), to, write);
+    const delivered = record?.(from, 'message', shorten(text, loggedCharacters), { to, write });
     return () => {
       delivered?.();
       if (write !== undefined) capture?.delivered(write, bytes.length);

@@ -49,9 +49,12 @@ class SimulatedFailure implements FailureSource {
     const { signature } = options;
     const failure = newSymptoms(verdict).find((one) => one.signature === signature);
     if (!unshrunk || !failure) throw new TypeError('only a new failure can be saved');
-    const { by, name, explanation } = failure;
+    const { by, name, explanation, brief } = failure;
     const shown = outcome && showing(signature, outcome);
-    this.original = { ...unshrunk, failure: { by, name, explanation, signature } };
+    this.original = {
+      ...unshrunk,
+      failure: { by, name, explanation, ...(brief && { brief }), signature },
+    };
     this.#repro = this.original;
     this.#found = shown && { spec: unshrunk.spec, outcome: shown };
     this.#workers = workers;

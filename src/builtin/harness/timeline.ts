@@ -5,7 +5,7 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { nothingDiscarded } from '#nemesis/world/discarded';
+import { discardKindOf } from '#nemesis/world/discarded';
 import { forEachLine } from '#packages/core/history/index';
 import type { TraceEvent } from '#packages/core/trace';
 import { plain, plural } from '#reports/kit/text';
@@ -104,8 +104,8 @@ function diskEvents(event: SimEvent): RunEvent[] {
   if (event.kind === 'started' && event.incarnation > 1)
     return [{ ...at, text: `recovered ${plural(event.records, 'record')}` }];
   if (event.kind !== 'crash' || event.discarded === undefined) return [];
-  const text = plain(event.discarded);
-  return [{ ...at, text, ...(text !== nothingDiscarded && { isNotable: true }) }];
+  const [text, kind] = [plain(event.discarded), discardKindOf(event.discarded)];
+  return [{ ...at, text, change: { kind }, ...(kind === 'discard' && { isNotable: true }) }];
 }
 
 /**

@@ -10,6 +10,7 @@ import { forEachLine } from '#packages/core/history/index';
 import { remarksIn } from '#packages/core/history/long';
 import { plain, shorten } from '#reports/kit/text';
 import { EventWindow, type Focus } from '#reports/run/event-window';
+import { storedChange } from '#reports/run/former-texts';
 import { eventsInHistory } from '#reports/run/history-events';
 import type { Results } from '#reports/run/results';
 import type { RunEvent, RunEvents } from '#reports/run/types';
@@ -35,7 +36,8 @@ const printable = (text: string): string =>
 /** Operations and faults come from the history, as for any other run. */
 function eventsOfProgram(event: LoggedEvent): RunEvent[] {
   const { timeNs, node, kind, text } = event;
-  const at = { timeMs: timeNs / 1e6, node: plain(node) };
+  const change = storedChange(event);
+  const at = { timeMs: timeNs / 1e6, node: plain(node), ...(change && { change }) };
   switch (kind) {
     case 'stdout':
     case 'stderr':
@@ -118,7 +120,9 @@ export async function readRunEvents(
     : eventsInHistory(history, faults);
   const events = window.finish([...inHistory, ...removalsIn(recorded)]);
   // A long simulation drops its oldest events, and with them the start of the nodes.
-  const hasStart = events.list.some(({ text, timeMs }) => text === 'started' && timeMs <= 0);
+  const hasStart = events.list.some(
+    ({ change, timeMs }) => change?.kind === 'start' && timeMs <= 0,
+  );
   const hasEveryMessage = hasEventLog && hasStart && !events.isPartial;
   if (focus === undefined) return { ...events, hasEveryMessage };
   const { readStates } = await import('../states/read.ts');

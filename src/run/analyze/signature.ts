@@ -65,6 +65,7 @@ function symptomsOf(checker: string, result: CheckResult): Symptom[] {
         by,
         name: by === 'invariant' ? anomaly.name : checker,
         explanation: anomaly.explanation,
+        ...(anomaly.brief && { brief: anomaly.brief }),
         ...signed(identityOf(checker, anomaly)),
         ...(by === 'invariant' &&
           anomaly.signature && {

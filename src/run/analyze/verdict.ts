@@ -30,6 +30,8 @@ export interface Symptom {
   readonly by: FoundBy;
   readonly name: string;
   readonly explanation: string;
+  /** As of an `Anomaly`. */
+  readonly brief?: readonly string[];
   /** Identifies it across seeds, nodes and shrinking. */
   readonly signature: string;
   /** The same as fields. */

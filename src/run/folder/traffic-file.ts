@@ -71,18 +71,16 @@ export function trafficOfLog(
   const tally = new TrafficTally();
   const steps: [timeNs: number, count: () => void][] = [];
   for (const [at, event] of events.entries()) {
-    const { timeNs, node, kind, text, to, latencyNs, decoded } = event;
+    const { timeNs, node, kind, change, to, latencyNs, decoded } = event;
     if (kind === 'message' && to !== undefined && event.bytes !== undefined) {
       steps.push([timeNs, () => countWrite(tally, event, wireBytes[at])]);
       const last = decoded?.at(-1);
       const type = last === undefined || last.isRaw ? untyped.undecoded : last.label;
       if (latencyNs !== undefined)
         steps.push([timeNs + latencyNs, () => tally.received(timeNs + latencyNs, to, type)]);
-    } else if (kind === 'disk' && text === 'write wal')
-      steps.push([timeNs, () => tally.wrote(timeNs, node)]);
-    else if (kind === 'disk' && text === 'fsync wal')
-      steps.push([timeNs, () => tally.synced(timeNs, node)]);
-    else if (kind === 'process' && /^(killed|lost power)/.test(text))
+    } else if (change?.kind === 'wal-write') steps.push([timeNs, () => tally.wrote(timeNs, node)]);
+    else if (change?.kind === 'wal-sync') steps.push([timeNs, () => tally.synced(timeNs, node)]);
+    else if (change?.kind === 'kill' || change?.kind === 'power-loss')
       steps.push([timeNs, () => tally.crashed(node)]);
   }
   for (const [, count] of steps.sort(([a], [b]) => a - b)) count();

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { forEachLine } from '#packages/core/history/index';
 import { getOrCreate } from '#packages/core/maps';
 import type { TraceEvent } from '#packages/core/trace';
+import { storedChange } from '#reports/run/former-texts';
 import type { NodeStates, StateChange } from '#reports/state/types';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { namedMessage, parseJson } from '#reports/trace/message-text';
@@ -53,7 +54,7 @@ async function readMessages(recorded: Recorded, add: Add): Promise<string[] | un
   await forEachRecord(file, (record) => {
     const event = record as LoggedEvent;
     const { kind, node: from, to = '', text, bytes, connection, timeNs, latencyNs } = event;
-    if (kind === 'process' && text === 'started') replication.started(from);
+    if (kind === 'process' && storedChange(event)?.kind === 'start') replication.started(from);
     if (kind !== 'message' || !nodes.includes(from) || !nodes.includes(to)) return;
     [sentMs, arrivalMs] = [timeNs / 1e6, (timeNs + (latencyNs ?? Infinity)) / 1e6];
     if (bytes !== undefined) {

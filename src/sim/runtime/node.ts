@@ -5,6 +5,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { describeShutdown, isCrash, type ShutdownEnd } from '#nemesis/world/shutdown';
 import type { Unsynced } from '#nemesis/world/world';
 import { exitCodeMark, whileStopping } from '#packages/core/log-marks';
+import type { Change } from '#reports/trace/change';
 import type { NodeClock } from '../clock.ts';
 import { unit } from '../mix.ts';
 import type { NodeEnd, SimProcess } from '../process.ts';
@@ -87,8 +88,9 @@ export class ProgramNode implements SimProcess {
     const { record } = simulation;
     this.disk.record =
       record &&
-      ((kind, text) => {
-        const commit = () => record(id, kind, text);
+      ((text, change) => {
+        const kind = change?.kind === 'discard' ? 'discarded' : 'disk';
+        const commit = () => record(id, kind, text, { change });
         // A process may be ahead of the timeline, and a kill then undoes its operations.
         if (running.process?.machine === this.machine) running.process.effect({ commit });
         else commit();
@@ -132,8 +134,9 @@ export class ProgramNode implements SimProcess {
   }
 
   kill(unsynced: Unsynced): string | undefined {
-    if (!this.isDown)
-      this.#note(unsynced === 'kept' ? (this.#timeout ?? 'killed') : `lost power (${unsynced})`);
+    if (!this.isDown && unsynced === 'kept')
+      this.#note(this.#timeout ?? 'killed', { kind: 'kill' });
+    else if (!this.isDown) this.#note(`lost power (${unsynced})`, { kind: 'power-loss' });
     this.#timeout = undefined;
     this.#endShutdowns('interrupted');
     if (unsynced !== 'kept') this.#simulation.network.powerOff(this.machine);
@@ -173,7 +176,7 @@ export class ProgramNode implements SimProcess {
 
   pause(): void {
     if (!this.isResponsive) return;
-    this.#note('paused');
+    this.#note('paused', { kind: 'pause' });
     this.#isPaused = true;
     this.#pausedNs = this.#simulation.timeline.nowNs();
     this.#process?.pause();
@@ -181,7 +184,7 @@ export class ProgramNode implements SimProcess {
 
   resume(): void {
     if (!this.#isPaused) return;
-    this.#note('resumed');
+    this.#note('resumed', { kind: 'resume' });
     this.#isPaused = false;
     this.#process?.resume();
   }
@@ -218,7 +221,7 @@ export class ProgramNode implements SimProcess {
       this.#simulation.abort(error);
       throw error;
     }
-    this.#note('started');
+    this.#note('started', { kind: 'start' });
     await this.#untilReady(process);
   }
 
@@ -296,7 +299,7 @@ export class ProgramNode implements SimProcess {
     this.#process = undefined;
     this.#isPaused = false;
     const { isDamaged } = this.disk;
-    this.#note(this.#endShutdowns(exit) ?? `exited with code ${exit.code}`);
+    this.#note(this.#endShutdowns(exit) ?? `exited with code ${exit.code}`, { kind: 'exit' });
     // After a disk error a failure is still recorded, because that excuses its log lines.
     const isFailure = isCrash(exit) || (hasDiskFailed && !isDamaged && exit.code !== 0);
     if (process.isStopping && !isFailure) return;
@@ -340,7 +343,7 @@ export class ProgramNode implements SimProcess {
     return panic && `${panic.slice(0, 500)}${exitCodeMark} ${code})`;
   }
 
-  #note(text: string): void {
-    this.#simulation.record?.(this.id, 'process', text);
+  #note(text: string, change?: Change): void {
+    this.#simulation.record?.(this.id, 'process', text, { change });
   }
 }

@@ -193,7 +193,7 @@ describe('the report of a failure', () => {
     const list = [
       { ...at, kind: 'log', text: markup },
       { ...at, kind: 'message', to: 'n2', text: markup, endMs: 1e6 },
-      { ...at, kind: 'disk', text: `write to ${markup} (1 byte at offset 0)` },
+      { ...at, kind: 'disk', text: markup, change: { kind: 'write', path: markup, bytes: 1 } },
     ] as const;
     const frames = [{ name: markup, place: markup, origin: 'application' }];
     const groups = [{ kind: 'thread', count: 2, frames }];

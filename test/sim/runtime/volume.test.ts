@@ -29,7 +29,7 @@ function disk(key = 1, profile = 'ext4') {
     losePowerAt: (ms) => {
       let description = '';
       volume.nowMs = () => ms;
-      volume.record = (_, text) => {
+      volume.record = (text) => {
         description = text;
       };
       volume.crash('lost');

@@ -96,7 +96,7 @@ export class ClientTrail {
     const request = isReply ? this.#heard.get(`${client} ${node}`) : latest;
     const [from, to] = isReply ? [node, client] : [client, node];
     const text = shorten(body.text, loggedCharacters);
-    const arrive = this.#record(from, 'call', text, to, undefined, request);
+    const arrive = this.#record(from, 'call', text, { to, request });
     this.#sent.set(body, { request, arrive });
   }
 
@@ -117,6 +117,6 @@ export class ClientTrail {
     to: string | undefined,
     request: number | undefined,
   ): void {
-    this.#record(node, kind, text, to, undefined, request);
+    this.#record(node, kind, text, { to, request });
   }
 }

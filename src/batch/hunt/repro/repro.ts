@@ -31,6 +31,8 @@ const wholeReproSchema = z.strictObject({
     by: z.enum(['checker', 'invariant', 'liveness', 'crash']),
     name: z.string(),
     explanation: z.string(),
+    /** As of an `Anomaly`. */
+    brief: z.array(z.string()).readonly().optional(),
     /** Omitted by older versions. */
     signature: z.string().optional(),
   }),
@@ -130,13 +132,20 @@ export function reproOf(failed: Run, origin: Repro['origin']): Repro {
       throw notDeterministic(spec, 'One failed, and the other did not.');
     throw new Error(`a failing test passes when it is run again: ${JSON.stringify(spec)}`);
   }
-  const { by, name, explanation, signature } = verdict;
+  const { by, name, explanation, signature, symptoms } = verdict;
+  const brief = symptoms?.find((one) => one.explanation === explanation)?.brief;
   // A shrunk test has few operations, and the replay of its fix must be able to pass.
   const { minSuccesses, ...unlimited } = spec;
   return {
     kind: 'dissent-repro',
     spec: minSuccesses === undefined ? spec : unlimited,
-    failure: { by, name, explanation, ...(signature !== undefined && { signature }) },
+    failure: {
+      by,
+      name,
+      explanation,
+      ...(brief && { brief }),
+      ...(signature !== undefined && { signature }),
+    },
     ...(traceHash === undefined ? { again: notRepeated } : { traceHash }),
     ...(build && { build }),
     ...(host && { host }),

@@ -137,6 +137,7 @@ export const failureOf = (
   by: failure.by,
   invariant: failure.name,
   explanation: failure.explanation,
+  ...(failure.brief && { evidence: [...failure.brief] }),
   faults: spec.schedule.length,
   faultKinds: [...new Set(spec.schedule.map(({ fault }) => fault.kind))],
   operations,

@@ -6,7 +6,7 @@
 import { type Claim, isMissed } from '#packages/core/claim';
 import { excuse, excused } from '#packages/core/excuse';
 import type { FaultWindow } from '#packages/core/metrics/faults';
-import { type Miss, missed } from '#packages/core/observation';
+import { type Miss, missed, moreTests } from '#packages/core/observation';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
 import { impossibleChecks } from '../generate/check-obstacles.ts';
@@ -39,7 +39,7 @@ export function owedClaims(subject: ProbedSubject, world: TestSpec['world']): Cl
   const claims = [...owed, ...unmet.keys()].flatMap((name) => {
     const { title: cause, remedy: usual, ownRemedy } = situations[name];
     const other = (ownRemedy && systems.get(subject.system)?.remedies?.[ownRemedy]) || usual;
-    const remedy = unmet.get(name) ?? `run more tests${other ? `, or ${other}` : ''}`;
+    const remedy = unmet.get(name) ?? `${moreTests}${other ? `, or ${other}` : ''}`;
     return cause === undefined ? [] : untested('scenario', name, { cause, remedy });
   });
   return [...claims, ...(subject.lostString ? [withoutStrings] : []), ...checks];

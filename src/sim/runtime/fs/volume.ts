@@ -6,7 +6,7 @@
 import { constants } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { whyNoCorruption } from '#nemesis/world/corruption';
-import { describeLoss, nothingDiscarded } from '#nemesis/world/discarded';
+import { describeLoss, discardKindOf } from '#nemesis/world/discarded';
 import type { DiskDamage, DiskTrouble, Unsynced } from '#nemesis/world/world';
 import { getOrCreate } from '#packages/core/maps';
 import { independentStream } from '#packages/core/random/random';
@@ -16,6 +16,7 @@ import { type Call, type DiskError, fails } from '#packages/faulty-folder/model/
 import { bytesIn, describeOperation } from '#packages/faulty-folder/model/loss';
 import { type DiskProfile, defaultDiskProfile } from '#packages/faulty-folder/model/profile';
 import { plural } from '#reports/kit/text';
+import type { Change } from '#reports/trace/change';
 import type { ProcessDisk } from '../../process.ts';
 import { fileError } from '../system-error.ts';
 import { damageFiles, filesIn } from './damage.ts';
@@ -47,6 +48,14 @@ export interface FileWrites {
 
 const noWrites = (): FileWrites => ({ count: 0, atStart: 0, bytes: 0, size: 0 });
 
+function changeOfNames(
+  kind: 'creation' | 'removal' | 'rename',
+  [path = '', to = '']: readonly string[],
+): Change | undefined {
+  if (kind === 'creation') return undefined;
+  return kind === 'rename' ? { kind, path, to } : { kind, path };
+}
+
 export class Volume implements ProcessDisk {
   readonly effects = { failed: 0, delayed: 0 };
   readonly root = new Directory('/');
@@ -75,7 +84,7 @@ export class Volume implements ProcessDisk {
    * Receives each operation, when it is called, for the event log, and what each power loss
    * discarded. Has no effect on the run.
    */
-  record: ((kind: 'disk' | 'discarded', text: string) => void) | undefined;
+  record: ((text: string, change?: Change) => void) | undefined;
   /**
    * Receives each path that is removed or renamed, relative to the data directory if it is inside.
    */
@@ -153,7 +162,7 @@ export class Volume implements ProcessDisk {
     const early = this.#announce(operations[kind], this.#relative(target?.path ?? ''));
     if (kind === 'creation' && syscall !== 'link') this.#throwInjected('space', syscall, early);
     const paths = entries.map(({ path }) => this.#relative(path));
-    this.record?.('disk', describeOperation(kind, paths));
+    this.record?.(describeOperation(kind, paths), changeOfNames(kind, paths));
     this.#beforeChange(paths.at(-1) ?? '');
     const exchanged = entries.at(-2)?.inode;
     this.#model.recordOperation({
@@ -193,8 +202,8 @@ export class Volume implements ProcessDisk {
   store(file: File, offset: number, bytes: Uint8Array): void {
     this.writtenBytes += bytes.length;
     this.record?.(
-      'disk',
       `write to ${this.#nameOf(file)} (${plural(bytes.length, 'byte')} at offset ${offset})`,
+      { kind: 'write', path: this.#nameOf(file), bytes: bytes.length },
     );
     this.#beforeChange(this.#nameOf(file), file);
     if (bytes.length > 0) this.#model.recordChange(file, file.contents.write(offset, bytes));
@@ -208,14 +217,14 @@ export class Volume implements ProcessDisk {
   truncate(file: File, size: number): void {
     const early = this.#announce('truncate', this.#nameOf(file));
     if (size > file.contents.size) this.#throwInjected('space', 'ftruncate', early);
-    this.record?.('disk', `truncation of ${this.#nameOf(file)} (to ${plural(size, 'byte')})`);
+    this.record?.(`truncation of ${this.#nameOf(file)} (to ${plural(size, 'byte')})`);
     this.#beforeChange(this.#nameOf(file), file);
     this.#model.recordChange(file, file.contents.truncate(size));
   }
 
   beginSync(inode: Inode, call: SyncCall): Sync {
     const early = this.#failEarly('sync', call, this.#announce('fsync', this.#nameOf(inode)));
-    this.record?.('disk', `${call} of ${this.#nameOf(inode)}`);
+    this.record?.(`${call} of ${this.#nameOf(inode)}`, { kind: 'sync', path: this.#nameOf(inode) });
     // A record waits for the timeline as a change does. A run without records needs the same event.
     this.onChange(() => undefined);
     const sync = this.#model.beginSync(inode, inode instanceof File ? call : 'directory');
@@ -254,7 +263,7 @@ export class Volume implements ProcessDisk {
     const loss = this.#model.losePower(unsynced, random);
     this.bytesAtRisk = bytesIn(loss);
     const text = describeLoss(loss, unsynced);
-    this.record?.(text === nothingDiscarded ? 'disk' : 'discarded', text);
+    this.record?.(text, { kind: discardKindOf(text) });
     return text;
   }
 

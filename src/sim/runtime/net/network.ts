@@ -227,7 +227,7 @@ export class TcpNetwork implements FaultyLinks {
       write = this.capture?.add(route, bytes, dialler, isResponse);
       onArrival = this.onWrite?.(route, bytes, dialler, isResponse);
     }
-    const logDelivery = this.#simulation.record?.(from, 'message', printable(bytes), to, write);
+    const logDelivery = this.#simulation.record?.(from, 'message', printable(bytes), { to, write });
     if (write === undefined && onArrival === undefined) return logDelivery;
     return (size) => {
       logDelivery?.();
