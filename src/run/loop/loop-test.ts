@@ -154,7 +154,8 @@ export class LoopTest {
     const virtualMs = this.#history && this.#nowMs;
     const activity = this.#cluster.activity();
     const phase = episode && start ? 'episode' : undefined;
-    return { seed, realMs, virtualMs, start, workloadMs: 1000 * time, messages, activity, phase };
+    const doing = { messages, activity, phase, purpose: this.#job.purpose } as const;
+    return { seed, realMs, virtualMs, start, workloadMs: 1000 * time, ...doing };
   }
 
   writeFiles(folder: string): void {

@@ -128,6 +128,10 @@ export function stateOf(test: SlowTest): string {
   return `${still}: ${where} · ${cost}${activity}${log}`;
 }
 
+/** A trial and an inference have a fixed seed, which is not among those of the hunt. */
+const subjectOf = ({ seed, purpose }: SlowTest): string =>
+  purpose === 'trial' || purpose === 'inference' ? 'the preparation' : `seed ${seed}`;
+
 /** A hunt alone keeps every core busy, so only a load well above that counts. */
 const isMachineOverloaded = (): boolean => (loadavg()[0] ?? 0) > 2 * Math.max(1, cpus().length);
 
@@ -155,7 +159,7 @@ export function printSlowTests(
     }
     if (performance.now() - printedMs < 0.9 * slowTestMs) return;
     printedMs = performance.now();
-    print(`seed ${test.seed} is ${stateOf(test)}`);
+    print(`${subjectOf(test)} is ${stateOf(test)}`);
     if (hasAdvised || test.busiest === undefined || test.realMs < (test.virtualMs ?? 0)) return;
     hasAdvised = true;
     print(

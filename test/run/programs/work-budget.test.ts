@@ -262,6 +262,19 @@ describe('a slow simulated test', () => {
     });
   }
 
+  for (const [purpose, subject] of [
+    ['trial', 'the preparation'],
+    ['inference', 'the preparation'],
+    ['repetition', 'seed 1'],
+  ] as const) {
+    it(`is called "${subject}" in its ${purpose}`, async () => {
+      const { promise, resolve } = Promise.withResolvers<string>();
+      using _ = printSlowTests(resolve);
+      announceSlowTest({ seed: 1, purpose, realMs: 1e4, virtualMs: 0, workloadMs: 1, messages: 2 });
+      assert.match(await promise, new RegExp(`^${subject} is still simulating after 10 s`));
+    });
+  }
+
   it('shows the messages of the step loop', async () => {
     const { promise, resolve } = Promise.withResolvers<string>();
     using _ = printSlowTests(resolve);
