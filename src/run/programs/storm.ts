@@ -61,8 +61,8 @@ const costlyLoop = { messages: 5000, steps: 500_000, timesUsualSteps: 5, timesUs
 
 /** Less is an ordinary failover. */
 const outageTimeouts = 5;
-/** A correct node campaigns at most once per election timeout, and a declared one may be wrong. */
-const electionStorm = { candidacies: 100, timesExpected: 5 };
+/** A correct node campaigns at most once per election timeout. Polled roles miss many campaigns. */
+const electionStorm = { candidacies: 50, timesExpected: 2 };
 
 const stepsOf = ({ steps }: Reading): number => steps.values().reduce((a, b) => a + b, 0);
 
