@@ -24,7 +24,7 @@ inputs:
   hunt-args:
     description: More arguments of dissent hunt, one per line.
   name:
-    description: Names the artifact and the cache. Each use in a workflow needs its own.
+    description: Names the artifact. Each use in a workflow needs its own.
     default: dissent
   archive:
     description: The path of an archive to use instead of downloading the release.
@@ -42,14 +42,6 @@ runs:
         DISSENT_ARCHIVE: ${{ inputs.archive }}
         DISSENT_REPOSITORY: ${{ github.action_repository }}
       run: bash "$GITHUB_ACTION_PATH/tools/action/install.sh"
-    - name: Restore the corpus
-      id: corpus
-      if: inputs.hunt-seconds != '0'
-      uses: actions/cache/restore@v5
-      with:
-        path: ${{ inputs.name }}-corpus
-        key: ${{ inputs.name }}-corpus-${{ github.run_id }}-${{ github.run_attempt }}
-        restore-keys: ${{ inputs.name }}-corpus-
     - name: Replay and hunt
       id: test
       shell: bash
@@ -63,15 +55,8 @@ runs:
         DISSENT_FIRST_SEED: ${{ inputs.first-seed }}
         DISSENT_REPLAY_ARGS: ${{ inputs.replay-args }}
         DISSENT_HUNT_ARGS: ${{ inputs.hunt-args }}
-        DISSENT_HUNT_CORPUS: ${{ inputs.name }}-corpus
         DISSENT_OUT: ${{ inputs.name }}-results
       run: dissent-ci
-    - name: Save the corpus
-      if: always() && steps.corpus.outcome == 'success'
-      uses: actions/cache/save@v5
-      with:
-        path: ${{ inputs.name }}-corpus
-        key: ${{ steps.corpus.outputs.cache-primary-key }}
     - name: Publish the reports
       if: always() && steps.test.outcome != 'skipped'
       uses: actions/upload-artifact@v7

@@ -71,7 +71,7 @@ if [ -n "$repros" ]; then
 fi
 if [ "$hunt_seconds" != 0 ] && [ "$status" != 130 ]; then
   step hunt "$adapter" "${DISSENT_HUNT_ARGS:-}" "--time-budget=$hunt_seconds" \
-    "--world=${DISSENT_WORLD:-sim}" "--corpus=${DISSENT_HUNT_CORPUS:-dissent-corpus}" \
+    "--world=${DISSENT_WORLD:-sim}" ${DISSENT_HUNT_CORPUS:+"--corpus=$DISSENT_HUNT_CORPUS"} \
     "--seed=${DISSENT_FIRST_SEED:-${GITHUB_RUN_NUMBER:-$(date +%y%j)}000000}"
 fi
 

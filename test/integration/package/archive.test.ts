@@ -76,10 +76,7 @@ describe('the archive', () => {
       'hunt-args': args,
     };
     assert.match(await runAction(1, hunt), /^::stop-commands::(\w+)\n.*\n::\1::$/s);
-    assert.match(
-      read('project/dissent-results/hunt/latest/results.jsonl'),
-      /corpus=dissent-corpus/,
-    );
+    assert.doesNotMatch(read('project/dissent-results/hunt/latest/results.jsonl'), /--corpus/);
     const [repro = ''] = globSync('project/dissent-results/hunt/*.repro.json', { cwd: top });
     cpSync(at(repro), at(`project/${name}/lost.repro.json`));
     const replay = { repros: name, 'replay-seconds': '3600', 'replay-args': '--workers=1' };
