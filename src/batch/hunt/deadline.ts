@@ -46,7 +46,7 @@ export class Deadline implements Disposable {
     this.signal = AbortSignal.any([this.#expired.signal, ...(signal ? [signal] : [])]);
     this.#watching.use(
       followSlowTests((test) => {
-        if (typeof test !== 'string')
+        if (typeof test !== 'string' && 'realMs' in test)
           this.#reports.set(test.seed, { test, atMs: performance.now() });
       }),
     );

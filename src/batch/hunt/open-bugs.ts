@@ -3,9 +3,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { BadInput, HarnessFailure, Undecided } from '#packages/core/errors';
 import { getOrCreate } from '#packages/core/maps';
-import type { SimulatedOutcome } from '../../run/outcome.ts';
+import type { Outcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { besideAdapter } from '../../run/spec/system-files.ts';
+import { worldKindOf } from '../../run/spec/worlds.ts';
 import { adapterOf } from '../../systems/index.ts';
 import type { HuntFailure } from '../formats/hunt-result.ts';
 import { findRepros } from '../replay/find-repros.ts';
@@ -14,6 +15,7 @@ import { showing } from './known/match.ts';
 import { loadRepro } from './repro/load-repro.ts';
 import { type Repro, readRepro } from './repro/repro.ts';
 import { failureOf } from './repro/save-failure.ts';
+import type { Candidates } from './shrink/shrink-failure.ts';
 import type { HuntSubject } from './subject.ts';
 
 export interface ProjectRepro {
@@ -40,25 +42,27 @@ export function projectRepros(system: string): ProjectRepro[] {
   });
 }
 
-type Simulate = (spec: TestSpec) => Promise<SimulatedOutcome>;
+type Runner = Pick<Candidates<Outcome>, 'run' | 'runsPerCandidate' | 'discard'>;
 
 /** Reads and runs repros only once a test has failed, so that a passing hunt pays nothing. */
 export class OpenBugs {
   readonly #subject: HuntSubject;
-  readonly #simulate: Simulate;
+  readonly #world: TestSpec['world'];
+  readonly #runner: Runner;
   readonly #stillFails = new Map<string, Promise<boolean>>();
   #candidates: readonly HuntFailure[] | undefined;
 
-  constructor(subject: HuntSubject, simulate: Simulate) {
+  constructor(subject: HuntSubject, world: TestSpec['world'], runner: Runner) {
     this.#subject = subject;
-    this.#simulate = simulate;
+    this.#world = world;
+    this.#runner = runner;
   }
 
-  /** The failures of the simulated repros that have the hunt's options. Many may be fixed. */
+  /** The failures of the repros that have the hunt's world and options. Many may be fixed. */
   get candidates(): readonly HuntFailure[] {
     const { system, systemOptions = {} } = this.#subject;
-    const fits = ({ spec, traceHash }: Repro): boolean =>
-      traceHash !== undefined &&
+    const fits = ({ spec }: Repro): boolean =>
+      worldKindOf(spec).name === this.#world &&
       Object.entries(systemOptions).every(([name, value]) =>
         isDeepStrictEqual(value, spec.systemOptions[name]),
       );
@@ -77,8 +81,7 @@ export class OpenBugs {
     return getOrCreate(this.#stillFails, path, async () => {
       try {
         const { systemFile: adapter } = this.#subject;
-        const { spec, failure } = await loadRepro(path, adapter ? { adapter } : {});
-        return showing(failure.signature, await this.#simulate(spec)) !== undefined;
+        return await this.#fails(await loadRepro(path, adapter ? { adapter } : {}));
       } catch (error) {
         const isUnusable = [BadInput, Undecided, HarnessFailure].some(
           (one) => error instanceof one,
@@ -86,5 +89,15 @@ export class OpenBugs {
         return !isUnusable && (ignoreInterruption(error) ?? false);
       }
     });
+  }
+
+  async #fails({ spec, failure }: Repro): Promise<boolean> {
+    for (let left = this.#runner.runsPerCandidate; left > 0; left -= 1) {
+      const outcome = await this.#runner.run(spec);
+      if (outcome === undefined) return false;
+      this.#runner.discard?.(outcome);
+      if (showing(failure.signature, outcome) !== undefined) return true;
+    }
+    return false;
   }
 }

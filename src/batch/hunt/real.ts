@@ -24,6 +24,7 @@ import { isHarnessError, unfinished } from './harness-errors.ts';
 import { knownFailuresOf } from './known/file.ts';
 import { showing } from './known/match.ts';
 import { logCoverage } from './log-coverage.ts';
+import { OpenBugs } from './open-bugs.ts';
 import type { Measurement } from './protocol-depth.ts';
 import { runRealInProcess } from './real-process.ts';
 import { briefOf, pageFrom, reproReport } from './repro/explain.ts';
@@ -269,6 +270,7 @@ export async function openReal(
     },
     avoid: (traits) => (avoided = traits),
     save: (attempt: Attempt<RealOutcome>, request) => saveRun(attempt, request, runTest, options),
+    openBugs: new OpenBugs(subject, 'real', realCandidates(runTest, options.runsPerCandidate)),
     discard: ({ outcome }: Attempt<RealOutcome>) => outcome && discard(outcome),
     async [Symbol.asyncDispose]() {
       await points?.[Symbol.asyncDispose]();

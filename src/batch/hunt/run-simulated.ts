@@ -42,6 +42,7 @@ export interface SimulatedOptions {
   /** Programs: as in `ProgramJob`. */
   readonly skipsFinalPhase?: boolean;
   readonly endsEarly?: boolean;
+  readonly announcesStall?: boolean;
   /** Built-in algorithms: called with every message, disk operation and process change. */
   readonly witness?: (event: SimEvent) => void;
   /** Built-in algorithms: called with every protocol event. */
@@ -152,6 +153,7 @@ async function outcomeOf(
     findsPoints: options.findsPoints,
     usesCheckpoints: options.usesCheckpoints && checkpoints().areTrusted,
     endsEarly: options.endsEarly,
+    announcesStall: options.announcesStall,
     skipsFinalPhase: options.skipsFinalPhase,
     hash: options.hash === true,
     isVerified: options.isVerified === true,

@@ -43,6 +43,7 @@ export interface SimulateOptions extends InProcessOptions, BuiltinObservers {
   readonly usesCheckpoints?: boolean | undefined;
   readonly captures?: boolean | undefined;
   readonly endsEarly?: boolean | undefined;
+  readonly announcesStall?: boolean | undefined;
   readonly skipsFinalPhase?: boolean | undefined;
   /** Programs: waits for a debugger on this port. */
   readonly inspectPort?: number | undefined;

@@ -17,6 +17,7 @@ import type { Finding } from '../analyze/findings.ts';
 import { ruleFindings } from '../analyze/rule-findings.ts';
 import { runFiles } from '../folder/run-files.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
+import { announceSlowTest } from '../programs/slow-tests.ts';
 import { finishedRun } from '../run-in-memory.ts';
 import { electsUnprompted, lacksLeader, withSentRoles } from './missing-leader.ts';
 import { splitsVotes } from './split-votes.ts';
@@ -85,7 +86,10 @@ async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promi
   if (persisted().execution === executionOf(job, first)) return first;
   const stalls = stallsIn(job, first);
   const [stall] = stalls;
-  if (stall === undefined || stalls.some(isStorm) || (await isUnsafe(job, first))) return first;
+  if (stall === undefined || (await isUnsafe(job, first))) return first;
+  // The repeats take longer than all that has preceded them.
+  if (job.announcesStall) announceSlowTest({ seed: spec.seed, stall: stall.reason });
+  if (stalls.some(isStorm)) return first;
   if (stall.duringNs && splitsVotes(first.candidacies, stall.duringNs, timeoutMs)) return first;
   const fromNs = switchNsOf(stall, waitMs);
   const short = { ...job, shortStepsFromNs: first.originNs + fromNs };

@@ -20,6 +20,8 @@ export interface ProgramJob {
   readonly stopsAtCrash: boolean;
   /** After an anomaly, the run may become that of a shorter test, which is then `shortened`. */
   readonly endsEarly?: boolean | undefined;
+  /** Stepped nodes: announces a stall before it is confirmed. */
+  readonly announcesStall?: boolean | undefined;
   /** Aborts the run once its final phase has begun. */
   readonly skipsFinalPhase?: boolean | undefined;
   /** Keeps the event log. Has no effect on the run. */

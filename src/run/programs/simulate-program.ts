@@ -32,6 +32,7 @@ export async function simulateProgram(
     usesCheckpoints: mayShare && !captures && !programSimulatorOf(spec.system)?.isCheap,
     reusesProcess: mayShare,
     endsEarly: options.endsEarly,
+    announcesStall: options.announcesStall,
     skipsFinalPhase: options.skipsFinalPhase,
   };
   return (isVerified ? runProgramTwice : runProgram)(job, options);

@@ -52,6 +52,14 @@ export interface SlowTest {
   readonly phase?: 'search' | 'episode' | undefined;
 }
 
+/** A stall that further runs have yet to confirm. */
+export interface SuspectedStall {
+  readonly seed: number;
+  readonly stall: string;
+}
+
+type Announcement = SlowTest | SuspectedStall | string;
+
 /** The real time until a test's first report, and between two. */
 export const slowTestMs = 10_000;
 
@@ -61,7 +69,7 @@ const channelName = 'dissent-slow-tests';
  * Sends a slow test's progress to `printSlowTests`, in whichever thread that runs. A string is
  * advice on the program's build.
  */
-export function announceSlowTest(test: SlowTest | string): void {
+export function announceSlowTest(test: Announcement): void {
   const channel = new BroadcastChannel(channelName);
   channel.postMessage(test);
   channel.close();
@@ -136,14 +144,17 @@ const subjectOf = ({ seed, purpose }: SlowTest): string =>
 const isMachineOverloaded = (): boolean => (loadavg()[0] ?? 0) > 2 * Math.max(1, cpus().length);
 
 /** Receives what any thread announces, until the result is disposed of. */
-export function followSlowTests(listener: (test: SlowTest | string) => void): Disposable {
+export function followSlowTests(listener: (test: Announcement) => void): Disposable {
   const channel = new BroadcastChannel(channelName);
-  channel.onmessage = (event) => listener((event as { data: SlowTest | string }).data);
+  channel.onmessage = (event) => listener((event as { data: Announcement }).data);
   channel.unref();
   return { [Symbol.dispose]: () => channel.close() };
 }
 
-/** Prints about one line per `slowTestMs`, however many tests run at once. */
+/**
+ * Prints about one line per `slowTestMs`, however many tests run at once. It prints only the first
+ * suspected stall, because a correct node with short timeouts has many.
+ */
 export function printSlowTests(
   print: (line: string) => void,
   isOverloaded: () => boolean = isMachineOverloaded,
@@ -151,10 +162,17 @@ export function printSlowTests(
   let printedMs = Number.NEGATIVE_INFINITY;
   let hasAdvised = false;
   let hasNamedBuild = false;
+  let hasNamedStall = false;
   return followSlowTests((test) => {
     if (typeof test === 'string') {
       if (!hasNamedBuild) print(`note: ${test}`);
       hasNamedBuild = true;
+      return;
+    }
+    if ('stall' in test) {
+      if (!hasNamedStall)
+        print(`possible stall in seed ${test.seed}, which is being repeated: ${test.stall}`);
+      hasNamedStall = true;
       return;
     }
     if (performance.now() - printedMs < 0.9 * slowTestMs) return;

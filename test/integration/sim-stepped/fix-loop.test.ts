@@ -73,10 +73,12 @@ describe('the fix loop of a node with two bugs', () => {
 describe('a node that answers every reply', () => {
   const projects = useProjects();
 
-  it('fails with only the first actions of its storm', async () => {
+  it('is suspected before the repeats, and fails with only the first actions of its storm', async () => {
     const { cwd, edit, dissent } = projects('typescript');
     edit('raft.ts', "(m.type === 'Append')", "(m.type !== 'Append')");
-    await dissent('hunt --runs 1 --seed 2 --shrink-budget 0', 3);
+    const text = await dissent('hunt --runs 1 --seed 2 --shrink-budget 0', 3);
+    assert.match(text, /^possible stall in seed 2, [^\n]*: \w.*^new failure in seed 2/ms);
+    assert.equal(text.match(/^possible stall/gm)?.length, 1);
     const [repro] = globSync(join(cwd, 'store/hunt/*.repro.json'));
     const { actions } = JSON.parse(readFileSync(repro, 'utf8')).spec.episode;
     assert.ok(actions.length <= 1000, `${actions.length} actions`);

@@ -198,6 +198,10 @@ export async function withKnown(
 export const mutesAnomalies = (known: readonly KnownFailure[]): boolean =>
   known.some(({ signature }) => signature.startsWith('checker'));
 
+/** Whether any known failure is a stall. */
+export const mutesStalls = (known: readonly KnownFailure[]): boolean =>
+  known.some(({ signature }) => signature.startsWith('liveness'));
+
 /** Returns the failures of a verdict that are not known failures. */
 export const newSymptoms = (verdict: Verdict): readonly Symptom[] =>
   symptomsIn(verdict).filter(({ known }) => known === undefined);

@@ -47,6 +47,17 @@ describe('real stepped nodes', () => {
     ]);
   });
 
+  it('have open bugs, which a hunt does not save again', async () => {
+    const { cwd, dissent, edit } = project('typescript');
+    edit('dissent.yaml', 'options:', 'repros: repros\noptions:');
+    edit('raft.ts', /\brequest\(request.*\{/, '$& if (this.log.length > 20) throw Error("full");');
+    const line =
+      'hunt --world real --nodes 1 --nemesis none --time 2 --rate 50 --workload counter --recovery-timeout 1 --runs 1 --shrink-budget 0';
+    assert.match(await dissent(line, 1), /^new failure/m);
+    assert.match(await dissent(line, 1), /^open bug in seed 1 \(crash.*its repro: repros\//m);
+    assert.equal(globSync(join(cwd, 'repros/*.repro.json')).length, 1);
+  });
+
   it('are not blamed for a socket of their own, in a test or at their start', async () => {
     const { dissent, edit } = project('typescript');
     edit('raft.ts', 'export default', 'const step =');
