@@ -15,6 +15,7 @@ import { mutantRatios } from './fix-loop/mutants.ts';
 import { expectExit, install, runDissent, runNode } from './fix-loop/project.ts';
 import { generateMutants } from './generated-mutants/generate.ts';
 import { count } from './options.ts';
+import { median } from './porcupine/compare.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -46,15 +47,12 @@ async function round(project: string): Promise<Round> {
   const source = readFileSync(file, 'utf8');
   rmSync(join(project, 'store'), { recursive: true, force: true });
   writeFileSync(file, source.replace(correct, faulty));
-  const hunt = expectExit(
-    1,
-    await runDissent(project, 'hunt --runs 500', { until: / voted in term / }),
-  );
+  const hunt = expectExit(1, await runDissent(project, 'hunt --runs 500'));
   writeFileSync(file, source);
   const [, repro] = /replay: .* replay (\S+)/.exec(hunt.output) ?? [];
   const replay = expectExit(0, await runDissent(project, `replay ${repro}`));
   return {
-    evidence: hunt.matchedSeconds ?? Number.NaN,
+    evidence: hunt.secondsUntil(/ voted in term /) ?? Number.NaN,
     hunt: hunt.cpuSeconds,
     replay: replay.cpuSeconds,
     loop: hunt.cpuSeconds + replay.cpuSeconds,
@@ -62,9 +60,6 @@ async function round(project: string): Promise<Round> {
     suite: expectExit(0, await runNode(project, ['--test', 'safety.test.ts'])).cpuSeconds,
   };
 }
-
-const median = (all: readonly number[]): number =>
-  all.toSorted((a, b) => a - b)[all.length >> 1] ?? Number.NaN;
 
 const sides = await Array.fromAsync(positionals, async (tarball, i) => {
   const project = resolve(values.out, i === 0 ? 'ours' : 'theirs');
@@ -88,9 +83,13 @@ if (count(values.rounds) > 0)
 
 const mutants = generateMutants({ seed: count(values.seed), count: count(values.mutants) });
 if (mutants.length > 0) {
-  const ratios = await mutantRatios(resolve(values.out, 'ours'), mutants);
-  const quick = ratios.filter((ratio) => ratio <= 2).length;
-  console.log(
-    `${ratios.length} of ${mutants.length} mutants failed, ${quick} of them within twice the correct node's \`hunt --runs 1\`; the median is ${median(ratios).toFixed(1)} times, and the most ${Math.max(...ratios).toFixed(1)}`,
-  );
+  const failed = await mutantRatios(resolve(values.out, 'ours'), mutants);
+  console.log(`${failed.length} of ${mutants.length} mutants failed`);
+  for (const until of ['evidence', 'confirmed'] as const) {
+    const ratios = failed.map((one) => one[until]);
+    const quick = ratios.filter((ratio) => ratio <= 2).length;
+    console.log(
+      `${until}: ${quick} within twice the correct node's \`hunt --runs 1\`; the median is ${median(ratios).toFixed(1)} times, and the most ${Math.max(...ratios).toFixed(1)}`,
+    );
+  }
 }

@@ -8,6 +8,8 @@ import { runDissent } from './project.ts';
 
 const firstTests = 10;
 
+const found = /^new failure.*\)/m;
+
 function huntOf(project: string, mutant: Mutant, variant: Variant, runs: number): string {
   const folder = join(project, 'mutant');
   rmSync(folder, { recursive: true, force: true });
@@ -17,23 +19,29 @@ function huntOf(project: string, mutant: Mutant, variant: Variant, runs: number)
   return `hunt ${relative(project, adapter)} --world=sim ${options} --runs=${runs}`;
 }
 
-/** Returns each failing mutant's CPU time, as a multiple of its correct node's `hunt --runs 1`. */
-export async function mutantRatios(project: string, mutants: readonly Mutant[]): Promise<number[]> {
-  const ratios: number[] = [];
+/** The CPU time of a failing mutant, as a multiple of its correct node's `hunt --runs 1`. */
+export interface Ratios {
+  /** Until the failure is printed, or a stall that has yet to be confirmed. */
+  readonly evidence: number;
+  readonly confirmed: number;
+}
+
+export async function mutantRatios(project: string, mutants: readonly Mutant[]): Promise<Ratios[]> {
+  const ratios: Ratios[] = [];
   for (const own of Map.groupBy(mutants, ({ program }) => program).values()) {
     const line = huntOf(project, own[0] as Mutant, 'twin', 1);
     // The first run fills the caches.
     await runDissent(project, line);
     const { cpuSeconds } = await runDissent(project, line);
     for (const mutant of own) {
-      const watch = { until: /^new failure/m, stops: true };
-      const ran = await runDissent(project, huntOf(project, mutant, 'bug', firstTests), watch);
-      const ratio = ran.matchedSeconds && ran.matchedSeconds / cpuSeconds;
-      const [failure = ''] = /^new failure.*\)/m.exec(ran.output) ?? [];
-      console.error(
-        `${mutant.name}: ${ratio ? `${ratio.toFixed(1)} times, ${failure}` : 'no failure'}`,
+      const ran = await runDissent(project, huntOf(project, mutant, 'bug', firstTests), found);
+      const [evidence = 0, confirmed = 0] = [/^(new failure|possible stall)/m, found].map(
+        (pattern) => (ran.secondsUntil(pattern) ?? 0) / cpuSeconds,
       );
-      if (ratio) ratios.push(ratio);
+      const [failure] = found.exec(ran.output) ?? [];
+      const times = `${evidence.toFixed(1)} and ${confirmed.toFixed(1)} times`;
+      console.error(`${mutant.name}: ${failure ? `${times}, ${failure}` : 'no failure'}`);
+      if (failure) ratios.push({ evidence, confirmed });
     }
   }
   return ratios;

@@ -10,14 +10,8 @@ export interface Measured {
   readonly output: string;
   readonly exitCode: number | null;
   readonly cpuSeconds: number;
-  /** Until the output first matched `until`. */
-  readonly matchedSeconds: number | undefined;
-}
-
-export interface Watch {
-  readonly until: RegExp;
-  /** Whether to interrupt the command then. */
-  readonly stops?: boolean;
+  /** The CPU time until the output first matched; undefined if it never did. */
+  secondsUntil(pattern: RegExp): number | undefined;
 }
 
 export function install(tarball: string, folder: string): void {
@@ -33,16 +27,19 @@ export function install(tarball: string, folder: string): void {
     );
 }
 
-/** Runs Node in the project. No other command may run meanwhile, because its time would count. */
+/**
+ * Runs Node in the project, and interrupts it once its output matches `stopsAt`. No other command
+ * may run meanwhile, because its time would count.
+ */
 export async function runNode(
   cwd: string,
   args: readonly string[],
-  watch?: Watch,
+  stopsAt?: RegExp,
 ): Promise<Measured> {
   const before = descendantsCpuSeconds();
   const child = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
-  let matchedSeconds: number | undefined;
+  const reads: { readonly output: string; readonly cpuSeconds: number }[] = [];
   // A command does not wait for the processes that it kills last, so they count only while alive.
   let cpuSeconds = 0;
   const sample = (): void => {
@@ -52,18 +49,19 @@ export async function runNode(
   const read = (text: string): void => {
     sample();
     output += text;
-    if (matchedSeconds !== undefined || !watch?.until.test(output)) return;
-    matchedSeconds = cpuSeconds;
-    if (watch.stops) child.kill('SIGINT');
+    reads.push({ output, cpuSeconds });
+    if (!child.killed && stopsAt?.test(output)) child.kill('SIGINT');
   };
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', read);
   await once(child, 'close');
   sample();
-  return { output, exitCode: child.exitCode, cpuSeconds, matchedSeconds };
+  const secondsUntil = (pattern: RegExp) =>
+    reads.find((one) => pattern.test(one.output))?.cpuSeconds;
+  return { output, exitCode: child.exitCode, cpuSeconds, secondsUntil };
 }
 
-export const runDissent = (cwd: string, line: string, watch?: Watch): Promise<Measured> =>
-  runNode(cwd, ['node_modules/dissent/bin/dissent.js', ...line.split(' ')], watch);
+export const runDissent = (cwd: string, line: string, stopsAt?: RegExp): Promise<Measured> =>
+  runNode(cwd, ['node_modules/dissent/bin/dissent.js', ...line.split(' ')], stopsAt);
 
 export function expectExit(code: number, ran: Measured): Measured {
   if (ran.exitCode === code) return ran;
