@@ -7,8 +7,11 @@ import { join } from 'node:path';
 import { enterCommandScope } from '#packages/core/command-scope';
 import { Host } from '#src/adapter/stepped/explorer/host';
 import { steppedSystem } from '#src/adapter/stepped/system';
+import { useBudgetClock } from '#src/batch/budget-clock';
 import { shrinkEpisode } from '#src/batch/hunt/shrink/episode';
+import { shrinkFailure } from '#src/batch/hunt/shrink/shrink-failure';
 import { drawTest } from '#src/batch/hunt/strategies';
+import { explorerFor, named } from '#src/run/loop/run-stepped';
 import { addStepped } from '#src/systems/index';
 import { setupWith } from './set-up.ts';
 
@@ -62,23 +65,32 @@ describe('a search of a program', () => {
     assert.deepEqual(await suspicionsOf(adapter), ['fatal line', undefined, undefined]);
   });
 
-  it('shrinks a failure to one kind of fault, although it needs both of its faults', async () => {
+  /** Returns a test of a program that crashes in its third start, with these actions. */
+  function thirdStart(actions, otherEffects = '[]') {
     const source = `export default (inputs) =>
-      inputs.flatMap(({ type, node, records }) => {
+      inputs.flatMap(({ type, node, records, now }) => {
         if (type !== 'start') return [];
-        const isThird = records.length === 2;
-        return isThird ? { type: 'panic', node, text: 'third start' } : { type: 'write', node, record: 1 };
+        if (records.length === 2) return { type: 'panic', node, text: 'third start' };
+        return [{ type: 'write', node, record: 1 }, ...${otherEffects}];
       });`;
-    using _ = enterCommandScope();
     const [adapter, file] = adapterOf(source, { module: './node.mjs' });
     addStepped(adapter, file, file);
     const drawn = drawTest({ system: 'small' }, 1);
-    const faults = ['kill', 'power-loss'];
-    const actions = faults.flatMap((kind, i) => [
-      { do: 'inject', id: 2 * i + 1, fault: { kind, unsynced: 'lost' }, nodes: ['n1'] },
-      { do: 'heal', id: 2 * i + 2, of: 2 * i + 1 },
-    ]);
-    let spec = { ...drawn, episode: { ...drawn.episode, faults, actions } };
+    return { ...drawn, episode: { ...drawn.episode, faults, actions } };
+  }
+
+  const faults = ['kill', 'power-loss'];
+  const restarts = faults.flatMap((kind, i) => [
+    { do: 'inject', id: 2 * i + 1, fault: { kind, unsynced: 'lost' }, nodes: ['n1'] },
+    { do: 'heal', id: 2 * i + 2, of: 2 * i + 1 },
+  ]);
+  const afterWaits = (length) => [
+    ...Array.from({ length }, (_, i) => ({ do: 'time', id: 10 + i, ms: 1 })),
+    ...restarts,
+  ];
+
+  async function shrunk(failed, isQuickOver = () => false) {
+    let spec = failed;
     await shrinkEpisode({
       smallest: () => ({ spec, outcome: { history: [] } }),
       async fails(smaller) {
@@ -86,8 +98,58 @@ describe('a search of a program', () => {
         return true;
       },
       isOver: () => false,
+      isQuickOver,
     });
-    const kinds = spec.episode.actions.flatMap(({ fault }) => fault?.kind ?? []);
+    return spec.episode;
+  }
+
+  it('shrinks a failure to one kind of fault, although it needs both of its faults', async () => {
+    using _ = enterCommandScope();
+    const { actions } = await shrunk(thirdStart(restarts));
+    const kinds = actions.flatMap(({ fault }) => fault?.kind ?? []);
     assert.deepEqual([kinds.length, new Set(kinds).size], [2, 1]);
+  });
+
+  it('begins with a shorter episode if goroutines stall in a long one', async () => {
+    using _ = enterCommandScope();
+    const test = thirdStart(afterWaits(400));
+    let checks = 0;
+    const { seed, actions } = await shrunk(
+      {
+        ...test,
+        sim: { ...test.sim, goroutines: { stalls: 0.5 } },
+        episode: { ...test.episode, suspicion: 'crash' },
+      },
+      () => ++checks > 1,
+    );
+    assert.notEqual(seed, test.episode.seed);
+    assert.ok(actions.length < 400, `${actions.length} actions`);
+  });
+
+  it('keeps what the quick checks have removed when their time is up', async () => {
+    using _scope = enterCommandScope();
+    let nowMs = 0;
+    using _clock = useBudgetClock({ nowMs: () => ++nowMs, after: () => undefined });
+    const verdict = { kind: 'failed', by: 'crash', name: 'x', explanation: '', signature: 'x' };
+    const outcome = { verdict, history: [], traceHash: 'h' };
+    const run = async () => outcome;
+    const { spec } = await shrinkFailure(
+      { spec: thirdStart(afterWaits(400)), outcome },
+      { run, record: run, runsPerCandidate: 1 },
+      { budgetMs: 21 },
+    );
+    assert.ok(spec.episode.actions.length < 400, `${spec.episode.actions.length} actions`);
+  });
+
+  it('gives a variation as many new episodes with timers as without', async () => {
+    async function searched(otherEffects) {
+      using _ = enterCommandScope();
+      const test = thirdStart([], otherEffects);
+      const episode = { ...test.episode, ms: 1, faults: [], search: { episodes: 4, like: [] } };
+      const explorer = await explorerFor(test);
+      return (await explorer.search(named({ ...test, episode }), episode)).explored.episodes;
+    }
+    assert.equal(await searched('[]'), 4 + 16);
+    assert.equal(await searched("[{ type: 'timer', node, at: now + 5 }]"), 4 + 4);
   });
 });

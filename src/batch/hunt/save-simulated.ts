@@ -30,6 +30,9 @@ type Limits = HuntLimits & { readonly knownFailures: readonly KnownFailure[] };
 /** A hunt reports soon, and leaves the rest to `dissent shrink`. */
 const patience = 30;
 
+/** Of the budget. A long episode could use all of it, and leave none for its calibration. */
+const episodeShrinkingShare = 2 / 3;
+
 class SimulatedFailure implements FailureSource {
   readonly original: Repro;
   readonly #workers: Workers;
@@ -126,7 +129,7 @@ class SimulatedFailure implements FailureSource {
     const candidates = pooledCandidates(failed, failure.by, this.#workers, knownFailures);
     const shrink = failure.by === 'liveness' ? shrinkStall : shrinkFailure;
     return shrink(failed, candidates, {
-      budgetMs: this.#budgetMs,
+      budgetMs: (failed.spec.episode ? episodeShrinkingShare : 1) * this.#budgetMs,
       patience,
       onRun,
       onSmaller: async ({ spec, outcome }) => {

@@ -188,6 +188,19 @@ describe('the calibration of a repro', () => {
     for (const site of [0.1, 0.9])
       assert.ok(ranges.some(({ from, to }) => from <= site && site < to));
   });
+
+  it("keeps an episode's stalls only at the sites that no edit moves", () => {
+    const episode = { seed: 1, ms: 1000, faults: [], links: 'fifo', spares: 0, actions: [] };
+    const variedAt = (sites) => {
+      const goroutines = { yields: 0, stalls: 0.6, stallMs: { min: 0, mean: 5 }, sites };
+      const test = { ...spec, episode, sim: { ...spec.sim, goroutines } };
+      const { stalls, sites: varied } = variationOf({ spec: test }, 1).sim.goroutines;
+      return { stalls, sites: varied };
+    };
+    const [sends, others] = [0, 1].map((i) => ({ from: i / 64, to: (i + 1) / 64 }));
+    assert.deepEqual(variedAt(sends), { stalls: 0.6, sites: sends });
+    assert.notDeepEqual(variedAt(others).sites, others);
+  });
 });
 
 describe('shrinking on several workers', () => {

@@ -13,6 +13,9 @@ import { setupOf } from './setup-of.ts';
 /** A variant of a shrunk episode costs about a tenth of a new one. */
 const variantsPerEpisode = 4;
 
+/** The episodes of nodes with timers cost this many times as much. */
+const timersCost = 4;
+
 /**
  * One of this many searches continues past a suspect, which might otherwise always hide a rarer
  * one.
@@ -27,10 +30,14 @@ const firstBatch = { module: 1, command: 16 };
  */
 function shareOf({ program }: SteppedSystem, { hasClusters, hasTimers }: Abilities): number {
   const share = 'module' in program ? 1 : hasClusters ? 1 / 3 : 1 / 12;
-  return hasTimers ? share / 4 : share;
+  return hasTimers ? share / timersCost : share;
 }
 
-function tasksOf({ seed, profile, search, absent, suspicion }: Episode, count: number): Task[] {
+function tasksOf(episode: Episode, affordable: number, { hasTimers }: Abilities): Task[] {
+  const { seed, profile, search, absent, suspicion } = episode;
+  // Other random timeouts soon lead a variant astray, so a variation relies on new episodes.
+  const factor = hasTimers && search?.like ? timersCost : 1;
+  const [count, perEpisode] = [factor * affordable, variantsPerEpisode / factor];
   const seedOf = (i: number): number => mixName(seed, `episode/${i}`);
   const drawn = Array.from({ length: count }, (_, i): Task => {
     const own = seedOf(i);
@@ -44,22 +51,19 @@ function tasksOf({ seed, profile, search, absent, suspicion }: Episode, count: n
     };
   });
   const { like: actions } = search ?? {};
-  const variants = Array.from(
-    { length: actions ? variantsPerEpisode * count : 0 },
-    (_, i): Task => {
-      return {
-        seed: seedOf(count + i),
-        profile: profile ?? 0,
-        actions,
-        absent,
-        hasRules: true,
-        endsCalm: i % variantsPerEpisode === 0,
-      };
-    },
-  );
+  const variants = Array.from({ length: actions ? perEpisode * count : 0 }, (_, i): Task => {
+    return {
+      seed: seedOf(count + i),
+      profile: profile ?? 0,
+      actions,
+      absent,
+      hasRules: true,
+      endsCalm: i % variantsPerEpisode === 0,
+    };
+  });
   return drawn.flatMap((task, i) => [
     task,
-    ...variants.slice(i * variantsPerEpisode, (i + 1) * variantsPerEpisode),
+    ...variants.slice(i * perEpisode, (i + 1) * perEpisode),
   ]);
 }
 
@@ -135,8 +139,9 @@ export function explorerOf(stepped: SteppedSystem): Explorer {
       using host = hostOf(stepped, test);
       searching = host;
       const wanted = episode.search?.episodes ?? 0;
-      const count = Math.ceil(wanted * shareOf(stepped, await host.abilities()));
-      const tasks = tasksOf(episode, count).slice(0, episode.search?.limit);
+      const abilities = await host.abilities();
+      const count = Math.ceil(wanted * shareOf(stepped, abilities));
+      const tasks = tasksOf(episode, count, abilities).slice(0, episode.search?.limit);
       const results = await resultsOf(
         host,
         tasks,

@@ -14,14 +14,19 @@ interface Stalls {
   readonly part?: number;
 }
 
+/**
+ * The glue puts the state machine and the sends on channels into the first of this many ranges,
+ * whatever their lines are.
+ */
+export const sendRanges = 64;
+
 const choices: readonly Stalls[] = [
   // Reorders the work of a few steps.
   { stalls: 0.15, steps: 3, parts: 1 },
   // These two outlast an election.
   { stalls: 0.05, steps: 20, parts: 1 },
   { stalls: 0.5, steps: 12, parts: 8 },
-  // The glue puts the state machine and the sends on channels into this range.
-  { stalls: 0.6, steps: 10, parts: 64, part: 0 },
+  { stalls: 0.6, steps: 10, parts: sendRanges, part: 0 },
 ];
 
 const yields = 0.2;

@@ -52,7 +52,7 @@ export function withRun(groups: Groups, reached: string[], hasFailed: boolean): 
 }
 
 /** What fewer failing runs have in common is mostly chance. */
-const failuresMin = 3;
+export const failuresMin = 3;
 
 /** Returns the scenarios and events that all failing runs reached; none if too few runs failed. */
 export const preconditionsOf = (calibration: Grouped | undefined): string[] =>

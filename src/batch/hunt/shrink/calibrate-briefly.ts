@@ -5,6 +5,7 @@ import { Stopwatch } from '../../run-batch.ts';
 import { ignoreInterruption, type Workers } from '../../worker/workers.ts';
 import type { KnownFailure } from '../known/match.ts';
 import { type Calibration, defaultVariations, variationsNeeded } from '../repro/calibration.ts';
+import { failuresMin } from '../repro/preconditions.ts';
 import type { Repro } from '../repro/repro.ts';
 import { inconclusive } from '../run-simulated.ts';
 import { calibrations, type RunAhead } from './calibrate.ts';
@@ -16,7 +17,10 @@ const runsMax = { all: 32, fruitless: 12 };
 /** Of the time that shrinking took. */
 const shareOfShrinking = 0.5;
 
-/** An episode shrinks without tests, so that time says nothing about its variations. */
+/**
+ * An episode shrinks without tests, so that time says nothing about its variations. A rare failure
+ * gets longer, until it has preconditions.
+ */
 const episodeMs = 10_000;
 
 export interface BriefLimits {
@@ -42,9 +46,10 @@ export async function calibrateBriefly(
   const ahead = pooledRunner(workers, options);
   let measured: Calibration = { runs: 0, failed: 0 };
   const run: RunAhead = async (spec, upcoming) => {
+    const isRare = repro.spec.episode !== undefined && measured.failed < failuresMin;
     const isOver =
       measured.runs >= (measured.failed > 0 ? runsMax.all : runsMax.fruitless) ||
-      1000 * watch.seconds >= Math.min(ownMs, leftMs);
+      1000 * watch.seconds >= (isRare ? leftMs : Math.min(ownMs, leftMs));
     if (isOver) return undefined;
     onRun();
     return ahead.run(spec, upcoming);

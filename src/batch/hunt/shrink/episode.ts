@@ -16,12 +16,19 @@ export interface EpisodeShrinking {
   readonly smallest: () => Run;
   readonly fails: (test: TestSpec) => Promise<boolean>;
   readonly isOver: () => boolean;
+  /**
+   * Holds earlier, because what the quick checks have removed is lost unless a test confirms it.
+   */
+  readonly isQuickOver: () => boolean;
 }
 
 /** A stall is known only after a long calm phase. */
 const replaysMax = { quick: 1500, calm: 300, tests: 200 };
 
 const episodesPerKind = 20;
+
+/** Each of these searches is one batch of an async node in Go. */
+const anew = { searches: 3, episodes: 192, actionsMin: 300 };
 
 const actionsOf = ({ spec }: Pick<Run, 'spec'>): readonly Action[] => spec.episode?.actions ?? [];
 
@@ -63,6 +70,26 @@ async function shrinkQuickly(spec: TestSpec, isOver: () => boolean): Promise<Shr
   const shortest = withoutEmptyPartitions(lists.at(-1) ?? []);
   const episode = spec.episode && { ...spec.episode, suspicion: first.name };
   return { spec: { ...spec, episode }, lists: [...lists, shortest] };
+}
+
+/**
+ * Searches for a shorter episode with the same failure. Where goroutines stall, removing an action
+ * moves all later stalls, so hardly any can be removed.
+ */
+async function foundAnew(spec: TestSpec, isOver: () => boolean): Promise<TestSpec> {
+  const explorer = spec.sim?.goroutines?.stalls ? await explorerFor(spec) : undefined;
+  if (spec.episode?.suspicion === undefined || explorer === undefined) return spec;
+  const { actions: _actions, profile: _profile, ...own } = spec.episode;
+  const search = { episodes: anew.episodes, only: true } as const;
+  let shortest = spec;
+  for (let i = 1; i <= anew.searches; i += 1) {
+    const { length } = actionsOf({ spec: shortest });
+    if (length < anew.actionsMin || isOver()) break;
+    const { found } = await explorer.search(named(spec), { ...own, seed: own.seed + i, search });
+    const other = { ...spec, episode: { ...own, ...found } };
+    if (found && actionsOf({ spec: other }).length < length) shortest = other;
+  }
+  return shortest;
 }
 
 const faultsOf = ({ lists }: Shrunk): string[] =>
@@ -111,9 +138,9 @@ async function removeIdlePartitions({ smallest, fails }: EpisodeShrinking): Prom
 }
 
 export async function shrinkEpisode(shrinking: EpisodeShrinking): Promise<void> {
-  const { smallest, fails, isOver } = shrinking;
-  const shrunk = await shrinkQuickly(smallest().spec, isOver);
-  const simpler = shrunk && (await withOneKind(shrunk, isOver));
+  const { smallest, fails, isOver, isQuickOver } = shrinking;
+  const shrunk = await shrinkQuickly(await foundAnew(smallest().spec, isQuickOver), isQuickOver);
+  const simpler = shrunk && (await withOneKind(shrunk, isQuickOver));
   const lists = shrunk?.lists ?? [];
   const isSimpler =
     simpler !== undefined && (await fails(withActions(simpler, simpler.lists.at(-1) ?? [])));

@@ -9,6 +9,7 @@ import {
   type StallSites,
   stallGroups,
 } from '../../../sim/options.ts';
+import { sendRanges } from '../generate/goroutine-stalls.ts';
 
 /** A large server passes a few thousand sites, so this range holds about one. */
 const narrowestSites = 1 / 4096;
@@ -72,6 +73,12 @@ export function withOtherSites(given: TestSpec, position: number): TestSpec {
         },
         stalls: Math.max(Math.min(stalls, widened.stalls), (stalls * narrow) / width),
       });
+}
+
+/** Whether an async node stalls only at the sites that no edit moves out of their range. */
+export function stallsAtSends({ sim }: TestSpec): boolean {
+  const { from, to } = sim?.goroutines?.sites ?? allSites;
+  return from === 0 && to === 1 / sendRanges;
 }
 
 /** The groups that shrinking has kept hold only for one execution. */

@@ -93,6 +93,9 @@ const stalledShare = 1 / 3;
 /** Enough to isolate four stalls of an async node. */
 const runsToRemoveStalls = 40;
 
+/** Of the budget for an episode: what its quick checks leave to tests. */
+const confirmingShare = 1 / 3;
+
 const isSmaller = (test: TestSpec, than: TestSpec): boolean =>
   !than.operations || sizeOf(test as ScriptedTest) < sizeOf(than as ScriptedTest);
 
@@ -159,6 +162,8 @@ class FailureShrinker<O extends Outcome> {
       smallest: () => this.#smallest,
       fails: (test) => this.#fails(test, undefined, () => this.#isOutOfTime(0)),
       isOver: () => this.#isSearchOver(),
+      isQuickOver: () =>
+        this.#isSearchOver() || this.#leftMs() <= confirmingShare * this.#limits.budgetMs,
     });
   }
 

@@ -10,7 +10,7 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Episode } from '../../../system-kind/episode.ts';
 import { algorithmOf } from '../../../systems/index.ts';
 import { type Amplified, type Calibration, withParts } from '../repro/calibration.ts';
-import { withAllStalls, withOtherSites } from './goroutines.ts';
+import { stallsAtSends, withAllStalls, withOtherSites } from './goroutines.ts';
 
 /** A repeated test lasts at most this long, unless one round takes longer. */
 export const repeatedMaxMs = 12_000;
@@ -152,7 +152,9 @@ function episodeVariation(
   { actions, ...episode }: Episode,
   random: Random,
 ): TestSpec {
-  const { operations: _, ...spec } = withOtherSites(withAllStalls(test), fraction(random));
+  const [stalling, position] = [withAllStalls(test), fraction(random)];
+  const moved = stallsAtSends(test) ? stalling : withOtherSites(stalling, position);
+  const { operations: _, ...spec } = moved;
   const seed = random.below(2 ** 31);
   const limit = calibration?.episodes;
   const search = { episodes: episodesPerVariation, like: actions, ...(limit && { limit }) };
