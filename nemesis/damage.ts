@@ -2,7 +2,8 @@
 
 import { z } from 'zod';
 import { eligibleTargets, onlyHit, passedOver } from './eligible-targets.ts';
-import type { Observed, Plan, ShippedFault } from './fault.ts';
+import type { Firing, Observed, Plan, ShippedFault } from './fault.ts';
+import { erase } from './membership.ts';
 import { watchDamage } from './observe/disks.ts';
 import { isOrAre, possessive } from './words.ts';
 import { type DiskDamage, type Node, Unavailable } from './world/world.ts';
@@ -40,6 +41,13 @@ function filesHit(done: readonly unknown[]): Pick<Observed & { kind: 'installed'
   return files.length === 0 ? {} : { drawn: { files: [...new Set(files)].join(', ') } };
 }
 
+/** A stepped node that was removed may return empty. Its disk refuses that for a member. */
+const isReplacement = ({ mode }: Damage, { world, targets }: Firing): boolean =>
+  mode === 'wiped' &&
+  world.disks.choosesFiles !== true &&
+  world.operator?.erase !== undefined &&
+  targets.every((node) => !world.nodes.includes(node));
+
 export const damage: ShippedFault<Damage> = {
   kind: 'damage',
   onlyByName: true,
@@ -66,13 +74,15 @@ export const damage: ShippedFault<Damage> = {
     ];
   },
   harms: (_, { targets }) => targets.map((node) => ({ kind: 'down', node })),
-  async inject(parameters, { owner, targets, world, others, random }) {
+  async inject(parameters, firing) {
+    const { owner, targets, world, others, random } = firing;
     if (parameters.files !== undefined && world.disks.choosesFiles !== true) {
       return {
         kind: 'skipped',
         reason: '`files` is for external programs: a built-in node has only its log',
       };
     }
+    if (isReplacement(parameters, firing)) return erase(firing);
     const { eligible, reasons } = eligibleTargets(targets, others, ['down']);
     const seed = random.below(2 ** 31);
     const only = parameters.files === undefined ? {} : { files: parameters.files };

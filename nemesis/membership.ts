@@ -28,8 +28,9 @@ const schema = z
     /**
      * `replace`: replaces each target with a new node, one at a time. `add`: adds a new node.
      * `remove`: removes the targets. `demote`: makes them learners. `restore`: makes the last node
-     * that was demoted or removed a voter again. `erase`: gives a removed node an empty disk, as if
-     * a new machine had its name.
+     * that was demoted or removed a voter again. `erase`: removes the targets unless they have
+     * left, and gives them an empty disk, as if new machines had their names. `restore` then adds
+     * them.
      */
     change: z.enum(['add', 'remove', 'replace', 'demote', 'restore', 'erase']).default('replace'),
     /** Isolates the targets first, until the heal, so that the change happens without them. */
@@ -52,12 +53,16 @@ const schema = z
     ifAgreed: z.boolean().optional(),
     /** `remove` stops its targets for good, once the cluster has confirmed their removal. */
     decommission: z.boolean().optional(),
-    /** `remove` and `demote` are skipped if they would leave fewer members. */
+    /** `remove`, `demote` and `erase` are skipped if they would leave fewer members. */
     minMembers: z.int().min(1).optional(),
   })
   .refine(({ change, decommission }) => !decommission || change === 'remove', {
     path: ['decommission'],
     message: 'only with "change": "remove"',
+  })
+  .refine(({ change, cutOff, transfer }) => change !== 'erase' || !(cutOff || transfer), {
+    path: ['change'],
+    message: '"erase" has neither "cutOff" nor "transfer"',
   });
 type Membership = z.infer<typeof schema>;
 
@@ -140,14 +145,11 @@ async function restore(changer: Changer): Promise<Changed> {
   return changed(changer, change, about);
 }
 
-async function remove(
-  changer: Changer,
-  targets: readonly Node[],
-  minMembers = 1,
-): Promise<Changed> {
-  const change: Change = (members) => {
+/** Throws Unavailable from the change if fewer than `minMembers` would certainly be left. */
+function without(world: World, targets: readonly Node[], minMembers = 1): Change {
+  return (members) => {
     const left = members.filter((node) => !targets.includes(node));
-    const uncertain = left.filter((node) => operatorOf(changer.world).mayHaveLeft?.(node));
+    const uncertain = left.filter((node) => operatorOf(world).mayHaveLeft?.(node));
     const certain = left.length - uncertain.length;
     if (certain < minMembers) {
       const count = certain === 0 ? 'no member' : `fewer than ${minMembers} members`;
@@ -156,7 +158,6 @@ async function remove(
     }
     return left.length === members.length ? undefined : left;
   };
-  return changed(changer, change, { left: targets });
 }
 
 async function replace(changer: Changer, target: Node): Promise<Changed> {
@@ -164,6 +165,27 @@ async function replace(changer: Changer, target: Node): Promise<Changed> {
   const change: Change = (members) =>
     members.includes(target) ? members.map((node) => (node === target ? joined : node)) : undefined;
   return changed(changer, change, { left: [target], joined });
+}
+
+/** Erases the targets one at a time. Throws Unconfirmed if a member does not confirm a removal. */
+export async function erase(
+  { world, targets }: Firing,
+  options: Partial<Membership> = {},
+): Promise<Observed> {
+  const operator = operatorOf(world);
+  const send = operator.erase?.bind(operator);
+  if (send === undefined) throw new Unavailable('this system cannot erase a removed node');
+  const before = world.nodes;
+  for (const node of targets) {
+    const owner = `erasure of ${node}`;
+    const stop = () => world.processes.kill(owner, node);
+    const start = () => world.processes.release(owner);
+    const request = (removal: Change) => send(node, removal, { stop, start }, options);
+    const removal = without(world, [node], options.minMembers);
+    await changed({ world, transfers: false, request }, removal, { left: [node] });
+  }
+  const observe = confirmed('changes confirmed', () => targets.length);
+  return { kind: 'installed', observe, detail: { before, left: targets, members: world.nodes } };
 }
 
 /** Replaces the remaining targets one at a time, and stops at the first unconfirmed change. */
@@ -231,8 +253,7 @@ async function change(parameters: Membership, firing: Firing): Promise<Observed>
   const { targets, world } = firing;
   const [first, ...rest] = targets;
   const operator = operatorOf(world);
-  if (parameters.change === 'erase')
-    throw new Unavailable('this system cannot erase a removed node');
+  if (parameters.change === 'erase') return erase(firing, parameters);
   const method = parameters.change === 'demote' ? 'demote' : 'changeMembers';
   const send = operator[method]?.bind(operator);
   if (send === undefined) throw new Unavailable('this system cannot demote a voter');
@@ -259,7 +280,9 @@ async function change(parameters: Membership, firing: Firing): Promise<Observed>
     return { ...installed, detail, during };
   }
   if (kind === 'remove' || kind === 'demote') {
-    const removal = await remove(changer, targets, parameters.minMembers);
+    const removal = await changed(changer, without(world, targets, parameters.minMembers), {
+      left: targets,
+    });
     if (parameters.decommission)
       for (const node of targets) await world.processes.kill(decommissioner, node);
     return { ...installed, detail: { before, ...removal, ...cut } };

@@ -52,6 +52,8 @@ interface NodeState {
   terms: WonTerms;
   /** From its start on, the node may rightly have lost any state. */
   erasedBy: Disturbance | undefined;
+  /** When it first started as the machine that replaced an earlier one of its name. */
+  newSinceNs?: number;
 }
 
 const nameOf = ({ rule, event }: Fact): string =>
@@ -160,6 +162,19 @@ export class LogInvariants {
   /** For an erasure that was not known when the check began. */
   erase(erasure: Disturbance): void {
     for (const node of erasure.nodes) this.#stateOf(node).erasedBy ??= erasure;
+  }
+
+  /** A replacement is no excuse for what the new machine does to its own records. */
+  #erasureOfMachine(event: LogEvent): Disturbance | undefined {
+    const { newSinceNs } = this.#stateOf(event.node);
+    if (newSinceNs === undefined) return this.#erasureBefore(event);
+    return this.#disturbances.find(
+      ({ effect, nodes, fromNs }) =>
+        effect === 'erases' &&
+        nodes.includes(event.node) &&
+        fromNs > newSinceNs &&
+        fromNs <= event.timeNs,
+    );
   }
 
   #erasureBefore({ node, timeNs }: LogEvent): Disturbance | undefined {
@@ -273,6 +288,11 @@ export class LogInvariants {
       else if (fact.event.timeNs <= calmNs)
         keep(state.kept, { ...fact, basis: hadTime(fact.event) });
     }
+    const { erasedBy } = state;
+    if (erasedBy?.kind === 'membership' && erasedBy.untilNs <= timeNs && !state.newSinceNs) {
+      state.newSinceNs = timeNs;
+      state.kept.clear();
+    }
     state.pending = [];
     state.terms = new WonTerms();
     state.current.clear();
@@ -291,7 +311,7 @@ export class LogInvariants {
       return this.#excuse(name, excuse('stale-grant', event.node));
     const field = event.message?.unexplained ?? earlier.event.message?.unexplained;
     if (field !== undefined) return this.#excuse(name, excuse('unexplained-field', field));
-    const erasure = rule.per !== 'cluster' && this.#erasureBefore(event);
+    const erasure = rule.per !== 'cluster' && this.#erasureOfMachine(event);
     if (erasure) return this.#excuse(name, excuse('damaged-disk', erasure.kind));
     const explanation = `${rule.explain(events[0], event)}${role}${tieNote(earlier, fact)}${inGroup(event)}`;
     this.conflicts.push({

@@ -33,6 +33,7 @@ export class DamagedNodes {
 
   /** Why the node must not be corrupted; undefined if it may be. */
   refusal(node: Node): string | undefined {
+    if (!this.#members.possible.some((members) => members.includes(node))) return undefined;
     const most = Math.min(...this.#members.possible.map(({ length }) => minorityOf(length)));
     const keepsQuorum = this.#members.possible.every((members) => this.#keepsQuorum(members, node));
     if (this.has(node) || (this.#nodes.size < most && keepsQuorum)) return undefined;

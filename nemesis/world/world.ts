@@ -307,6 +307,12 @@ export interface RequestOptions {
   readonly overlap?: boolean | undefined;
 }
 
+/** Stops and starts a node. In between, the heal of no other fault restarts it. */
+export interface NodeSwitch {
+  stop(): Promise<unknown>;
+  start(): Promise<void>;
+}
+
 /**
  * Administrative requests to the cluster. They are sent one at a time, and each is retried for a
  * few seconds until it is confirmed.
@@ -321,6 +327,11 @@ export interface Operator {
   changeMembers(change: Change, options?: RequestOptions): Promise<Said>;
   /** Like `changeMembers`, but the nodes that leave become learners. */
   demote?(change: Change, options?: RequestOptions): Promise<Said>;
+  /**
+   * Makes the `removal` unless the node has left, and waits until every member has confirmed it.
+   * It then stops the node and deletes its data. The node starts again when it is restored.
+   */
+  erase?(node: Node, removal: Change, process: NodeSwitch, options?: RequestOptions): Promise<Said>;
   /** The demoted and removed nodes that can become members again, the last to leave first. */
   restorable?(): readonly Node[];
   /** Whether the node was asked to leave, with any outcome, and no return is confirmed. */

@@ -9,6 +9,7 @@ import { serial } from '#nemesis/world/serial';
 import {
   type Change,
   type Node,
+  type NodeSwitch,
   type Operator,
   type RequestOptions,
   type Said,
@@ -60,6 +61,8 @@ export interface OperatorHooks {
   at(node: Node): At;
   /** Before the first start of a node that joins. */
   prepareSpare(node: Node): Promise<void>;
+  /** Gives a stopped node the empty disk and the commands of a new one. */
+  erase?(node: Node): Promise<void>;
   /** Before a node is asked to join, to leave or to change its role. */
   onChange?(node: Node): void;
   setMembers(members: readonly Node[]): void;
@@ -69,7 +72,7 @@ export interface OperatorHooks {
   setOptions(node: Node, options: Options | undefined): Promise<unknown>;
 }
 
-type Cluster = Omit<ClusterAccess, 'planOf'>;
+type Cluster = Omit<ClusterAccess, 'planOf' | 'wipe'>;
 
 const sameNodes = (a: readonly Node[], b: readonly Node[]): boolean =>
   a.length === b.length && a.every((node) => b.includes(node));
@@ -96,7 +99,9 @@ export class UserOperator implements Operator {
   readonly #pending = new Map<Node, boolean>();
   readonly #mayHaveLeft = new Set<Node>();
   /** How each node that was asked to leave can return, in the order of those requests. */
-  readonly #returns = new Map<Node, 'promote' | 'rejoin'>();
+  readonly #returns = new Map<Node, 'promote' | 'rejoin' | 'add'>();
+  /** The erased nodes that have not started again. */
+  readonly #erased = new Map<Node, NodeSwitch>();
   /** The last error of `members` in the latest poll. */
   #membersError: string | undefined;
   #hasChanged = false;
@@ -152,11 +157,31 @@ export class UserOperator implements Operator {
     );
   }
 
+  erase(node: Node, removal: Change, process: NodeSwitch, options?: RequestOptions): Promise<Said> {
+    return this.#queued(options, async () => {
+      if (this.#nodes.erase === undefined) throw new Unavailable('its nodes cannot be erased here');
+      if (this.#cluster.members.nodes.includes(node)) {
+        const removed = await this.#apply(removal, (one) => this.#remove(one, options), options);
+        if (removed.kind === 'unconfirmed') return removed;
+      } else if (this.#returns.get(node) === 'promote') {
+        throw new Unavailable(`${node} is a learner: restore it first`);
+      }
+      const outcome = await this.#retire(node);
+      if (outcome.kind === 'unconfirmed') return outcome;
+      await process.stop();
+      await this.#nodes.erase(node);
+      this.#all.add(node);
+      this.#erased.set(node, process);
+      this.#returns.set(node, 'add');
+      return outcome;
+    });
+  }
+
   restorable(): readonly Node[] {
     const canReturn = (node: Node): boolean =>
       !this.#cluster.members.nodes.includes(node) &&
       !this.#pending.has(node) &&
-      this.#cluster.isUp(node);
+      (this.#cluster.isUp(node) || this.#returns.get(node) === 'add');
     return [...this.#returns.keys()].filter(canReturn).reverse();
   }
 
@@ -277,10 +302,10 @@ export class UserOperator implements Operator {
     const wanted = change(before);
     if (wanted === undefined) throw new Unavailable('the change is already made or in progress');
     for (const node of wanted.filter((one) => !before.includes(one))) {
-      const way = this.#returns.get(node);
-      const outcome = await (way
-        ? this.#change(node, true, () => this.#request(way, node))
-        : this.#add(node));
+      const way = this.#returns.get(node) ?? 'add';
+      const outcome = await (way === 'add'
+        ? this.#add(node)
+        : this.#change(node, true, () => this.#request(way, node)));
       if (outcome.kind === 'unconfirmed') return outcome;
     }
     for (const node of before.filter((one) => !wanted.includes(one))) {
@@ -323,7 +348,9 @@ export class UserOperator implements Operator {
 
   #startJoining(node: Node): Promise<void> {
     this.#nodes.joins.begin(node);
-    return this.#cluster.start(node);
+    const erased = this.#erased.get(node);
+    this.#erased.delete(node);
+    return erased?.start() ?? this.#cluster.start(node);
   }
 
   async #add(node: Node): Promise<Said> {

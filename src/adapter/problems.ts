@@ -163,6 +163,7 @@ export const systemData = {
   framing: allowed(z.enum(framings), framings.join(', ')),
   excludeFaults: faultKinds,
   tolerates: allowed(toleranceSchema, 'minority, backups, none, or a number of nodes'),
+  replace: allowed(z.boolean(), 'true, false'),
   leaderless: allowed(z.boolean(), 'true, false'),
   stableLeader: allowed(z.boolean(), 'true, false'),
   // The smoke test of an adapter writes values of this size.
@@ -337,6 +338,9 @@ export function conflicts(system: System): readonly string[] {
     (system.demote === undefined && system.rejoin === undefined) ||
       (system.add !== undefined && system.remove !== undefined) ||
       'demote and rejoin need `add` and `remove`',
+    system.replace !== true ||
+      (system.add !== undefined && system.remove !== undefined) ||
+      'replace needs `add` and `remove`',
     system.transfer === undefined ||
       !isLeaderless(system) ||
       'leads is missing: it verifies that `transfer` took effect',

@@ -159,6 +159,8 @@ class Nodes implements UserProgram, OperatorHooks {
   readonly #removed = new Set<string>();
   /** The nodes whose removal was not confirmed in time, and may still commit. */
   readonly #maybeRemoved = new Set<string>();
+  /** The nodes that have not started since they were erased. */
+  readonly #erased = new Set<string>();
   readonly #optionOverrides = new Map<string, Options>();
   readonly #workingDirs = new Map<string, string>();
   /** Each node's TMPDIR. */
@@ -168,6 +170,7 @@ class Nodes implements UserProgram, OperatorHooks {
   readonly #logFiles: LogFiles;
   #backingDir: StartUp['backingDir'] = () => undefined;
   #listening: StartUp['listening'] = async () => [];
+  #wipe: ClusterAccess['wipe'] = async () => undefined;
   #httpLinks: HttpLinks | undefined;
 
   constructor(options: UserProgramOptions) {
@@ -210,7 +213,7 @@ class Nodes implements UserProgram, OperatorHooks {
       options,
       joins,
       fixed: this.fixed,
-      hasStarted: this.recorder.hasStarted(node),
+      hasStarted: this.recorder.hasStarted(node) && !this.#erased.has(node),
       isSimulated: this.#options.isSimulated === true,
       container,
       home: this.#workingDirs.get(node),
@@ -285,7 +288,17 @@ class Nodes implements UserProgram, OperatorHooks {
   }
 
   operator(cluster: ClusterAccess): Operator {
+    this.#wipe = cluster.wipe;
     return userOperator(this.#options.system, this, cluster);
+  }
+
+  async erase(node: string): Promise<void> {
+    await this.#wipe(node);
+    this.#initialMembers = this.#initialMembers.filter((one) => one !== node);
+    this.#erased.add(node);
+    this.#removed.delete(node);
+    this.#maybeRemoved.delete(node);
+    await this.#provision([node]);
   }
 
   prepareSpare(node: string): Promise<void> {
@@ -338,6 +351,7 @@ class Nodes implements UserProgram, OperatorHooks {
     this.#polls.delete(plan.node);
     if (this.layout.setupOf(plan.node).joined !== undefined) this.#joining.add(plan.node);
     const start = this.recorder.started(plan.node);
+    this.#erased.delete(plan.node);
     const [hostname] = hostNamesOf(this.fixed, plan.node);
     // One file per start, because the assertion SDK truncates the file that it opens.
     const assertions = resolve(plan.machine.path(join(plan.folder, `assertions-${start}.jsonl`)));

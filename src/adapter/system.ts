@@ -486,6 +486,8 @@ export interface System extends NodeSetup, ClientSide {
    * retried after an error.
    */
   rejoin?(at: At, leader: At): Promise<unknown>;
+  /** Whether hunts may erase a removed node, and `add` it again under its name. */
+  readonly replace?: boolean;
   /**
    * The names of the members according to this node, without demoted ones. A change counts once a
    * majority of them reports it. Required by `add` and `remove`.

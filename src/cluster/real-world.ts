@@ -62,6 +62,8 @@ export interface ClusterAccess {
   readonly spares: readonly Node[];
   /** Starts the node, if it does not run, and waits until it is up. */
   start(node: Node): Promise<void>;
+  /** Deletes the data of a node that is down. */
+  readonly wipe: (node: Node) => Promise<void>;
   /** Whether the node is running and not paused. */
   isUp(node: Node): boolean;
   /** The self-reported leaders, highest term first. */
@@ -379,6 +381,7 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
       spares,
       planOf: (node) => this.#planOf(node),
       start: (node) => this.#child(node).start(),
+      wipe: (node) => this.wipe(node),
       isUp: (node) => this.#child(node).isRunning,
       leaders: () => this.leaders(),
     });

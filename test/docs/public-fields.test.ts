@@ -19,10 +19,12 @@ import { regenerated } from '../../tools/docs/pages.ts';
 /** The page of each field that is new since `surface.txt`. */
 const documented: Readonly<Record<string, string>> = {
   episode: 'formats.md',
+  erase: 'write-a-fault.md',
   explored: 'hunt-reference.md',
   independentFaults: 'formats.md',
   indeterminate: 'own-clients.md',
   inferred: 'formats.md',
+  replace: 'adapter-reference.md',
   replayed: 'nightly.md',
   stableLeader: 'liveness.md',
   saturated: 'compare.md',

@@ -65,7 +65,7 @@ describe('election tests', () => {
   }
 
   it('leave most seeds to the storage of a system with disk faults and maintenance', () => {
-    assert.equal(electionTests({ system: 'etcd' }, 'sim', 40).length, 3);
+    assert.equal(electionTests({ system: 'etcd' }, 'sim', 44).length, 3);
     assert.equal(electionTests({ system: 'elect' }, 'sim', 31).length, 18);
   });
 

@@ -166,6 +166,22 @@ describe('invariants over logged events', () => {
     assert.throws(() => votesTwice(() => 'erase'), /storageEffect returns "erase"/);
   });
 
+  it('binds a replaced node to its own votes, but not to those of the old machine', () => {
+    const resultOf = (...candidates: string[]) => {
+      const erasure = { kind: 'membership', nodes: ['n1'], fromNs: 3, untilNs: 4 } as const;
+      const invariants = new LogInvariants([{ ...erasure, effect: 'erases' }]);
+      for (const [i, candidate] of candidates.entries()) {
+        const common = { node: 'n1', incarnation: i + 1, timeNs: 10 * i };
+        invariants.observe({ ...common, ev: 'started', seq: 2 * i });
+        const vote = { ev: 'voteGranted', ballot: '1', candidate, isDurable: true };
+        invariants.observe({ ...common, ...vote, seq: 2 * i + 1 });
+      }
+      return [invariants.conflicts.length, invariants.excuses.size];
+    };
+    assert.deepEqual(resultOf('n2', 'n3'), [0, 0]);
+    assert.deepEqual(resultOf('n2', 'n3', 'n2'), [1, 0]);
+  });
+
   it('lets only these shipped faults excuse lost state', () => {
     assert.deepEqual(
       shippedKinds.filter((kind) => storageEffectOf(kind, {}) === 'erases'),

@@ -25,12 +25,22 @@ const defects = {
   'big-batch': 'a leader sends its whole backlog in a message that is too large',
 };
 
+/** These need the operations of `members.yaml`. */
+const operationDefects = {
+  'stale-ack': 'an acknowledgement from before a replacement counts for the empty node',
+  'old-command': 'the second build does not apply the commands of the first',
+  'new-command': 'the first build does not apply the commands of the second',
+  'first-quorum': 'the size of a quorum grows only at a restart',
+  'keeps-removed': 'after a restart, removed nodes count as voters again',
+};
+
 function built(): string {
   const source = join(fixture, 'replica.cc');
   const folder = join(defaultCache, hashOf(readFileSync(source, 'utf8')));
   const binary = join(folder, 'replica');
   mkdirSync(folder, { recursive: true });
-  copyFileSync(join(fixture, 'replica.yaml'), `${binary}.yaml`);
+  for (const file of ['replica.yaml', 'members.yaml'])
+    copyFileSync(join(fixture, file), join(folder, file));
   if (!existsSync(binary)) {
     console.error(`building ${binary}`);
     execFileSync('g++', ['-std=c++17', '-w', '-static', source, '-o', `${binary}.new`]);
@@ -39,18 +49,21 @@ function built(): string {
   return folder;
 }
 
-export const replicaBugs = Object.entries(defects).map(([name, defect]): Bug => {
-  const twin = name === 'wall-lease' ? 'lease' : 'none';
-  return {
-    name: `replica-${name}`,
-    defect,
-    origin: 'planted in a Raft server in C++',
-    part: 'servers',
-    cpuSeconds: usualCpuSeconds.servers,
-    twinKey: `replica ${twin}`,
-    write: (_, variant) => ({
-      adapter: join(built(), 'replica.yaml'),
-      systemOptions: { bug: variant === 'bug' ? name : twin },
-    }),
-  };
-});
+export const replicaBugs = Object.entries({ ...defects, ...operationDefects }).map(
+  ([name, defect]): Bug => {
+    const twin = name === 'wall-lease' ? 'lease' : 'none';
+    const adapter = name in operationDefects ? 'members' : 'replica';
+    return {
+      name: `replica-${name}`,
+      defect,
+      origin: 'planted in a Raft server in C++',
+      part: 'servers',
+      cpuSeconds: usualCpuSeconds.servers,
+      twinKey: `${adapter} ${twin}`,
+      write: (_, variant) => ({
+        adapter: join(built(), `${adapter}.yaml`),
+        systemOptions: { bug: variant === 'bug' ? name : twin },
+      }),
+    };
+  },
+);

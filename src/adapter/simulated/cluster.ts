@@ -23,7 +23,7 @@ import type { UserView } from '../program.ts';
 import { type UserProgram, userProgram } from '../program.ts';
 import type { Options, System } from '../system.ts';
 import { planNodes } from './plan.ts';
-import { StartCrash } from './start-crash.ts';
+import { clearData, StartCrash } from './start-crash.ts';
 
 export class AdapterCluster {
   readonly program: UserProgram;
@@ -228,6 +228,10 @@ export class AdapterCluster {
           leaders,
           planOf: (node) => this.planOf(node),
           start: (node) => nodeOf(node).start(),
+          async wipe(node) {
+            clearData(nodeOf(node), []);
+            nodeOf(node).disk.syncAll();
+          },
           isUp: (node) => nodeOf(node).isResponsive,
         }),
     };

@@ -23,7 +23,7 @@ function isSameCommand(a: NodeCommand, b: NodeCommand): boolean {
 }
 
 /** Removes the entries of a node's data directory, except for `kept`. */
-function clearData({ disk }: ProgramNode, kept: readonly string[]): void {
+export function clearData({ disk }: ProgramNode, kept: readonly string[]): void {
   disk.syncAll();
   for (const name of disk.data.names()) if (!kept.includes(name)) disk.data.set(name, undefined);
 }

@@ -64,6 +64,8 @@ export interface WorldParts {
   readonly timing: OperatorTiming;
   readonly nodeOf: (name: string) => { program: SimProgram; start(): Promise<void> };
   readonly isResponsive: (name: string) => boolean;
+  /** Makes a stopped node start without records or members. */
+  readonly erase?: (name: string) => void;
 }
 
 /**
@@ -71,7 +73,7 @@ export interface WorldParts {
  * an operator.
  */
 export function steppedWorld(surface: Omit<World, 'nodes' | 'leaders'>, parts: WorldParts): World {
-  const { system, recorder, members, damaged, spares, nodeOf, isResponsive: isUp } = parts;
+  const { system, recorder, members, damaged, spares, nodeOf, erase, isResponsive: isUp } = parts;
   const leaving = new Set<string>();
   const lastLeaders = () => recorder.leaders().filter((one) => isUp(one) && !leaving.has(one));
   const leaders = async () => lastLeaders();
@@ -79,6 +81,12 @@ export function steppedWorld(surface: Omit<World, 'nodes' | 'leaders'>, parts: W
     joins: new Joins(),
     at: (node: string) => atOf(node, parts.options),
     prepareSpare: async () => undefined,
+    ...(erase && {
+      async erase(node: string) {
+        erase(node);
+        leaving.delete(node);
+      },
+    }),
     onChange: (node: string) => recorder.reconfigure(node),
     setMembers: () => undefined,
     setLeaving: (node: string, isLeaving: boolean) => leaving[isLeaving ? 'add' : 'delete'](node),

@@ -3,7 +3,7 @@
 import { mostTargets } from '#nemesis/schedule/targets';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { fixedCost, runCost } from './generate/cost.ts';
-import { crashKinds } from './generate/sequence.ts';
+import { crashKinds } from './generate/faults.ts';
 import { isElectionLayout } from './situations/situation.ts';
 
 /** As many as the first job of any hunt may have. */

@@ -17,6 +17,7 @@ import { hasCrashPoints } from './crash-points/search.ts';
 import { impossibleChecks } from './generate/check-obstacles.ts';
 import { declaredSpace } from './generate/declared.ts';
 import { electionSpace } from './generate/election-test.ts';
+import { knownVariations, variationsIn } from './generate/option-values.ts';
 import { upTo } from './generate/sampling.ts';
 import { type Family, families, familyOf, fits } from './generate/sequences.ts';
 import type { Strategy } from './generate/strategy.ts';
@@ -26,7 +27,6 @@ import { operationCounts } from './operation-counts.ts';
 import { showsElections } from './protocol-depth.ts';
 import type { Run } from './runner.ts';
 import { isLeftToOthers, isSuperseded, shownClaims } from './situations/claims.ts';
-import { knownVariations, variationsIn } from './situations/option-values.ts';
 import type { HuntSubject } from './subject.ts';
 import { claimsOfTest, type TestClaims } from './test-claims.ts';
 

@@ -3,7 +3,7 @@
 import { damage } from '#nemesis/damage';
 import { cannotFilterMessages, messageTypeIn } from '#nemesis/message-type';
 import { cannotHoldConnections, partition } from '#nemesis/partition';
-import type { FaultSpec } from '#nemesis/schedule/schedule';
+import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { BadInput } from '#packages/core/errors';
 import { programSimulatorOf, type SystemKind, systems } from '../../systems/index.ts';
 import type { TestSpec } from './spec.ts';
@@ -34,13 +34,19 @@ const typeProblem: Check = (fault, spec, system) => {
     : undefined;
 };
 
-const wipeProblem: Check = (fault, { sim }, { name, hasOwnIo }) => {
+const wipeProblem: Check = (fault, { sim, schedule }, { name, hasOwnIo }) => {
   if (fault.kind !== damage.kind || fault['mode'] !== 'wiped' || hasOwnIo !== false)
     return undefined;
   if (sim?.disk.atlas === 'off' && sim.stepLoop === undefined) return undefined;
+  const wasRemoved = ({ at, target }: ScheduleEntry): boolean =>
+    schedule.some(
+      (one) => one.fault['change'] === 'remove' && one.target === target && one.at < at,
+    );
+  if (sim && !sim.stepLoop && schedule.every((one) => one.fault !== fault || wasRemoved(one)))
+    return undefined;
   return (
     'a node that returns with an empty disk has forgotten its promises, which plain Raft and Paxos do not tolerate.\n' +
-    `next: if ${name} recovers its state from its peers, declare that with --world sim --sim-options '{"disk":{"atlas":"off"}}', without stepLoop; otherwise use the fault kill`
+    `next: to remove the node first, use the fault membership with "change": "erase"; if ${name} recovers its state from its peers, declare that with --world sim --sim-options '{"disk":{"atlas":"off"}}', without stepLoop; otherwise use the fault kill`
   );
 };
 

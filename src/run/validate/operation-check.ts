@@ -44,6 +44,7 @@ function trialsOf(system: System, nodes: number): readonly Trial[] {
     change('add'),
     change('demote'),
     change('promote', 'restore'),
+    ...(system.replace ? [change('replace', 'erase'), change('replace', 'restore')] : []),
     change('remove'),
     change('rejoin', 'restore'),
   ];

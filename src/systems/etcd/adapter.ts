@@ -333,6 +333,8 @@ export const adapter: System = {
   leads,
   add,
   remove,
+  // A member that is added again gets a new id.
+  replace: true,
   // A member has no name until it has joined, and its addition is not confirmed before that.
   members: async (at) =>
     (await membersOf(at)).map(

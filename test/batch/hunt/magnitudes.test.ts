@@ -5,10 +5,14 @@ import { measure } from '#packages/core/metrics/measure';
 import { describedSystem } from '#src/adapter/described';
 import { goSourceOf } from '#src/adapter/go/source';
 import { costOf } from '#src/batch/hunt/generate/cost';
-import { declaredSpace, variedOptions } from '#src/batch/hunt/generate/declared';
+import { declaredSpace } from '#src/batch/hunt/generate/declared';
 import { withMagnitudes } from '#src/batch/hunt/generate/magnitudes';
+import {
+  knownVariations,
+  variationsIn,
+  variedOptions,
+} from '#src/batch/hunt/generate/option-values';
 import { realStrategy } from '#src/batch/hunt/generate/real';
-import { knownVariations, variationsIn } from '#src/batch/hunt/situations/option-values';
 import { simulate as simulateTest } from '#src/run/execute/simulate';
 import { workloadOf } from '#src/run/folder/recorded';
 import { reconnecting } from '#src/run/interpreter/client';

@@ -35,7 +35,7 @@ describe('the situations of a hunt', () => {
   it('each have a test before any has a second, and in every round', () => {
     const owed = [...new Set(huntPlanOf(full, 'sim').round)];
     const owedOf = (...range) => seeds(...range).map((seed) => planOf(full, 'sim', seed).name);
-    assert.equal(owed.length, 28);
+    assert.equal(owed.length, 30);
     assert.deepEqual(owedOf(owed.length), owed);
     const { length } = huntPlanOf(full, 'sim').round;
     for (const from of [0, 117, 2 ** 40])
@@ -149,6 +149,22 @@ describe('the situations of a hunt', () => {
     assert.deepEqual(notes, []);
     assert.equal(isShared(undefined, 5000), true);
     assert.match(notes.join(), /hunt.sharedStart: true/);
+  });
+
+  it('include the procedures that a server declares, and say how to declare the others', () => {
+    const procedures = ['scale-up', 'scale-down', 'replacement', 'rolling-upgrade'];
+    const remediesOf = (name, fields) => {
+      const { round, unmet } = huntPlanOf(register(name, fields), 'sim');
+      return procedures.map((one) => (round.includes(one) ? 'tested' : unmet.get(one))).join('|');
+    };
+    const all = { ...operations, replace: true, options: { build: 1 }, upgrade: { build: 2 } };
+    assert.equal(remediesOf('all', all), 'tested|tested|tested|tested');
+    assert.match(
+      remediesOf('some', operations),
+      /^tested.tested.add `replace: true`.*add `upgrade`/,
+    );
+    assert.match(remediesOf('none', { leads: call }), /^(add `members: [^|]*.){3}add `upgrade`/);
+    assert.throws(() => register('alone', { replace: true }), /replace needs `add` and `remove`/);
   });
 
   it('do not count for being planned', () => {

@@ -45,7 +45,7 @@ describe('situations', () => {
   after(() => rmSync(folder, { recursive: true }));
 
   describe('of a replicated store', () => {
-    let subject = {};
+    let [subject, withMembers] = [{}, {}];
     before(async function () {
       if (process.platform !== 'linux' || !executableIn(process.env['PATH'] ?? '', 'g++'))
         skip(this, 'needs g++ on Linux');
@@ -53,19 +53,12 @@ describe('situations', () => {
       await buildInto(folder, 'g++ -std=c++17 -w -static replica.cc -o replica', source);
       const system = await loadSystemFile(join(folder, 'replica.yaml'));
       subject = { system, ...(await simulatedTrial(drawTest({ system }, 1))).supported };
+      withMembers = { system: await loadSystemFile(join(folder, 'members.yaml')), isNative: true };
     });
 
-    for (const [situation, bug, twin = 'none'] of [
-      ['deletes', 'merges'],
-      ['increments', 'reapplies'],
-      ['empty-values', 'drops-empty'],
-      ['clock-back', 'wall-lease', 'lease'],
-      ['full-disks', 'ignores-error'],
-      ['full-follower', 'wedges'],
-      ['even-cluster', 'half-elects'],
-      ['backlog', 'big-batch'],
-    ]) {
+    function itFinds(subjectOf, situation, bug, twin = 'none') {
       it(`${situation} finds ${bug}${situation === 'backlog' ? ' @nightly' : ''}`, async () => {
+        const subject = subjectOf();
         for (let round = 0; round < 5; round += 1) {
           const test = drawTest(subject, seedOf(subject, situation, round));
           // A stall costs its whole recovery limit.
@@ -76,6 +69,26 @@ describe('situations', () => {
         assert.fail('no test found it');
       });
     }
+
+    for (const [situation, bug] of [
+      ['replacement', 'stale-ack'],
+      ['rolling-upgrade', 'new-command'],
+      ['scale-up', 'first-quorum'],
+      ['scale-down', 'keeps-removed'],
+    ])
+      itFinds(() => withMembers, situation, bug);
+
+    for (const [situation, bug, twin] of [
+      ['deletes', 'merges'],
+      ['increments', 'reapplies'],
+      ['empty-values', 'drops-empty'],
+      ['clock-back', 'wall-lease', 'lease'],
+      ['full-disks', 'ignores-error'],
+      ['full-follower', 'wedges'],
+      ['even-cluster', 'half-elects'],
+      ['backlog', 'big-batch'],
+    ])
+      itFinds(() => subject, situation, bug, twin);
 
     it('every-replica exposes a crash point that peers would repair', async () => {
       const sized = { system: subject.system, nodes: 3, workload: 'register', rate: 20 };

@@ -3,7 +3,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { isolate } from '#src/batch/hunt/generate/sequence';
+import { isolate } from '#src/batch/hunt/generate/faults';
 import { partsOf } from '#src/batch/hunt/repro/calibration';
 import { replayAfter } from '#src/batch/hunt/repro/replay';
 import { originOf, type Repro, reproOf, reproSchema } from '#src/batch/hunt/repro/repro';

@@ -16,6 +16,7 @@ function cluster(
 ) {
   const state = { members: ['n1', 'n2', 'n3'], leader: 'n1' };
   const started: string[] = [];
+  const steps: string[] = [];
   const members = new MembersInForce(['n1', 'n2', 'n3']);
   const leaders = async () => observed(state.leader);
   const joins = new Joins();
@@ -25,6 +26,7 @@ function cluster(
       joins,
       at: (node) => ({ node }) as At,
       prepareSpare: async () => undefined,
+      erase: async (node) => void steps.push(`erase ${node}`),
       setMembers: () => undefined,
       setLeaving: () => undefined,
       setOptions: async (_, options) => options ?? 'first',
@@ -38,7 +40,7 @@ function cluster(
     },
     { patienceMs: 150, pauseMs: 10, rejoinMs: 10 },
   );
-  return { operator, members, started, leaders, joins };
+  return { operator, members, started, steps, leaders, joins };
 }
 
 const noOp = async (): Promise<void> => undefined;
@@ -47,6 +49,32 @@ const without = (left: string) => (members: readonly string[]) =>
   members.filter((node) => node !== left);
 
 describe("an adapter's administrative operations", () => {
+  it('erase a node only once every member reports its removal, and restore it by `add`', async () => {
+    let lagging = 'n2';
+    const { operator, members, steps } = cluster((state) => ({
+      async add({ node }) {
+        steps.push(`add ${node}`);
+        state.members = [...state.members, node];
+      },
+      async remove({ node }) {
+        state.members = state.members.filter((one) => one !== node);
+      },
+      members: async ({ node }) => (node === lagging ? ['n1', 'n2', 'n3', 'n4'] : state.members),
+    }));
+    const step = (name: string) => async () => void steps.push(name);
+    const erase = () =>
+      operator.erase('n3', without('n3'), { stop: step('stop'), start: step('start') });
+    await operator.changeMembers(join('n4'));
+    assert.match(Object(await erase()).why, /n2 has not confirmed the removal/);
+    assert.deepEqual([steps.splice(0), operator.restorable()], [['add n4'], []]);
+    lagging = '';
+    assert.equal((await erase()).kind, 'confirmed');
+    assert.deepEqual(operator.restorable(), ['n3']);
+    await operator.changeMembers(join('n3'));
+    assert.deepEqual(steps, ['stop', 'erase n3', 'add n3', 'start']);
+    assert.deepEqual(members.nodes, ['n1', 'n2', 'n4', 'n3']);
+  });
+
   it('confirm an add and a remove once the nodes report them', async () => {
     const { operator, members, started } = cluster((state) => ({
       async add(at, [first], start) {

@@ -48,6 +48,7 @@ export class SteppedCluster {
   /** By node: that of its latest process. */
   readonly #replicas = new Map<string, SteppedReplica>();
   readonly #programs = new Map<Program, SimulatedProgram>();
+  readonly #erased = new Set<string>();
   readonly #stepped: SteppedSystem;
   readonly #context: SimulatedContext;
   readonly #clocks: ClockSetup;
@@ -114,6 +115,12 @@ export class SteppedCluster {
 
   node(name: string): SimulatedNode {
     return this.nodes.get(this.cluster.node(name).id) as SimulatedNode;
+  }
+
+  /** Makes a stopped node start without records or members. */
+  erase(name: string): void {
+    this.cluster.node(name).disk.unlink();
+    this.#erased.add(name);
   }
 
   /** The nodes of one build share a process. */
@@ -210,7 +217,8 @@ export class SteppedCluster {
     simulation.logs.set(id, log);
     for (const { exchange } of this.#programs.values()) exchange.detach(id);
     const reports = this.observer.started(id);
-    const config = { ...setup.config, members: nodes.includes(id) ? nodes : [] };
+    const isFounder = nodes.includes(id) && !this.#erased.has(id);
+    const config = { ...setup.config, members: isFounder ? nodes : [] };
     const replica = new SteppedReplica(
       { ...setup, config },
       {

@@ -51,6 +51,7 @@ function worldOf(system: System, stepped: SteppedCluster, context: SimulatedCont
     timing: { patienceMs: 10 * t, pauseMs: t / 4, rejoinMs: t },
     nodeOf: (name) => cluster.node(name),
     isResponsive: (name) => stepped.node(name).isResponsive,
+    erase: (name) => stepped.erase(name),
   });
 }
 

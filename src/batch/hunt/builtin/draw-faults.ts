@@ -5,9 +5,9 @@ import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { compose } from '../generate/compose.ts';
+import { crash, isolate } from '../generate/faults.ts';
 import { layered, triggered } from '../generate/layouts.ts';
 import { between } from '../generate/sampling.ts';
-import { crash, isolate } from '../generate/sequence.ts';
 import type { FaultSpace } from '../generate/space.ts';
 import type { HuntSubject } from '../subject.ts';
 

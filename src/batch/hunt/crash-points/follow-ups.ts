@@ -5,7 +5,8 @@ import { pick, type Random } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { isHarmful } from '../../../run/triggers/observer.ts';
 import type { Suspicion } from '../../../run/triggers/suspicions.ts';
-import { endOf, isolate } from '../generate/sequence.ts';
+import { isolate } from '../generate/faults.ts';
+import { endOf } from '../generate/sequence.ts';
 import type { FaultSpace } from '../generate/space.ts';
 import { testWith } from './derive.ts';
 

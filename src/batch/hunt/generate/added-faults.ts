@@ -1,14 +1,14 @@
 /** What a plan adds to the schedule of any layout: held messages, shutdowns and corruption. */
 
-import type { ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream, pick, type Random, shuffle } from '#packages/core/random/random';
 import { nodesOf } from '../../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { algorithmOf } from '../../../systems/index.ts';
 import { compose, inTimeOrder } from './compose.ts';
+import { hold, isDiskError } from './faults.ts';
 import type { Plan } from './plan.ts';
 import { between, logUniform } from './sampling.ts';
-import { hold, isDiskError } from './sequence.ts';
 import { electionTimeoutOf, type FaultSpace } from './space.ts';
 
 /** They restart a node, or cause an election. */
@@ -70,7 +70,7 @@ export function withShutdowns(spec: TestSpec, plan: Plan): TestSpec {
 const isDamage = ({ fault }: ScheduleEntry): boolean => fault.kind === 'damage';
 
 /** On one node, in the last third of the test, when its files are full. */
-function lateDamage(spec: TestSpec, count: number, random: Random): readonly ScheduleEntry[] {
+function lateDamage(spec: TestSpec, count: number, random: Random): Schedule {
   const target = pick(random, nodesOf(spec));
   const stepMs = (spec.time * 1000) / 3 / count;
   return Array.from({ length: count }, (_, i) => ({

@@ -33,9 +33,7 @@ export const fixedOptions = (
   ...subject.workloadOptions,
 });
 
-/**
- * Fixed parts win. Options of the workload and the simulator are merged by name. Throws BadInput.
- */
+/** Fixed parts win. Options of the workload and the simulator merge by name. Throws BadInput. */
 export function buildTest(
   subject: ProbedSubject,
   seed: number,

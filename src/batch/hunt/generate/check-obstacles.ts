@@ -2,13 +2,11 @@
 
 import { membership, transfer } from '#nemesis/index';
 import { type Miss, notApplicable } from '#packages/core/observation';
-import { expendable } from '#packages/core/roles';
 import { outageFaultOf } from '../../../run/recovery/outages.ts';
 import { usesOneKey } from '../../../run/recovery/sentinel.ts';
 import { whyNoStableLeader } from '../../../run/rules/calm-leader.ts';
 import { unknownTolerance } from '../../../run/rules/claims.ts';
 import { toleranceOf } from '../../../run/rules/traits.ts';
-import { nodesOf } from '../../../run/spec/build-spec.ts';
 import { isExcluded } from '../../../run/spec/possible-faults.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -16,7 +14,7 @@ import { type FinalCheck, finalChecks } from '../../../system-kind/tolerance.ts'
 import { algorithmOf } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { upTo } from './sampling.ts';
-import { electionTimeoutOf } from './space.ts';
+import { electionTimeoutOf, spareOf } from './space.ts';
 import type { Strategy } from './strategy.ts';
 
 const tooFewNodes: Miss = { cause: 'the cluster is too small', remedy: 'test more nodes' };
@@ -42,8 +40,7 @@ function outageObstacle(spec: TestSpec): Miss | undefined {
   if (value === undefined) return spec.nodes === 1 ? tooFewNodes : unknownTolerance(spec);
   if (value === 'none' || value === 0)
     return { cause: 'the system tolerates no outage', remedy: 'change `tolerates` if it does' };
-  const spare =
-    typeof value === 'number' ? spec.nodes - 1 : expendable(nodesOf(spec), rolesOf(spec)).length;
+  const spare = typeof value === 'number' ? spec.nodes - 1 : spareOf(spec);
   return spare === 0 ? tooFewNodes : undefined;
 }
 

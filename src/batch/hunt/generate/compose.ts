@@ -1,27 +1,20 @@
 /** Turns the entries of sequences into a valid schedule, with only what the system allows. */
 
-import type { ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { entriesOf, validateSchedule } from '#nemesis/schedule/validate';
 import type { Random } from '#packages/core/random/random';
 import { withoutRoles } from '../../../run/spec/build-spec.ts';
-import { crashKinds, isDeparture, type Placement } from './sequence.ts';
+import { crashKinds, isDeparture } from './faults.ts';
+import type { Placement } from './sequence.ts';
 import { type SequenceName, sequences } from './sequences.ts';
 import { allowedOf, allows, type FaultSpace } from './space.ts';
 
 /** The entries of one sequence, labelled with its name. */
-export const place = (
-  name: SequenceName,
-  random: Random,
-  placement: Placement,
-): readonly ScheduleEntry[] =>
+export const place = (name: SequenceName, random: Random, placement: Placement): Schedule =>
   sequences[name].generate(random, placement).map((entry) => ({ ...entry, sequence: name }));
 
 /** Keeps the faults that the space permits. Drops entries after `endMs`, and cuts others short. */
-export function compose(
-  entries: readonly ScheduleEntry[],
-  space: FaultSpace,
-  endMs: number,
-): ScheduleEntry[] {
+export function compose(entries: Schedule, space: FaultSpace, endMs: number): ScheduleEntry[] {
   const { nodes, cutStyle, isLeaderless } = space;
   const allowed = entries
     .flatMap((entry) => permitted(entry, space))
@@ -43,15 +36,12 @@ export function compose(
 const keepingTwoVoters = (entry: ScheduleEntry): ScheduleEntry =>
   isDeparture(entry.fault) ? { ...entry, fault: { ...entry.fault, minMembers: 2 } } : entry;
 
-/**
- * Sorts a schedule by start time. In this order, removing the later entries preserves the indices
- * of the earlier ones.
- */
-export const inTimeOrder = (schedule: readonly ScheduleEntry[]): ScheduleEntry[] =>
+/** In this order, removing the later entries preserves the indices of the earlier ones. */
+export const inTimeOrder = (schedule: Schedule): ScheduleEntry[] =>
   schedule.toSorted((a, b) => a.at - b.at);
 
 /** One kind of crash stands in for another. Any other fault that is not allowed is dropped. */
-function permitted(entry: ScheduleEntry, space: FaultSpace): readonly ScheduleEntry[] {
+function permitted(entry: ScheduleEntry, space: FaultSpace): Schedule {
   if (allows(space, entry.fault.kind)) return [entry];
   const isCrash = crashKinds.some(({ kind }) => kind === entry.fault.kind);
   const [fault] = isCrash ? allowedOf(crashKinds, space) : [];

@@ -4,6 +4,7 @@
  * so a test gets the time that its faults need and the requests that it can afford.
  */
 
+import type { Schedule } from '#nemesis/schedule/schedule';
 import { meanLength } from '#workloads/value-size';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 
@@ -75,7 +76,7 @@ export function withinCost(test: TestSpec, costMax: number): TestSpec {
 }
 
 /** The longest time for which all clients are cut off, and so send hardly any requests. */
-export function unservedSeconds(schedule: TestSpec['schedule']): number {
+export function unservedSeconds(schedule: Schedule): number {
   const cuts = schedule.filter(
     ({ fault, target }) => fault.kind === 'client-cut' && target === 'all',
   );

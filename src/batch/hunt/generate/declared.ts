@@ -1,10 +1,7 @@
 /** What a hunt may do to a system with an adapter, according to that adapter and this machine. */
 
 import { faults, isOffered, shippedKinds } from '#nemesis/index';
-import { independentStream, pick } from '#packages/core/random/random';
-import { defaultOptions } from '../../../adapter/groups.ts';
 import { huntSpaceOf } from '../../../adapter/hunt-space.ts';
-import { isSnapshotOption, lowestOf } from '../../../adapter/snapshot-options.ts';
 import type { HuntSpace, Options } from '../../../adapter/system.ts';
 import { known } from '../../../run/spec/known.ts';
 import {
@@ -16,9 +13,7 @@ import {
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { adapterOf, systems } from '../../../systems/index.ts';
-import type { TestSettings } from '../situations/situation.ts';
 import type { HuntSubject } from '../subject.ts';
-import { stratified, upTo } from './sampling.ts';
 
 type World = TestSpec['world'];
 
@@ -130,77 +125,4 @@ export function omittedKinds(
       return reason === undefined ? [] : [[kind, reason]];
     }),
   );
-}
-
-const isOption = ({ system }: HuntSubject, name: string): boolean =>
-  Object.hasOwn(adapterOf(system)?.options ?? {}, name);
-
-/**
- * The declared limits that the user has not fixed. The option `settings` fixes all that are server
- * settings.
- */
-export const freeLimits = (subject: HuntSubject, { limits = {} }: HuntSpace) =>
-  Object.entries(limits).filter(
-    ([name]) => subject.systemOptions?.[isOption(subject, name) ? name : 'settings'] === undefined,
-  );
-
-/**
- * A number sets every limit to its value of that index. One limit can keep a test from reaching
- * another, so `some` leaves several or all at their defaults.
- */
-function limitModes(subject: HuntSubject, space: HuntSpace): (number | 'lowest' | 'some')[] {
-  const most = Math.max(0, ...freeLimits(subject, space).map(([, values]) => values.length));
-  return most === 0 ? ['some'] : [...upTo(most), 'lowest', 'some'];
-}
-
-/** The turns from 0 within which `variedOptions` uses every declared value. */
-export const optionTurns = (subject: HuntSubject, space: HuntSpace): number =>
-  Math.max(
-    limitModes(subject, space).length,
-    ...Object.values(space.options ?? {}).map(({ length }) => length),
-  );
-
-/** `series` names an independent series of turns. */
-interface Variation extends Pick<TestSettings, 'limits'> {
-  readonly turn: number;
-  readonly series?: number;
-}
-
-function drawLimits(subject: HuntSubject, space: HuntSpace, variation: Variation): Options {
-  const { turn, series = 0, limits } = variation;
-  const mode = limits ?? stratified(limitModes(subject, space), turn, `limits/${series}`);
-  const random = independentStream(turn, `limits/${series}`);
-  const quarters = mode === 'some' ? pick(random, [0, 0, 2, 2]) : 4;
-  const drawn = freeLimits(subject, space)
-    .filter(() => mode !== 'default' && random.below(4) < quarters)
-    .map(([name, values]) => {
-      const wanted = mode === 'lowest' ? lowestOf(values) : values[Number(mode)];
-      return [name, wanted ?? pick(random, values)] as const;
-    });
-  const settings = drawn.filter(([name]) => !isOption(subject, name)).map((one) => one.join('='));
-  return {
-    ...Object.fromEntries(drawn.filter(([name]) => isOption(subject, name))),
-    ...(settings.length > 0 && { settings: settings.join(';') }),
-  };
-}
-
-/** The user's options, and a value for each other option that may vary. */
-export function variedOptions(
-  subject: HuntSubject,
-  space: HuntSpace,
-  variation: Variation,
-): Options {
-  const { turn, series = 0, limits } = variation;
-  const adapter = adapterOf(subject.system);
-  const defaults = limits === 'default' && adapter ? defaultOptions(adapter) : {};
-  const preferred = (name: string, values: readonly Options[string][]) =>
-    limits === 'lowest' && isSnapshotOption(name)
-      ? lowestOf(values)
-      : values.find((value) => value === defaults[name]);
-  const varied = Object.entries(space.options ?? {}).map(([name, values]) => [
-    name,
-    preferred(name, values) ?? stratified(values, turn, `${name}/${series}`),
-  ]);
-  const lowered = drawLimits(subject, space, variation);
-  return { ...Object.fromEntries(varied), ...lowered, ...subject.systemOptions };
 }

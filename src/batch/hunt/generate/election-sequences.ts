@@ -3,21 +3,13 @@
  * protocol events that the system shows, and otherwise come at the times when those are likely.
  */
 
-import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { FaultSpec, Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
+import { crash, hold, isolate, noClients } from './faults.ts';
 import { between } from './sampling.ts';
-import {
-  type Anchor,
-  afterwards,
-  crash,
-  hold,
-  isolate,
-  noClients,
-  type Placement,
-  sequence,
-} from './sequence.ts';
+import { type Anchor, afterwards, type Placement, sequence } from './sequence.ts';
 import { allowedOf, canCrash, type FaultSpace, has, triggerOf } from './space.ts';
 
 /** The trigger for the start of a candidacy. A Paxos proposer promises its own ballot first. */
@@ -86,7 +78,7 @@ const untilSuccessor = (random: Random, space: FaultSpace) =>
   untilElection(space, tenureMs(random, space));
 
 /** When a sequence will probably have ended. Most faults end at an election, before their limit. */
-export function expectedEndOf(entries: readonly ScheduleEntry[], space: FaultSpace): number {
+export function expectedEndOf(entries: Schedule, space: FaultSpace): number {
   const chained = entries.filter(({ until }) => until !== undefined);
   const chainMs = chained.reduce(
     (sum, { until }) => sum + (until?.count ?? 1) * electionMs(space) + (until?.delay ?? 0),

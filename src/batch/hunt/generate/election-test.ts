@@ -7,20 +7,19 @@
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
-import { hasSimulatedSockets } from '../../../run/spec/fault-parameters.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { fixedOptions } from './build.ts';
 import { compose, inTimeOrder } from './compose.ts';
 import { seesElections } from './election-sequences.ts';
+import { crashKinds } from './faults.ts';
 import { oneAfterAnother } from './layouts.ts';
 import { hasLightClients, traitsOf } from './magnitudes.ts';
 import { awaitingAgreement, withAbandonedChange } from './operation-sequences.ts';
 import { overlappingFaults } from './overlapping-faults.ts';
 import type { Plan } from './plan.ts';
 import { between } from './sampling.ts';
-import { crashKinds } from './sequence.ts';
 import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.ts';
 import {
   allows,
@@ -142,10 +141,7 @@ function scheduleOf(
   return { schedule, time: endMs / 1000 };
 }
 
-/**
- * The number of clients per node in an election test. Every node needs clients that are not
- * blocked, since any may become an isolated leader.
- */
+/** Every node needs clients that are not blocked, since any may become an isolated leader. */
 export const clientsPerNode = (subject: HuntSubject): number => (hasLightClients(subject) ? 4 : 2);
 
 function loadOf(spec: TestSpec, subject: HuntSubject, t: number, random: Random) {
@@ -189,10 +185,7 @@ function simulationOf(
   };
 }
 
-/**
- * Returns the fault space of an election test. Its election timeout is shortened if the faults
- * would not fit into `seconds`.
- */
+/** The fault space of an election test, whose time scale is shortened to fit into `seconds`. */
 export function electionSpace(
   spec: TestSpec,
   subject: HuntSubject,
@@ -202,11 +195,7 @@ export function electionSpace(
   const t = Math.ceil(
     Math.min(subject.electionTimeoutMs ?? electionTimeoutOf(spec), (seconds * 1000) / minDuration),
   );
-  const space = faultSpaceOf(spec, kinds, t, [
-    ...eventTriggers(spec),
-    ...(spec.sim ? diskTriggers : []),
-  ]);
-  return { ...space, holdsConnections: hasSimulatedSockets(spec) };
+  return faultSpaceOf(spec, kinds, t, [...eventTriggers(spec), ...(spec.sim ? diskTriggers : [])]);
 }
 
 /**

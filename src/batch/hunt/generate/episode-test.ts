@@ -4,25 +4,22 @@
  */
 
 import { fraction, independentStream, pick, type Random } from '#packages/core/random/random';
-import { expendable } from '#packages/core/roles';
 import type { HuntSpace } from '../../../adapter/system.ts';
 import { outageFaultOf } from '../../../run/recovery/outages.ts';
 import { toleranceOf } from '../../../run/rules/traits.ts';
-import { nodesOf } from '../../../run/spec/build-spec.ts';
-import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type Episode, longestKeyLife } from '../../../system-kind/episode.ts';
 import type { StepLoop } from '../../../system-kind/step-loop.ts';
 import { systems } from '../../../systems/index.ts';
 import { defaultsOf, type HuntSubject, takesStrings } from '../subject.ts';
 import { buildTest, evenSize, fittingNodes, fixedOptions, takesOddValues } from './build.ts';
-import { variedOptions } from './declared.ts';
 import { exploredWorkloads, isExploredKind } from './explored.ts';
 import { allowsSurvivors } from './final-checks.ts';
 import { drawStalls } from './goroutine-stalls.ts';
+import { variedOptions } from './option-values.ts';
 import { huntPlanOf } from './plan.ts';
 import { stratified, upTo } from './sampling.ts';
-import { electionTimeoutOf } from './space.ts';
+import { electionTimeoutOf, spareOf } from './space.ts';
 import { competingProposals } from './workload.ts';
 
 /** For a module. The explorer runs fewer of a program whose steps cost more. */
@@ -121,10 +118,7 @@ function hasSurvivors(spec: TestSpec, subject: HuntSubject, kinds: readonly stri
 function outageOf(spec: TestSpec): Episode['outage'] {
   const kind = outageFaultOf(spec, 'failover');
   const { value } = toleranceOf(spec) ?? {};
-  const nodes =
-    typeof value === 'number'
-      ? Math.min(value, spec.nodes - 1)
-      : expendable(nodesOf(spec), rolesOf(spec)).length;
+  const nodes = typeof value === 'number' ? Math.min(value, spec.nodes - 1) : spareOf(spec);
   return kind === 'kill' || kind === 'pause' ? { nodes, kind } : undefined;
 }
 

@@ -37,7 +37,8 @@ const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
   schedule.some(({ sequence }) => sequence === 'random-faults' || sequence === 'random-operations');
 
 /** Gives a test the final checks of its plan. */
-export function withFinalChecks({ finalChecks: _, ...spec }: TestSpec, plan: Plan): TestSpec {
+export function withFinalChecks(test: TestSpec, plan: Plan): TestSpec {
+  const { finalChecks: _, ...spec } = test;
   const random = independentStream(spec.seed, 'final-checks');
   const isDue = (check: FinalCheck): boolean => {
     const oneIn = spec.focus === undefined ? undefined : plan.test.finalChecks?.[check];

@@ -3,7 +3,7 @@
  * packed, or waiting for events.
  */
 
-import type { ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -17,7 +17,7 @@ import type { FaultSpace } from './space.ts';
 /** A sequence in a test, the time for which it is expected to last, and the start of the next. */
 export interface Placed {
   readonly sequence: SequenceName;
-  readonly entries: readonly ScheduleEntry[];
+  readonly entries: Schedule;
   readonly fromMs: number;
   readonly untilMs: number;
   readonly nextMs: number;
@@ -58,7 +58,7 @@ export function layered(
   fromMs: number,
   endMs: number,
 ): ScheduleEntry[] {
-  const layer = (family: Family, faults = space.faults): readonly ScheduleEntry[] => {
+  const layer = (family: Family, faults = space.faults): Schedule => {
     const some = { ...space, faults };
     if (!familyOf(family).some((name) => fits(name, some))) return [];
     const next = () => chooseSequence(random, family, some);
@@ -76,11 +76,7 @@ export function layered(
 }
 
 /** One fault at an event or a time; none if no fault is allowed. */
-export function singleFaultAt(
-  random: Random,
-  anchor: Anchor,
-  space: FaultSpace,
-): readonly ScheduleEntry[] {
+export function singleFaultAt(random: Random, anchor: Anchor, space: FaultSpace): Schedule {
   if (space.faults.length === 0) return [];
   return place(chooseSequence(random, 'single', space), random, { ...space, anchor });
 }
@@ -89,11 +85,7 @@ export function singleFaultAt(
  * Half of the tests get triggered entries. Every kind of event is equally likely, however seldom it
  * occurs, which favours the rare ones.
  */
-export function triggered(
-  random: Random,
-  space: FaultSpace,
-  endMs: number,
-): readonly ScheduleEntry[] {
+export function triggered(random: Random, space: FaultSpace, endMs: number): Schedule {
   if (space.triggers.length === 0 || random.below(2) === 0) return [];
   const entries = Array.from({ length: 2 + random.below(7) }).flatMap(() => {
     const anchor = { at: random.below(endMs), on: pick(random, space.triggers) };

@@ -3,22 +3,22 @@
  * many voters as it began with, if its requests succeed.
  */
 
-import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { FaultSpec, Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { pick, type Random } from '#packages/core/random/random';
 import { campaignOf, elected, seesElections } from './election-sequences.ts';
-import { withInterruptions } from './recovery-sequences.ts';
-import { between } from './sampling.ts';
 import {
   crash,
-  endOf,
   hold,
   instant,
   isDeparture,
   isolate,
+  membership,
   noClients,
   refuse,
-  sequence,
-} from './sequence.ts';
+} from './faults.ts';
+import { withInterruptions } from './recovery-sequences.ts';
+import { between } from './sampling.ts';
+import { endOf, sequence } from './sequence.ts';
 import { allowedOf, allows, canIsolate, type FaultSpace, has, triggerOf } from './space.ts';
 
 interface Operation {
@@ -29,7 +29,6 @@ interface Operation {
 
 const transfer: FaultSpec = { kind: 'transfer', overlap: true };
 const maintenance: FaultSpec = { kind: 'maintenance' };
-export const membership = (change: string): FaultSpec => ({ kind: 'membership', change });
 
 /** The ways in which a voter can leave. */
 export function departures({ changes }: FaultSpace): readonly Required<Operation>[] {
@@ -80,9 +79,9 @@ export const awaitingAgreement = (entry: ScheduleEntry): ScheduleEntry =>
  */
 export function withAbandonedChange(
   random: Random,
-  entries: readonly ScheduleEntry[],
+  entries: Schedule,
   { t }: FaultSpace,
-): readonly ScheduleEntry[] {
+): Schedule {
   const leaving = entries.filter((entry) => isDeparture(entry.fault));
   if (leaving.length === 0) return entries;
   // Earlier changes may still be retried, so an early one is better.

@@ -3,14 +3,15 @@
  * these decide which messages are late or lost, and what a node remembers.
  */
 
-import type { ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
+import { crash, hold, holding, isolate } from './faults.ts';
 import type { Placed } from './layouts.ts';
 import { crashAfterSnapshot } from './recovery-sequences.ts';
 import { between } from './sampling.ts';
-import { type Anchor, afterwards, crash, hold, holding, isolate } from './sequence.ts';
+import { type Anchor, afterwards } from './sequence.ts';
 import { allows, canCrash, type FaultSpace, triggerOf } from './space.ts';
 
 type SmallFault = (random: Random, anchor: Anchor, space: FaultSpace) => ScheduleEntry;
@@ -74,7 +75,7 @@ export function overlappingFaults(
   random: Random,
   space: FaultSpace,
   { sequence, fromMs, untilMs }: Placed,
-): readonly ScheduleEntry[] {
+): Schedule {
   if (random.below(2) === 0) {
     const crashes = random.below(2) === 0 ? crashAfterSnapshot(random, fromMs + 1, space) : [];
     return crashes.map((entry) => ({ ...entry, sequence }));

@@ -113,7 +113,7 @@ export interface Plan extends HuntPlan, Pick<Situation, 'faults' | 'sequence'> {
   readonly turn: number;
   readonly isEpisode?: true;
   /** Whether that situation is added to this test. */
-  has(other: SituationName): boolean;
+  readonly has: (other: SituationName) => boolean;
 }
 
 /** Returns the plan of a seed. Seeds take the situations of a round in turn. */

@@ -33,11 +33,9 @@ const electionTimeoutMs = 500;
 
 const maelstromSeconds = 10;
 
-const defaultKinds = (subject: HuntSubject): readonly string[] => toleratedKinds(subject, 'sim');
-
 function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
   // Only a swarm schedule keeps disk errors within what the cluster can spare.
-  const kinds = subject.nemesis ?? defaultKinds(subject).filter((kind) => kind !== 'disk');
+  const kinds = subject.nemesis ?? toleratedKinds(subject, 'sim').filter((kind) => kind !== 'disk');
   if (declaredSpace(subject) !== undefined) return adapterFaultSpace(subject, spec, kinds);
   // Other Maelstrom nodes are not expected to have files.
   return faultSpaceOf(spec, kinds, electionTimeoutMs, []);
@@ -101,10 +99,8 @@ const models = ({ system }: HuntSubject, option: SimOptionName): boolean =>
 /** A round trip to a program that handles its inputs in steps costs more than the inputs in it. */
 const stepsPerTimeout = 50;
 
-type Streams = (name: string) => Random;
-
 /** The parts of a test that every simulated program gets. */
-function drawSimulation({ subject, has }: Plan, random: Streams) {
+function drawSimulation({ subject, has }: Plan, random: (name: string) => Random) {
   const { system, systemOptions = {} } = subject;
   const defaults = systems.get(system)?.defaults;
   const isCompiled = isGo(subject) || subject.isNative === true;
@@ -138,7 +134,7 @@ function drawOptions({ system, systemOptions = {} }: HuntSubject, random: Random
 
 function scheduledTest(plan: Plan, seed: number): TestSpec {
   const { subject, space } = plan;
-  const random: Streams = (name) => independentStream(seed, `program/${name}`);
+  const random = (name: string) => independentStream(seed, `program/${name}`);
   const simulation = drawSimulation(plan, random);
   if (space) return swarmTest(plan, space, seed, { ...simulation, oddValues: false });
   const sizes = random('sizes');
@@ -174,7 +170,7 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
 /** How hunts generate the tests of simulated programs. */
 export const programStrategy: SimulatedStrategy = {
   faultWorld: 'real',
-  defaultKinds,
+  defaultKinds: (subject) => toleratedKinds(subject, 'sim'),
   generate: withTurns(generate, (subject) => finalCheckTurns(kindsOf(subject, 'sim'))),
   faultSpace,
   isCostly: true,

@@ -1,23 +1,15 @@
 /** Sequences of random faults, which reach the overlaps that no other was written for. */
 
 import type { Fault } from '#nemesis/index';
-import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { FaultSpec, Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { elected, seesElections } from './election-sequences.ts';
-import { departures, membership } from './operation-sequences.ts';
+import { crash, holding, instant, isolate, membership } from './faults.ts';
+import { departures } from './operation-sequences.ts';
 import { between, logUniform } from './sampling.ts';
-import {
-  afterwards,
-  crash,
-  type Generate,
-  holding,
-  instant,
-  isolate,
-  type Placement,
-  sequence,
-} from './sequence.ts';
+import { afterwards, type Generate, type Placement, sequence } from './sequence.ts';
 import { canIsolate, has } from './space.ts';
 
 /** A Poisson process of one kind of fault, whose rate a test draws or sets to zero. */
@@ -25,12 +17,7 @@ interface Process {
   /** The mean intervals to choose from, in election timeouts. */
   readonly intervals: readonly number[];
   /** `ms`: the time until the next one. */
-  readonly draw: (
-    random: Random,
-    space: Placement,
-    at: number,
-    ms: number,
-  ) => readonly ScheduleEntry[];
+  readonly draw: (random: Random, space: Placement, at: number, ms: number) => Schedule;
 }
 
 const never = Infinity;

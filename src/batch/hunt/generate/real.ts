@@ -22,10 +22,7 @@ import type { Strategy } from './strategy.ts';
 import { swarmTest } from './swarm.ts';
 import { drawWorkload } from './workload.ts';
 
-/**
- * Sequences last several election timeouts, so a long timeout is scaled down until this many
- * fit into the test.
- */
+/** A long election timeout is scaled down until this many fit into the test. */
 const timeoutsPerTest = 8;
 
 function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {

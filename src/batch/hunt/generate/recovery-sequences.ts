@@ -3,22 +3,12 @@
  * so several of them end by making the cluster depend on that node.
  */
 
-import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { FaultSpec, Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
+import { blackout, crash, isolate, noClients, refuse } from './faults.ts';
 import { between, logUniform } from './sampling.ts';
-import {
-  type Anchor,
-  afterwards,
-  blackout,
-  crash,
-  endOf,
-  isolate,
-  noClients,
-  refuse,
-  relative,
-  sequence,
-} from './sequence.ts';
+import { type Anchor, afterwards, endOf, relative, sequence } from './sequence.ts';
 import {
   allowedOf,
   canCrash,
@@ -33,7 +23,7 @@ import {
  * In most tests, so that no write replaces a lost one before the final reads. It also makes the
  * wait for an election cheap.
  */
-const withoutClients = (random: Random, from: Anchor, ms: number): readonly ScheduleEntry[] =>
+const withoutClients = (random: Random, from: Anchor, ms: number): Schedule =>
   random.below(4) === 0 ? [] : [{ ...from, for: ms, fault: noClients, target: 'all' }];
 
 /**
@@ -41,11 +31,7 @@ const withoutClients = (random: Random, from: Anchor, ms: number): readonly Sche
  * two sides, the side without the leader falls behind. Once the leader is isolated, no node that
  * can reach a quorum has a longer log.
  */
-export function promote(
-  random: Random,
-  anchor: Anchor,
-  { t }: FaultSpace,
-): readonly ScheduleEntry[] {
+export function promote(random: Random, anchor: Anchor, { t }: FaultSpace): Schedule {
   const later = afterwards(anchor, t / 2);
   return [
     { ...anchor, for: 4 * t, fault: { ...isolate, shape: 'bridge' } },
@@ -177,15 +163,11 @@ export const recoverySequences = {
       // Not the first node, which often leads: the others should accept writes throughout.
       const target = pick(random, space.nodes.slice(1));
       const fault = pick(random, [refuse, isolate, ...allowedOf([{ kind: 'kill' }], space)]);
-      const entries: ScheduleEntry[] = [
-        { at: 0, for: between(random, 2.5 * t, 5 * t), fault, target },
-      ];
-      if (random.below(3) === 0) {
-        entries.push(
-          crashAt({ at: endOf(entries) + between(random, t, 2.5 * t), target }, crash(random)),
-        );
-      } else if (random.below(2) === 0)
-        entries.push(...crashAfterSnapshot(random, endOf(entries), space));
+      const backAt = between(random, 2.5 * t, 5 * t);
+      const entries: ScheduleEntry[] = [{ at: 0, for: backAt, fault, target }];
+      if (random.below(3) === 0)
+        entries.push(crashAt({ at: backAt + between(random, t, 2.5 * t), target }, crash(random)));
+      else if (random.below(2) === 0) entries.push(...crashAfterSnapshot(random, backAt, space));
       return [...entries, ...promote(random, { at: endOf(entries) + 2 * t, target }, space)];
     }),
   ),
@@ -310,10 +292,10 @@ export const crashPointSequences = {
     { bug: 'lazy-follower', weight: 2 },
     (random, { anchor, t, fault = crash(random) }) => [
       crashAt(anchor, fault),
-      {
-        ...crashAt(afterwards(anchor, between(random, 2 * t, 4 * t)), crash(random)),
-        target: 'all',
-      },
+      crashAt(
+        afterwards({ ...anchor, target: 'all' }, between(random, 2 * t, 4 * t)),
+        crash(random),
+      ),
     ],
   ),
 };

@@ -1,7 +1,7 @@
-/** What a fault sequence is, and the parts that sequences share. */
+/** What a fault sequence is, and how it is placed in time. */
 
-import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
-import { pick, type Random } from '#packages/core/random/random';
+import type { FaultSpec, Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { Random } from '#packages/core/random/random';
 import type { FaultSpace } from './space.ts';
 
 /** When a fault starts, and the node that it is aimed at. */
@@ -19,7 +19,7 @@ export interface Placement extends FaultSpace {
 }
 
 /** Draws the entries of a sequence. `compose` replaces or drops faults that are not allowed. */
-export type Generate = (random: Random, placement: Placement) => readonly ScheduleEntry[];
+export type Generate = (random: Random, placement: Placement) => Schedule;
 
 /** A generator of related faults, with the conditions under which hunts choose it. */
 export interface FaultSequence {
@@ -42,44 +42,6 @@ export const relative =
   (random, placement) =>
     generate(random, placement).map((one) => ({ ...one, at: one.at + placement.anchor.at }));
 
-export const blackout: FaultSpec = { kind: 'power-loss', unsynced: 'lost' };
-export const tornWrite: FaultSpec = { kind: 'power-loss', unsynced: 'torn' };
-export const crashKinds: readonly FaultSpec[] = [{ kind: 'kill' }, blackout, tornWrite];
-
-export const crash = (random: Random): FaultSpec => pick(random, crashKinds);
-export const powerLoss = (random: Random): FaultSpec => pick(random, [blackout, tornWrite]);
-
-/** A partition that drops all messages between its target and the other nodes. */
-export const isolate: FaultSpec = {
-  kind: 'partition',
-  shape: 'isolate',
-  direction: 'both',
-  style: 'drop',
-};
-export const hold: FaultSpec = { ...isolate, style: 'hold' };
-export const refuse: FaultSpec = { ...isolate, style: 'refuse' };
-export const noClients: FaultSpec = { kind: 'client-cut' };
-
-/** An entry that has nothing to heal, or is healed at once. */
-export function instant(at: number, fault: FaultSpec, target = 'one'): ScheduleEntry {
-  return { at, for: 1, fault, target };
-}
-
-/** Holds the messages from the first node of each pair to the second. */
-export const holding = (cuts: readonly (readonly string[])[]): FaultSpec => ({
-  ...hold,
-  shape: 'graph',
-  direction: 'out',
-  cuts,
-});
-
-/** Whether an entry makes disk operations fail, as opposed to delaying them. */
-export const isDiskError = ({ fault }: ScheduleEntry): boolean =>
-  fault.kind === 'disk' && fault['mode'] !== 'slow';
-
-export const isDeparture = (fault: FaultSpec): boolean =>
-  fault.kind === 'membership' && ['remove', 'demote'].includes(String(fault['change']));
-
 /** The anchor, this much later. */
 export const afterwards = (anchor: Anchor, ms: number): Anchor =>
   anchor.on === undefined
@@ -87,5 +49,5 @@ export const afterwards = (anchor: Anchor, ms: number): Anchor =>
     : { ...anchor, on: { ...anchor.on, delay: (anchor.on.delay ?? 0) + ms } };
 
 /** When the last entry ends, if triggers fire at once. */
-export const endOf = (entries: readonly ScheduleEntry[]): number =>
+export const endOf = (entries: Schedule): number =>
   Math.max(0, ...entries.map((entry) => entry.at + (entry.on?.delay ?? 0) + entry.for));

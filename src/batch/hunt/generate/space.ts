@@ -6,6 +6,7 @@ import type { Trigger } from '#nemesis/schedule/trigger';
 import type { CutStyle } from '#nemesis/world/world';
 import { expendable } from '#packages/core/roles';
 import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
+import { hasSimulatedSockets } from '../../../run/spec/fault-parameters.ts';
 import { known } from '../../../run/spec/known.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -43,6 +44,9 @@ export const eventTriggers = (spec: TestSpec): readonly Trigger[] =>
 export const electionTimeoutOf = (spec: Pick<TestSpec, 'system' | 'systemOptions'>): number =>
   known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
 
+/** How many nodes of a test can be down without losing the quorum. */
+export const spareOf = (spec: TestSpec): number => expendable(nodesOf(spec), rolesOf(spec)).length;
+
 /** The fault space of a test, with those of these kinds that its system supports. */
 export function faultSpaceOf(
   spec: TestSpec,
@@ -62,7 +66,8 @@ export function faultSpaceOf(
     t,
     isLeaderless: isLeaderless(spec),
     triggers,
-    spare: expendable(nodesOf(spec), rolesOf(spec)).length,
+    holdsConnections: hasSimulatedSockets(spec),
+    spare: spareOf(spec),
     cutStyle: system.cutStyle,
     ...(adapter && {
       changes: { canDemote: adapter.demote !== undefined, canRejoin: adapter.rejoin !== undefined },
@@ -70,7 +75,6 @@ export function faultSpaceOf(
   };
 }
 
-/** Whether the space has this fault kind. */
 export const allows = ({ faults }: FaultSpace, kind: string): boolean =>
   faults.some((fault) => fault.kind === kind);
 

@@ -4,19 +4,20 @@
  * error did, so tests that omit some find more than tests that have all.
  */
 
-import type { ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import type { TestSettings } from '../situations/situation.ts';
 import { compose, inTimeOrder, place } from './compose.ts';
+import { isDiskError } from './faults.ts';
 import { singleFaultAt } from './layouts.ts';
 import { between } from './sampling.ts';
-import { endOf, isDiskError } from './sequence.ts';
+import { endOf } from './sequence.ts';
 import { familyOf, fits, type SequenceName } from './sequences.ts';
 import { allows, type FaultSpace } from './space.ts';
 
 /** Generates the entries that start at this time. */
-type Step = (at: number) => readonly ScheduleEntry[];
+type Step = (at: number) => Schedule;
 
 const attemptsMax = 20;
 
@@ -62,7 +63,7 @@ function concatenate(
   t: number,
   gap: number,
   untilMs: number,
-): readonly ScheduleEntry[] {
+): Schedule {
   const entries: ScheduleEntry[] = [];
   let left = steps.slice(0, 1);
   for (

@@ -9,9 +9,9 @@ import { isElectionLayout, type TestSettings } from '../situations/situation.ts'
 import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { withDamagedFiles, withHeldMessages } from './added-faults.ts';
 import { buildTest, evenSize, fittingNodes, takesOddValues } from './build.ts';
-import { optionTurns, variedOptions } from './declared.ts';
 import { electionSpace, withElections } from './election-test.ts';
 import { withMagnitudes } from './magnitudes.ts';
+import { optionTurns, variedOptions } from './option-values.ts';
 import { withOwnFaults } from './own-faults.ts';
 import type { Plan } from './plan.ts';
 import { between, logUniform } from './sampling.ts';
@@ -69,6 +69,7 @@ function generateNodes({ sizes, test: { size } }: Plan, random: Random): number 
   const replicated = sizes.filter((count) => count > 2);
   if (size === undefined) return pick(random, sizes);
   if (size === 'any-replicated') return pick(random, replicated);
+  if (size === 'largest') return Math.max(...sizes);
   if (size === 'smallest') return Math.min(...sizes);
   return Math.min(...replicated, Math.max(...sizes));
 }
@@ -134,6 +135,7 @@ function baseTest(plan: Plan, space: HuntSpace, seed: number, settings: Partial<
   const load = drawLoad(plan, nodes, random('load'));
   const start = sharedStartOf(plan, space);
   const built = buildTest(subject, seed, {
+    name: `hunt-${subject.system}`,
     systemOptions: variedOptions(subject, space, { turn, ...start, limits: test.limits }),
     ...workload,
     workloadOptions: {
@@ -149,7 +151,6 @@ function baseTest(plan: Plan, space: HuntSpace, seed: number, settings: Partial<
     ...load,
     opTimeoutMs: defaultsOf(subject)?.opTimeoutMs ?? 1000,
     time: testSeconds(space),
-    name: `hunt-${subject.system}`,
     world,
     ...settings,
   });

@@ -10,7 +10,7 @@ import { type FaultWindow, struckBy } from '#packages/core/metrics/faults';
 import { workloadEndNs } from '../../../run/folder/recorded.ts';
 import type { SimulatedOutcome } from '../../../run/outcome.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { isolate } from '../generate/sequence.ts';
+import { isolate } from '../generate/faults.ts';
 import { type Scenario, scenarios } from './preconditions.ts';
 
 export type Simulate = (spec: TestSpec) => Promise<SimulatedOutcome>;

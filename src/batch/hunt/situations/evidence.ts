@@ -32,6 +32,9 @@ export type Matcher = (fault: FaultWindow, evidence: Evidence) => boolean;
 const writesDuring = ({ startNs, endNs }: FaultWindow, { writes }: Evidence): Write[] =>
   writes.filter((one) => one.op.time >= startNs && one.endNs <= endNs);
 
+const countOf = ({ observation }: FaultWindow, name: string): number =>
+  Number(fieldOf(fieldOf(observation, 'counts'), name));
+
 const sharesNode = (a: FaultWindow, b: FaultWindow): boolean =>
   struckBy(a).some((node) => struckBy(b).includes(node));
 
@@ -48,6 +51,13 @@ export const of =
     fault.kind === kind &&
     Object.entries(parameters).every(([name, value]) => fieldOf(fault.parameters, name) === value);
 
+export const change = (name: string): Matcher => of('membership', { change: name });
+export const halves = of('partition', { shape: 'halves' });
+
+/** Matches an upgrade or a rollback that has restarted every node. */
+export const upgradeOfAll: Matcher = (fault, { spec }) =>
+  countOf(fault, 'nodes upgraded') >= spec.nodes;
+
 /** Matches a kill or a power loss. */
 export const crash: Matcher = ({ kind }) => kind === 'kill' || kind === 'power-loss';
 
@@ -55,8 +65,11 @@ export const crash: Matcher = ({ kind }) => kind === 'kill' || kind === 'power-l
 export const outage: Matcher = (fault, evidence) =>
   (crash(fault, evidence) || fault.kind === 'partition') && (fault.strikes?.length ?? 0) > 0;
 
-/** Matches a fault whose effect was observed. A disk fault that no call met has tested nothing. */
-export const hitCalls: Matcher = ({ observation }) => observation?.kind === 'observed';
+/** Matches a disk fault with these parameters. One that no call met has tested nothing. */
+export function disk(parameters: Readonly<Record<string, unknown>>): Matcher {
+  return (fault, run) =>
+    of('disk', parameters)(fault, run) && fault.observation?.kind === 'observed';
+}
 
 /** Matches a fault that struck the leader, or any node of a system that shows no leaders. */
 export const onLeader: Matcher = (fault, { showsLeaders }) =>
@@ -72,11 +85,9 @@ export const jump =
     kind === 'clock' &&
     sign * Number(fieldOf(parameters, 'offsetMs')) >= 2 * electionTimeoutOf(spec);
 
-type Wanted = (op: Operation) => boolean;
-
 /** Matches a fault that began after a wanted write was acknowledged. */
 export const afterWrite =
-  (isWanted: Wanted = () => true): Matcher =>
+  (isWanted: (op: Operation) => boolean = () => true): Matcher =>
   ({ startNs }, { writes }) =>
     writes.some(({ op, endNs }) => endNs < startNs && isWanted(op));
 
@@ -86,26 +97,24 @@ export const duringBytes =
   (fault, evidence) =>
     writesDuring(fault, evidence).reduce((sum, { bytes }) => sum + bytes, 0) > least;
 
-/** Matches a fault that overlaps in time with one that satisfies all of the matchers. */
-export const overlapping =
-  (...matchers: readonly Matcher[]): Matcher =>
-  (fault, evidence) =>
-    some(
-      ({ startNs, begunNs = startNs, endNs }) => begunNs <= fault.endNs && endNs >= fault.startNs,
-      ...matchers,
-    )(evidence);
+type Relation = (fault: FaultWindow, other: FaultWindow) => boolean;
 
-/** Whether one of its nodes crashed later. */
-export const restarted =
-  (isExpected: boolean): Matcher =>
-  (fault, evidence) =>
-    some(crash, (later) => later.startNs > fault.startNs && sharesNode(fault, later))(evidence) ===
-    isExpected;
+/** Matches a fault that has this relation to another, which satisfies all of the matchers. */
+function beside(holds: Relation, ...matchers: readonly Matcher[]): Matcher {
+  return (fault, evidence) => some((other) => holds(fault, other), ...matchers)(evidence);
+}
+
+export const overlapping = (...matchers: readonly Matcher[]): Matcher =>
+  beside((a, b) => (b.begunNs ?? b.startNs) <= a.endNs && b.endNs >= a.startNs, ...matchers);
+
+export const after = (first: Matcher): Matcher => beside((a, b) => b.startNs < a.startNs, first);
+
+/** Matches a fault one of whose nodes crashed later. */
+export const restarted = beside((a, b) => b.startNs > a.startNs && sharesNode(a, b), crash);
 
 /** Matches a power loss with torn writes that found unsynced bytes. */
 export const toreWrite: Matcher = (fault, evidence) =>
-  of('power-loss', { unsynced: 'torn' })(fault, evidence) &&
-  Number(fieldOf(fieldOf(fault.observation, 'counts'), 'bytes at risk')) > 0;
+  of('power-loss', { unsynced: 'torn' })(fault, evidence) && countOf(fault, 'bytes at risk') > 0;
 
 /** Matches a fault if a later crash of all nodes, with or without writes between, is `second`. */
 export function crashedAgain(hasWrites: boolean, second: Matcher): Matcher {

@@ -128,8 +128,16 @@ export const snapshotEvent = when(
       : undefined,
 );
 
+export const replace = when(
+  ({ subject }) => adapterOf(subject.system)?.replace === true,
+  (setting) =>
+    hasOwnAdapter(setting)
+      ? 'add `replace: true`, if a removed node may return with an empty disk'
+      : undefined,
+);
+
 /** Needs this fault kind. The remedy is to select it, or to declare it in the adapter. */
-export const declared = (kind: 'membership' | 'transfer'): Need =>
+export const declared = (kind: 'membership' | 'transfer' | 'upgrade'): Need =>
   when(
     ({ kinds }) => kinds.includes(kind),
     (setting) => {
@@ -138,6 +146,10 @@ export const declared = (kind: 'membership' | 'transfer'): Need =>
       const adapter = adapterOf(setting.subject.system);
       const methods = kind === 'membership' ? (['add', 'remove'] as const) : [kind];
       if (methods.some((name) => adapter?.[name] !== undefined)) return `use --nemesis ${kind}`;
-      return remedies?.operation ?? (hasOwnAdapter(setting) ? adding(linesToAdd[kind]) : undefined);
+      const remedy =
+        kind === 'upgrade'
+          ? 'add `upgrade`, with the options of a second build'
+          : adding(linesToAdd[kind]);
+      return remedies?.operation ?? (hasOwnAdapter(setting) ? remedy : undefined);
     },
   );

@@ -32,9 +32,7 @@ function readsAfter(fault: FaultWindow, { reads }: Evidence): Read[] {
   );
 }
 
-/**
- * Matches a fault one of whose nodes later served a read that had to return a write from before it.
- */
+/** Matches a fault one of whose nodes later served a read of a write from before it. */
 export const earlierWrite =
   (isWanted: Wanted = () => true): Matcher =>
   (fault, evidence) =>
@@ -43,10 +41,7 @@ export const earlierWrite =
       return write.endNs < fault.startNs && isWanted(write, fault);
     });
 
-/**
- * Matches a fault one of whose nodes later served a read that had to return a write which it had
- * missed.
- */
+/** Matches a fault one of whose nodes later served a read of a write that it had missed. */
 export const missedWrite =
   (isWanted: Wanted): Matcher =>
   (fault, evidence) =>
@@ -59,10 +54,7 @@ export const missedWrite =
 export const laterWrite: Matcher = ({ startNs }, { reads }) =>
   reads.some(({ isOk, latest }) => isOk && latest.op.time >= startNs);
 
-/**
- * Matches a fault one of whose nodes got a request after it, which shows whether that node is
- * stuck.
- */
+/** Matches a fault one of whose nodes got a request after it, which shows whether it is stuck. */
 export const laterRequest: Matcher = (fault, { history }) => {
   const nodes = struckBy(fault);
   return history.some(

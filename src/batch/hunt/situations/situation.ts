@@ -47,7 +47,7 @@ export interface TestSettings {
   /** Most sequences of the test are one of these. An empty list means few faults. */
   readonly sequences?: readonly SequenceName[];
   /** `replicated`: the smallest that survives the loss of a node, if there is one. */
-  readonly size?: 'smallest' | 'replicated' | 'any-replicated' | 'even';
+  readonly size?: 'smallest' | 'replicated' | 'any-replicated' | 'even' | 'largest';
   readonly load?: 'low' | 'steady' | 'closed';
   readonly hasShortKeys?: true;
   /** `default`: the server's own thresholds. `lowest`: even a few writes cross them. */

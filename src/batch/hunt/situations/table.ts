@@ -3,21 +3,23 @@
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { isCompleted } from '#nemesis/world/shutdown';
 import { remarksIn } from '#packages/core/history/long';
-import { pick } from '#packages/core/random/random';
+import { pick, shuffle } from '#packages/core/random/random';
 import { writesEmptyValue } from '#workloads/register';
 import { startCrashRemark } from '../../../run/programs/jobs.ts';
-import { promote } from '../generate/recovery-sequences.ts';
-import { between, upTo } from '../generate/sampling.ts';
 import {
   blackout,
   crash,
-  endOf,
-  type Generate,
+  hold,
+  instant,
   isolate,
+  membership,
   noClients,
   refuse,
   tornWrite,
-} from '../generate/sequence.ts';
+} from '../generate/faults.ts';
+import { promote } from '../generate/recovery-sequences.ts';
+import { between, upTo } from '../generate/sampling.ts';
+import { endOf, type Generate, type Placement } from '../generate/sequence.ts';
 import { allows } from '../generate/space.ts';
 import * as is from './evidence.ts';
 import * as need from './needs.ts';
@@ -69,6 +71,11 @@ const replayed = (operation: string, name: string, ...bugs: string[]): Situation
 
 const ofOwnFiles = [need.simulation, need.ownAdapter, need.ownIo];
 
+const ofMembership = [need.ownIo, need.replicas, need.leader, need.declared('membership')];
+
+/** The time that a sequence allows for a membership change or a few restarts. */
+const operationMs = ({ t, endMs }: Placement): number => Math.floor(endMs ? endMs / 6 : 6 * t);
+
 const smallerValues = 'declare `maxValueSize` if the server refuses large values';
 
 /** The default limit of a gRPC message. */
@@ -99,11 +106,7 @@ const table = {
       disks: 'faulty',
     },
     turns: { own: 2, shipped: 5 },
-    isReached: is.some(
-      is.of('disk', { mode: 'slow' }),
-      is.hitCalls,
-      is.overlapping(is.crash, shows.earlierWrite()),
-    ),
+    isReached: is.some(is.disk({ mode: 'slow' }), is.overlapping(is.crash, shows.earlierWrite())),
   },
   races: {
     test: {
@@ -164,12 +167,7 @@ const table = {
     needs: [need.fault('disk')],
     test: { sequences: [], load: 'steady', disks: 'errors' },
     turns: { shipped: 2 },
-    isReached: is.some(
-      is.of('disk', { mode: 'error' }),
-      is.hitCalls,
-      is.onLeader,
-      shows.laterRequest,
-    ),
+    isReached: is.some(is.disk({ mode: 'error' }), is.onLeader, shows.laterRequest),
   },
   'far-behind': {
     needs: [need.when(({ world }) => world === 'real'), need.isolation],
@@ -270,8 +268,7 @@ const table = {
       onAll(7.25 * t, 1, crash(random)),
     ],
     isReached: (run) =>
-      run.spec.nodes % 2 === 0 &&
-      is.some(is.of('partition', { shape: 'halves' }), shows.writesOnBothSides)(run),
+      run.spec.nodes % 2 === 0 && is.some(is.halves, shows.writesOnBothSides)(run),
   },
   deletes: {
     title: '`delete` before or during an outage',
@@ -375,13 +372,7 @@ const table = {
       onAll(0, 2 * t, full),
       onAll(between(random, 3 * t, 4 * t), 10, crash(random)),
     ],
-    isReached: is.some(
-      is.of('disk', { code: 'ENOSPC' }),
-      is.hitCalls,
-      is.onAll,
-      is.restarted(true),
-      shows.laterRequest,
-    ),
+    isReached: is.some(is.disk({ code: 'ENOSPC' }), is.onAll, is.restarted, shows.laterRequest),
   },
   'full-follower': {
     title: 'a full disk without a restart',
@@ -393,9 +384,8 @@ const table = {
       { at: 0, for: 2 * t, fault: full, target: nodes.length > 1 ? 'follower' : 'one' },
     ],
     isReached: is.some(
-      is.of('disk', { code: 'ENOSPC' }),
-      is.hitCalls,
-      is.restarted(false),
+      is.disk({ code: 'ENOSPC' }),
+      (fault, run) => !is.restarted(fault, run),
       shows.laterRequest,
     ),
   },
@@ -468,12 +458,78 @@ const table = {
       // A node may refuse writes until it restarts, and then fires no trigger.
       return [...rounds, onAll(endOf(rounds) + t, 10, blackout)];
     },
-    isReached: is.some(
-      is.of('disk', { only: 'fsync' }),
-      is.hitCalls,
-      shows.lastWriteBeforePowerLoss,
-    ),
+    isReached: is.some(is.disk({ only: 'fsync' }), shows.lastWriteBeforePowerLoss),
     remedy: 'ignore this if the server does not sync its writes',
+  },
+  replacement: {
+    title: 'a node replaced under its name',
+    bugs: ['replica-stale-ack'],
+    needs: [...ofMembership, need.replace],
+    test: { ...ofReplicas, finalChecks: { replication: 1 } },
+    // The last messages of the old machine arrive once the new one is a member. Unless it was the
+    // leader, that is within one term, so that no election resets what the leader knows of it.
+    faults: (random, space) => {
+      const [target, ms] = [pick(random, space.nodes), operationMs(space)];
+      const fault = { ...hold, direction: 'out' };
+      return [
+        { at: 0, for: between(random, ms / 2, ms), fault, target },
+        instant(space.t / 2, membership('erase'), target),
+        { at: space.t, for: 2 * ms, fault: membership('restore'), target: 'one' },
+      ];
+    },
+    turns: { own: 2 },
+    isReached: is.some(is.change('restore'), is.after(is.change('erase')), shows.laterWrite),
+  },
+  'rolling-upgrade': {
+    title: 'a rolling upgrade and its rollback',
+    bugs: ['replica-old-command', 'replica-new-command'],
+    needs: [need.ownIo, need.declared('upgrade')],
+    test: ofReplicas,
+    // Each mix of the two builds serves for a while.
+    faults: (random, space) => {
+      const ms = 2.5 * operationMs(space);
+      const fault = {
+        kind: 'upgrade',
+        upMs: between(random, ms / 40, ms / 3 / space.nodes.length),
+      };
+      return [onAll(space.t, ms, fault), onAll(ms + 2 * space.t, ms, fault)];
+    },
+    isReached: is.some(is.upgradeOfAll, is.after(is.upgradeOfAll), shows.earlierWrite()),
+  },
+  'scale-up': {
+    title: 'a partition after a scale-up',
+    bugs: ['replica-first-quorum'],
+    needs: [...ofMembership, need.isolation],
+    test: { ...ofReplicas, workloadOptions: oneKey },
+    // The smaller half would have been a quorum before. A restart would recompute that.
+    faults: (random, space) => {
+      const [count, ms] = [pick(random, [1, 2, 2]), operationMs(space)];
+      const halves = { ...isolate, shape: 'halves' };
+      return [
+        ...upTo(count).map((i) => instant(i * ms, membership('add'))),
+        { at: (count + 1) * ms, for: 6 * space.t, fault: halves, target: 'leader' },
+      ];
+    },
+    isReached: is.some(is.halves, is.after(is.change('add')), shows.writesOnBothSides),
+  },
+  'scale-down': {
+    title: 'a restart after a scale-down',
+    bugs: ['replica-keeps-removed'],
+    needs: [...ofMembership, need.fault('kill')],
+    test: { ...ofReplicas, size: 'largest' },
+    // A removed node that kept running would vote for a member that has forgotten the removal.
+    faults: (random, space) => {
+      const [count, ms] = [space.nodes.length - 2, operationMs(space)];
+      const fault = { ...membership('remove'), decommission: true };
+      const targets = shuffle(random, space.nodes).slice(0, count);
+      const removals = targets.map((target, i) => instant((2 * i * ms) / count, fault, target));
+      return [...removals, onAll(3 * ms, 10, { kind: 'kill' })];
+    },
+    isReached: is.some(
+      is.crash,
+      is.after(is.of('membership', { decommission: true })),
+      shows.earlierWrite(),
+    ),
   },
 
   'start-crash': {

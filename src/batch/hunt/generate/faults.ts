@@ -1,0 +1,43 @@
+/** The faults that sequences share. */
+
+import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import { pick, type Random } from '#packages/core/random/random';
+
+export const blackout: FaultSpec = { kind: 'power-loss', unsynced: 'lost' };
+export const tornWrite: FaultSpec = { kind: 'power-loss', unsynced: 'torn' };
+export const crashKinds: readonly FaultSpec[] = [{ kind: 'kill' }, blackout, tornWrite];
+
+export const crash = (random: Random): FaultSpec => pick(random, crashKinds);
+export const powerLoss = (random: Random): FaultSpec => pick(random, [blackout, tornWrite]);
+
+/** A partition that drops all messages between its target and the other nodes. */
+export const isolate: FaultSpec = {
+  kind: 'partition',
+  shape: 'isolate',
+  direction: 'both',
+  style: 'drop',
+};
+export const hold: FaultSpec = { ...isolate, style: 'hold' };
+export const refuse: FaultSpec = { ...isolate, style: 'refuse' };
+export const noClients: FaultSpec = { kind: 'client-cut' };
+export const membership = (change: string): FaultSpec => ({ kind: 'membership', change });
+
+/** An entry that has nothing to heal, or is healed at once. */
+export function instant(at: number, fault: FaultSpec, target = 'one'): ScheduleEntry {
+  return { at, for: 1, fault, target };
+}
+
+/** Holds the messages from the first node of each pair to the second. */
+export const holding = (cuts: readonly (readonly string[])[]): FaultSpec => ({
+  ...hold,
+  shape: 'graph',
+  direction: 'out',
+  cuts,
+});
+
+/** Whether an entry makes disk operations fail, as opposed to delaying them. */
+export const isDiskError = ({ fault }: ScheduleEntry): boolean =>
+  fault.kind === 'disk' && fault['mode'] !== 'slow';
+
+export const isDeparture = (fault: FaultSpec): boolean =>
+  fault.kind === 'membership' && ['remove', 'demote'].includes(String(fault['change']));
