@@ -45,6 +45,10 @@ const templates = new Map<string, ClientTemplate>([
 
 export const clientLanguages = [...templates.keys()].join(', ');
 
+/** The project's own language, if there is a template for it. */
+export const clientLanguageFor = (language: string): string =>
+  templates.has(language) ? language : 'python';
+
 export function clientTemplate(language: string): ClientTemplate {
   const template = templates.get(language);
   if (template !== undefined) return template;

@@ -2,7 +2,9 @@
 
 import { lstatSync, writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
+import { parse } from 'yaml';
 import { BadInput } from '#packages/core/errors';
+import { executableIn } from '#packages/core/executable';
 import { printLine } from '#packages/core/invocation';
 import { shellWord } from '#packages/core/shell-word';
 import { projectFile } from './project.ts';
@@ -38,8 +40,20 @@ export function checkAdapterFile(file: string): void {
   refuseToReplace(file);
 }
 
+/** The program with which the adapter's `build` begins, if it is not on the PATH. */
+function missingBuildTool(text: string): string | undefined {
+  const [tool] = /^[\w.-]+(?= )/.exec(String(parse(text)?.build ?? '')) ?? [];
+  const isBuiltIn = tool === 'cd';
+  return tool && !isBuiltIn && !executableIn(process.env['PATH'] ?? '', tool) ? tool : undefined;
+}
+
 export function writeAdapter(file: string, text: string, schema: object, name = schemaFile): void {
   writeFileSync(file, `# yaml-language-server: $schema=./${name}\n${text}`);
   printLine(`wrote ${file}`);
   writeIfNew(join(dirname(file), name), `${JSON.stringify(schema)}\n`, 'completion in editors');
+  const tool = missingBuildTool(text);
+  if (tool)
+    printLine(
+      `note: \`build\` needs ${tool}, which is not on the PATH: install it, or change \`build\` and the command`,
+    );
 }

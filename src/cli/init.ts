@@ -28,6 +28,7 @@ import { clusterList, deleteLine, inline, projectLines } from './draft/text.ts';
 import {
   type ClientTemplate,
   clientBuildIn,
+  clientLanguageFor,
   clientLanguages,
   clientSource,
   clientTemplate,
@@ -360,10 +361,24 @@ function writeIfNode(project: Project, name = project.name): boolean {
   printLine(plain(`found ${project.manifest} and no server${server}`));
   printLine(`  if there is one, run: ${again}`);
   if (lacksClientApi)
-    printLine(`  to test it through its own protocol, run: ${again} --client python`);
+    printLine(
+      `  to test it through its own protocol, run: ${again} --client ${clientLanguageFor(language)}`,
+    );
   printObjection(project);
   writeStepped(projectFile, language, name, true);
   return true;
+}
+
+/**
+ * A cluster in a Compose file is a server, even if only a client program can speak its protocol.
+ * Returns the language of that program.
+ */
+function ownProtocolCluster(project: Project): string | undefined {
+  const library = project.deployment && libraryIn(project, treeAt('.'));
+  if (!library?.lacksClientApi || !/compose/.test(project.deployment?.file ?? '')) return undefined;
+  const glue = `npx dissent init node.yaml --stepped ${library.language}`;
+  printLine(`note: its server has its own protocol; for the algorithm alone, run: ${glue}`);
+  return clientLanguageFor(library.language);
 }
 
 const installCommand = ({ grpc }: Project, file: string): string | undefined =>
@@ -388,6 +403,8 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
   const project = projectFor(given, flags);
   if (given === undefined && !describesServer(flags)) {
     pointToNested(project);
+    const language = project && ownProtocolCluster(project);
+    if (language) return run(projectFile, { ...flags, client: language });
     if (project && writeIfNode(project, flags.name)) return;
   }
   const isTalking =

@@ -68,7 +68,18 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
   [
     'glue for a program with its own protocol',
     { ...crate, 'src/main.rs': `${listens} "GET" => store.get(key)` },
-    /no server that serves reads.*init dissent.yaml --client python.*glue for .* own sockets.*first build/s,
+    /no server that serves reads.*init dissent.yaml --client rust.*glue for .* own sockets.*first build/s,
+  ],
+  [
+    'a client program for such a program in a Compose file',
+    {
+      'go.mod': 'module kv',
+      'raft/raft.go': 'package raft\nfunc RequestVote() {}',
+      'cmd/kv/main.go': 'package main\nfunc main() { flag.Parse(); net.Listen() }',
+      Dockerfile: 'FROM golang\nCOPY . .\nRUN go build -o /kv ./cmd/kv\nENTRYPOINT ["/kv"]',
+      'compose.yaml': `services:\n${[1, 2, 3].map((i) => `  kv${i}: { build: ., command: '--id ${i} --peers kv1:7000,kv2:7000,kv3:7000' }`).join('\n')}`,
+    },
+    /its own protocol.*compose.yaml.*wrote dissent-client.client.go/s,
   ],
   [
     'glue for a program whose HTTP and gRPC serve no reads',
@@ -191,6 +202,15 @@ describe('init in a library', () => {
 
   for (const [title, files, expected] of choices)
     it(`chooses ${title}`, async () => assert.match(await dissent('init', files), expected));
+
+  it('names a build tool that is not installed', async () => {
+    const { PATH } = process.env;
+    process.env.PATH = cwd;
+    const printed = await dissent('init', { ...crate, 'src/lib.rs': spawns }).finally(() => {
+      process.env.PATH = PATH;
+    });
+    assert.match(printed, /`build` needs cargo, which is not on the PATH/);
+  });
 
   it('obeys the name of a glue, depends on the crate, and keeps repros', async () => {
     await dissent('init --stepped rust-sync', { ...crate, 'src/lib.rs': spawns });

@@ -15,13 +15,20 @@ import type { HuntLimits } from './run-hunt.ts';
 import { saveSimulated } from './save-simulated.ts';
 import { Triage } from './triage.ts';
 
+/**
+ * The step loop has another execution, in which a broken node may become ever slower. Its source
+ * lines must not delay the repro for longer.
+ */
+const variantPatienceMs = 30_000;
+
 /** Returns the test, and for a module that repeats also in the step loop, which can trace it. */
-async function variantsOf(spec: TestSpec): Promise<TestSpec[]> {
+async function variantsOf(spec: TestSpec, stop: AbortSignal | undefined): Promise<TestSpec[]> {
   if (!programSimulatorOf(spec.system)?.loop?.isModule) return [spec];
   const stepLoop = { isolated: false };
+  const signal = AbortSignal.any([AbortSignal.timeout(variantPatienceMs), ...(stop ? [stop] : [])]);
   // A module may start only in the simulated runtime.
-  const repeats = await differingEffect(spec, stepLoop).then(
-    (effect) => effect === undefined,
+  const repeats = await differingEffect(spec, stepLoop, { signal }).then(
+    (effect) => effect === undefined && !signal.aborted,
     () => false,
   );
   return repeats
@@ -45,7 +52,7 @@ export async function saveFailedTest(
   const knownFailures = knownFailuresOf([system], undefined);
   const limits = { ...huntDefaults, ...options, knownFailures };
   await using workers = new Workers(1, options.signal, true);
-  const tests = (await variantsOf(spec)).map((one) => ({ seed, spec: one }));
+  const tests = (await variantsOf(spec, options.signal)).map((one) => ({ seed, spec: one }));
   const attempts = await workers.call('runAttempts', subject, tests, { knownFailures });
   const tried = attempts.findLast((one) => signatureOf(one) === signatureOf(attempts[0]));
   const triage = new Triage({

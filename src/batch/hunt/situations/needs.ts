@@ -77,7 +77,8 @@ export const overwrites = when(({ subject }) => !isSingleDecree(subject));
 export const evenCluster = when(
   ({ subject }) => evenSize(subject) !== undefined,
   (setting) =>
-    hasOwnAdapter(setting) && setting.subject.nodes === undefined
+    hasOwnAdapter(setting) &&
+    (setting.subject.nodes ?? systems.get(setting.subject.system)?.fixedNodes) === undefined
       ? 'add 4 to `hunt.nodes`, if the system supports it'
       : undefined,
 );
