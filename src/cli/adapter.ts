@@ -24,7 +24,7 @@ import { checkRealEvents } from '../run/validate/event-check.ts';
 import { exceptionChecks } from '../run/validate/log-check.ts';
 import { checkOperations } from '../run/validate/operation-check.ts';
 import { saveMapping } from '../run/validate/save-mapping.ts';
-import { checkSimulation } from '../run/validate/simulation-check.ts';
+import { checkSimulation, type MeasureTimeout } from '../run/validate/simulation-check.ts';
 import { checkWorkload } from '../run/validate/workload-check.ts';
 import { adapterOf, type RunningSystem, type SystemKind, systems } from '../systems/index.ts';
 import { nextStep } from './adapter-advice.ts';
@@ -228,16 +228,16 @@ async function checkSimulated(
 ): Promise<Checked> {
   const { nodes, systemOptions, simOptions: sim } = flags;
   const request = withoutUndefined({ nodes, systemOptions, sim });
-  const {
-    checks: basic,
-    workloads,
-    failed,
-  } = await checkSimulation(kind, request, shell.signal, folder, async (like, supported, run) => {
+  const measure: MeasureTimeout = async (like, supported, run) => {
     const { measureElectionTimeout } = await import('../batch/hunt/election-timeout.ts');
     const subject = { ...request, system: kind.name, systemFile: kind.file, workloads: supported };
     return measureElectionTimeout(subject, like, run);
-  });
-  for (const check of basic) shell.line(checkLine(check));
+  };
+  const print = (checks: readonly AdapterCheck[]): void => {
+    for (const check of checks) shell.line(checkLine(check));
+  };
+  const found = await checkSimulation(kind, request, shell.signal, folder, measure, print);
+  const { checks: basic, workloads, failed } = found;
   const inSim = { ...request, world: 'sim' } as const;
   const checks = [
     ...basic,

@@ -31,6 +31,14 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
     /glue for a stepped node/,
   ],
   [
+    'glue for sockets that follow a test module',
+    {
+      ...crate,
+      'src/lib.rs': `#[cfg(test)]\nmod tests {\n  fn a() {\n  }\n}\n${spawns} TcpListener`,
+    },
+    /own sockets, because src.lib.rs:6 has `TcpListener`/,
+  ],
+  [
     'no threads for one that a convenience function spawns',
     {
       ...crate,

@@ -41,9 +41,13 @@ const isTool = (name: string): boolean =>
   /client|ctl\b|bench|stress|loadgen|xtask|\bsim(?:ulat\w+)?\b/i.test(name) &&
   !/server/i.test(name);
 
+/** Up to the first brace that is not indented. */
+const rustTests = /^#\[cfg\(test\)\]\s*mod \w+ \{(?:.*?^\}|.*)/gms;
+
 /** Without comments, and without Rust's test modules. */
 export function codeOf(tree: Tree, file: string): string {
-  const [code = ''] = sourceText(tree, file).split(/^#\[cfg\(test\)\]\s*mod \w+ \{/m);
+  // The lines stay, so that those of later code keep their numbers.
+  const code = sourceText(tree, file).replace(rustTests, (tests) => tests.replace(/.+/g, ''));
   return code.replace(/^[ \t]*(?:\/[/*]|\*|#(?!\[|include|define)).*/gm, '');
 }
 

@@ -201,6 +201,9 @@ async function firstRunFindings(
   return { checks, failed };
 }
 
+/** Operations per second, unless the adapter's default is lower. */
+const usualRate = 20;
+
 interface SimulationChecks extends Findings {
   readonly workloads: readonly string[];
 }
@@ -208,7 +211,7 @@ interface SimulationChecks extends Findings {
 /**
  * Runs the checks of `dissent adapter` in short simulated tests. Rejects with Undecided for a
  * system that cannot be simulated or is not deterministic, and with BadInput for one that does not
- * start.
+ * start. `onChecks` gets the checks as they end, because the later runs may take long.
  */
 export async function checkSimulation(
   kind: SystemKind,
@@ -216,10 +219,12 @@ export async function checkSimulation(
   signal: AbortSignal,
   folder: string,
   measure?: MeasureTimeout,
+  onChecks: (checks: readonly AdapterCheck[]) => void = () => undefined,
 ): Promise<SimulationChecks> {
   const { name: system, workloads: declared = [] } = kind;
   const restarts = !isExcluded('kill', [system]);
-  const base = { ...request, system, world: 'sim', rate: 20 } as const;
+  const rate = Math.min(usualRate, kind.defaults?.rate ?? usualRate);
+  const base = { ...request, system, world: 'sim', rate } as const;
   const options = buildSpec(base, 1).systemOptions;
   const nodes = request.nodes ?? kind.defaultNodes?.(options, 3) ?? 3;
   const offer = kind.events?.(options, 'sim');
@@ -238,6 +243,7 @@ export async function checkSimulation(
   const first = await firstRunFindings(kind, { ...run, spec }, verdict, folder, signal);
   const name = `${nodes} nodes start in simulation${isNative ? ', as native programs' : ''}`;
   const checks = [{ name }, ...first.checks];
+  onChecks(checks);
   const isHealthy = first.checks.every(({ problem }) => problem === undefined);
   const timeout: Findings & { ms?: number } =
     measure && isHealthy && needsMeasurement(kind, spec)
@@ -248,6 +254,7 @@ export async function checkSimulation(
           signal,
         )
       : { checks: [] };
+  onChecks(timeout.checks);
   const { ms } = timeout;
   const timed = ms === undefined ? kind : { ...kind, electionTimeoutMs: () => ms };
   const deposing = async (planOf: PlanOf): Promise<SpecifiedRun> => {
@@ -263,5 +270,6 @@ export async function checkSimulation(
       : proposedMappings(kind, run, deposing),
   );
   signal.throwIfAborted();
+  onChecks(ofMapping.checks);
   return { ...ofMapping, checks: [...checks, ...timeout.checks, ...ofMapping.checks], workloads };
 }
