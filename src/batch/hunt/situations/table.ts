@@ -465,19 +465,21 @@ const table = {
     title: 'a node replaced under its name',
     bugs: ['replica-stale-ack'],
     needs: [...ofMembership, need.replace],
-    test: { ...ofReplicas, finalChecks: { replication: 1 } },
-    // The last messages of the old machine arrive once the new one is a member. Unless it was the
-    // leader, that is within one term, so that no election resets what the leader knows of it.
+    // A snapshot would repair a node that the leader believes to be up to date.
+    test: { ...ofReplicas, limits: 'default', finalChecks: { replication: 1 } },
+    // The last messages of the old machine arrive when the new one is a member, but still empty.
+    // Unless it was the leader, no election resets what the leader knows of it meanwhile.
     faults: (random, space) => {
       const [target, ms] = [pick(random, space.nodes), operationMs(space)];
-      const fault = { ...hold, direction: 'out' };
+      const heldMs = between(random, ms / 2, ms);
       return [
-        { at: 0, for: between(random, ms / 2, ms), fault, target },
+        { at: 0, for: heldMs, fault: { ...hold, direction: 'out' }, target },
+        { at: space.t / 3, for: heldMs, fault: { ...hold, direction: 'in' }, target },
         instant(space.t / 2, membership('erase'), target),
         { at: space.t, for: 2 * ms, fault: membership('restore'), target: 'one' },
       ];
     },
-    turns: { own: 2 },
+    turns: { own: 3 },
     isReached: is.some(is.change('restore'), is.after(is.change('erase')), shows.laterWrite),
   },
   'rolling-upgrade': {
