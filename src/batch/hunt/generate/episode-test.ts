@@ -132,6 +132,16 @@ const simOf = (loop: StepLoop, seed: number, t: number): object => ({
   followsEvents: true,
 });
 
+/** Each operation gets only some seeds. An episode with two builds has no search. */
+function operationsOf(kinds: readonly string[], { operations }: StepLoop, seed: number) {
+  const oneIn = (count: number, name: string): boolean => stratified(upTo(count), seed, name) === 0;
+  const isDue = (kind: string, count: number): boolean => kinds.length === 1 || oneIn(count, kind);
+  const changes = kinds.includes('membership') && isDue('membership', 2);
+  const replaces = changes && operations.includes('replace') && oneIn(3, 'replace');
+  const faults = kinds.filter((one) => isExploredKind(one) && (one !== 'upgrade' || isDue(one, 3)));
+  return { faults, spares: changes ? 2 : 0, ...(replaces && { replaces }) };
+}
+
 /** Generates the test of a seed for the explorer. */
 export function episodeTest(
   subject: HuntSubject,
@@ -164,23 +174,14 @@ export function episodeTest(
     checkTimeoutMs: 120_000,
     sim: simOf(loop, seed, t),
   });
-  const changes =
-    kinds.includes('membership') &&
-    (kinds.length === 1 || stratified([true, false], seed, 'membership'));
-  const spares = changes ? 2 : 0;
+  const operations = operationsOf(kinds, loop, seed);
+  const changes = operations.spares > 0;
   const endsInOutage = !changes && hasSurvivors(spec, subject, kinds);
   const outage = endsInOutage ? outageOf(spec) : undefined;
   // A larger cluster or a longer time must not multiply the cost.
   const episodes = Math.ceil(
     episodesPerSeed * Math.min(1, 3 / nodes) * Math.min(1, (timeouts.longest * t) / ms),
   );
-  const replaces =
-    changes &&
-    loop.operations.includes('replace') &&
-    stratified([true, false, false], seed, 'replace');
-  // An episode with two builds has no search, so most are without one.
-  const upgrades = kinds.length === 1 || stratified([true, false, false], seed, 'upgrade');
-  const faults = kinds.filter((kind) => isExploredKind(kind) && (upgrades || kind !== 'upgrade'));
   return {
     ...spec,
     focus: changes ? 'operations' : 'elections',
@@ -190,10 +191,8 @@ export function episodeTest(
     episode: {
       seed,
       ms,
-      faults,
+      ...operations,
       links: linksOf(kinds, loop, seed),
-      spares,
-      ...(replaces && { replaces }),
       ...(outage && { outage }),
       search: { episodes: isRecorded ? Math.ceil(episodes / 2) : episodes },
     },
