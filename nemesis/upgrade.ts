@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import type { Counts } from '#packages/core/observation';
 import { sleepFor } from './act.ts';
 import { eligibleTargets, onlyHit, passedOver } from './eligible-targets.ts';
 import type { During, Firing, ShippedFault } from './fault.ts';
@@ -27,6 +28,13 @@ type Upgrade = z.infer<typeof schema>;
 
 /** The evidence of a rollback, in place of the changed options. */
 export const firstOptions = 'its first options';
+
+/** `restarted`: by node, its changed options or `firstOptions`. */
+export function upgradeCounts(restarted: Readonly<Record<Node, unknown>>): Counts {
+  const all = Object.values(restarted);
+  const back = all.filter((one) => one === firstOptions).length;
+  return { 'nodes upgraded': all.length, ...(back > 0 && { 'nodes rolled back': back }) };
+}
 
 /** Resolves with the changed options once the node is ready. */
 async function restart({ owner, world }: Firing, node: Node, options: Upgrade['options']) {
@@ -73,15 +81,15 @@ export const upgrade: ShippedFault<Upgrade> = {
     const [first, ...later] = eligible;
     if (first === undefined) return { kind: 'skipped', reason: rest.reasons.join('; ') };
     const restarted = { [first]: await restart(firing, first, parameters.options) };
-    let count = 1;
+    let all = restarted;
     return {
       kind: 'installed',
-      observe: signalled(firing.world, eligible, () => ({ 'nodes upgraded': count })),
+      observe: signalled(firing.world, eligible, () => upgradeCounts(all)),
       detail: { restarted, ...passedOver(rest) },
       ...onlyHit({ eligible, ...rest }),
       async during(clock, signal) {
         const others = await restartRest(firing, parameters, later, clock, signal);
-        count += Object.keys(others).length;
+        all = { ...restarted, ...others };
         return { restarted: others };
       },
     };

@@ -76,7 +76,14 @@ export function firingInWords(fault: FaultFigures): string {
   const { kind, strikes = [], parameters } = fault;
   const isCutOff = strikes.some((strike) => strike.kind === 'cut');
   const subject = { ...subjectOf(fault, hitOf(fault)), isCutOff };
-  return faultInWords(kind, subject, parameters) + shutdownsInWords(fault);
+  const direction = isRollback(fault) ? ' (a rollback)' : '';
+  return faultInWords(kind, subject, parameters) + direction + shutdownsInWords(fault);
+}
+
+/** The same fault upgrades a node and rolls it back, so only its evidence tells which it did. */
+function isRollback({ observation }: FaultFigures): boolean {
+  const { 'nodes rolled back': back, 'nodes upgraded': all } = Object(Object(observation).counts);
+  return back !== undefined && back === all;
 }
 
 const shutdownsShown = 3;

@@ -20,7 +20,8 @@ describe('the upgrade of a stepped node', () => {
         const { cwd, dissent, schedule } = project();
         const { adapter } = writeProject(bug, cwd, variant);
         schedule(...times.map(upgrade));
-        await dissent(`test ${adapter} ${flags} --sim-options ${sim}`, exitCode);
+        const printed = await dissent(`test ${adapter} ${flags} --sim-options ${sim}`, exitCode);
+        if (exitCode === 0) assert.equal(printed.includes('(a rollback)'), times.length > 1);
       }
     });
   }

@@ -2,7 +2,7 @@
 
 import { linkText } from '#nemesis/links-around';
 import { cutOff } from '#nemesis/schedule/strikes';
-import { firstOptions } from '#nemesis/upgrade';
+import { firstOptions, upgradeCounts } from '#nemesis/upgrade';
 import { type Counts, type Miss, observed } from '#packages/core/observation';
 import { type Fault, unsyncedIn } from '../explorer/faults.ts';
 import type { Link } from '../explorer/links.ts';
@@ -76,7 +76,7 @@ function watchUpgrade({ nodes }: Fault, { setup }: World): Observe {
   return () => ({
     detail: { restarted },
     strike: { kind: 'killed', nodes: namesOf(nodes) },
-    observation: { kind: 'observed', counts: { 'nodes upgraded': nodes.length } },
+    observation: { kind: 'observed', counts: upgradeCounts(restarted) },
   });
 }
 

@@ -133,7 +133,7 @@ export const replace = when(
   ({ subject }) => adapterOf(subject.system)?.replace === true,
   (setting) =>
     hasOwnAdapter(setting)
-      ? 'add `replace: true`, if a removed node may return with an empty disk'
+      ? `add ${hasOwnIo(setting.subject.system) ? '`replace: true`' : 'the operation `replace`'}, if a removed node may return with an empty disk`
       : undefined,
 );
 

@@ -464,7 +464,7 @@ const table = {
   replacement: {
     title: 'a node replaced under its name',
     bugs: ['replica-stale-ack'],
-    needs: [...ofMembership, need.replace],
+    needs: [need.replicas, need.leader, need.declared('membership'), need.replace],
     // A snapshot would repair a node that the leader believes to be up to date.
     test: { ...ofReplicas, limits: 'default', finalChecks: { replication: 1 } },
     // The last messages of the old machine arrive when the new one is a member, but still empty.
