@@ -47,15 +47,14 @@ export function withFinalChecks(test: TestSpec, plan: Plan): TestSpec {
     return plan.has(check) && (check === 'failover' || !hasRandomFaults(spec));
   };
   const chosen = finalChecks.filter((one) => isDue(one) && applies(one, spec, plan.kinds));
-  const schedule = chosen.includes('survivors') ? untilHeal(spec) : spec.schedule;
-  return chosen.length > 0 ? { ...spec, schedule, finalChecks: chosen } : spec;
+  return chosen.reduce(withFinalCheck, spec);
 }
 
 /**
  * Checks with the same turn share a test, and so its longer final phase. `idle` is cheap, and comes
- * often enough for the short hunts of a campaign. `survivors` is part of a test's faults.
+ * often enough for the short hunts of a campaign.
  */
-const turns: Readonly<Record<Exclude<FinalCheck, 'survivors'>, Pick<Turn, 'at' | 'every'>>> = {
+const turns: Readonly<Record<FinalCheck, Pick<Turn, 'at' | 'every'>>> = {
   idle: { at: 7, every: 15 },
   transfers: { at: 16 },
   reconfiguration: { at: 16 },
@@ -64,6 +63,7 @@ const turns: Readonly<Record<Exclude<FinalCheck, 'survivors'>, Pick<Turn, 'at' |
   isolation: { at: 32 },
   failover: { at: 44 },
   'long-outage': { at: 44 },
+  survivors: { at: 58 },
 };
 
 /** A check may then be skipped, and a removed node may disrupt even a correct cluster. */
@@ -74,6 +74,7 @@ const mayChangeVoters = ({ episode, schedule }: TestSpec): boolean =>
 /** Returns the same test with this check too. */
 export const withFinalCheck = (spec: TestSpec, check: FinalCheck): TestSpec => ({
   ...spec,
+  ...(check === 'survivors' && !spec.finalChecks?.includes(check) && { schedule: untilHeal(spec) }),
   finalChecks: finalChecks.filter((one) => one === check || spec.finalChecks?.includes(one)),
 });
 
@@ -82,8 +83,7 @@ export const finalCheckTurns = (
   kinds: readonly string[],
   allows: (check: FinalCheck, spec: TestSpec) => boolean = () => true,
 ): Turn[] =>
-  finalChecks.flatMap((check) => {
-    if (check === 'survivors') return [];
+  finalChecks.map((check) => {
     // A hunt of membership changes alone has no test without them.
     const isAlone = check === 'reconfiguration' && kinds.length === 1;
     return {
