@@ -21,7 +21,7 @@ const mayShowRoles = (spec: TestSpec): boolean =>
 /** `specs`: one test of each subject. */
 export async function inferRoles(
   specs: readonly TestSpec[],
-  signal = new AbortController().signal,
+  signal: AbortSignal = new AbortController().signal,
 ): Promise<InferredRoles> {
   const found = new Map<string, Inferred>();
   for (const spec of specs.filter(mayShowRoles)) {
