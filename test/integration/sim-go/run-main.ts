@@ -23,7 +23,7 @@ for (const { name, seed = 1, cwd = '/', ...environment } of JSON.parse(cases)) {
     machine.volume.mount('/scratch', machine.volume.data);
     if (name === 'syncs') {
       result.disk = [];
-      machine.volume.record = (_, text) => result.disk.push(text);
+      machine.volume.record = (text) => result.disk.push(text);
     }
     const program = simulation.spawn(machine);
     program.onOutput = (stream, text) => {

@@ -28,7 +28,7 @@ describe('a traced node in Go', () => {
     const before = filesIn(cwd);
     const env = await buildTracedGo({ cwd, words: ['./node', '-v'] }, cwd, project().cwd);
     assert.deepEqual(filesIn(cwd), before);
-    const [program, ...args] = tracedWords(env);
+    const [program, ...args] = tracedWords(env, {});
     assert.deepEqual(args, ['-v']);
 
     const input = [{ type: 'start', version: 1, seed: 1 }, { type: 'tick' }, { type: 'message' }]
