@@ -40,4 +40,5 @@ for count, line in enumerate(sys.stdin):
         outcome = outcome.replace('"value":1}', '"value":[1]}')
     if mode == "ids":
         outcome = json.dumps({"type": "ok", "value": 1 << 60 | os.getpid() << 20 | count})
-    print(outcome)
+    # One write, so that the two lines of `twice` arrive before the next operation.
+    print(outcome + "\n", end="")
