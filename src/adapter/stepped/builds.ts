@@ -4,6 +4,7 @@
  */
 
 import { dirname, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { show } from '#reports/kit/text';
 import type { System } from '../system.ts';
 import { commandWords } from '../yaml/placeholders.ts';
@@ -28,13 +29,14 @@ function programOf({ module, command = '' }: Stepped, file: string): Program {
 
 /** An upgrade that changes nothing would pass as tested. `adapter` may have any shape. */
 export function upgradeProblems(adapter: unknown): string[] {
-  const { upgrade, options } = Object(adapter);
+  const { upgrade, options, stepped } = Object(adapter);
   if (upgrade === undefined) return [];
   const known = ['command', 'module', ...Object.keys(Object(options))];
   const changes = Object.entries(Object(upgrade));
+  const before = { ...options, command: stepped?.command, module: stepped?.module };
   const isValid =
     changes.every(([name]) => known.includes(name)) &&
-    changes.some(([name, value]) => value !== options?.[name]);
+    changes.some(([name, value]) => !isDeepStrictEqual(value, before[name]));
   return isValid
     ? []
     : [`upgrade is ${show(upgrade)}; allowed: other values for ${known.join(', ')}`];

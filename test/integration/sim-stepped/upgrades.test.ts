@@ -29,6 +29,7 @@ describe('the upgrade of a stepped node', () => {
   for (const [field, problem] of [
     ['{ bacth: 2 }', /other values for command, module, batch/],
     ['{ batch: 64 }', /other values for/],
+    ['{ module: ./chunked.ts }', /other values for/],
     ['{ module: a.ts, command: b }', /either `command` or `module`/],
     ['{ module: 3 }', /upgrade.module .*a TypeScript or JavaScript file/],
     ['next', /upgrade is "next"/],
