@@ -21,16 +21,27 @@ export interface Subject {
 
 const root = join(import.meta.dirname, '..', '..');
 
-/** An example with the adapter of its quick start, which `command` builds. */
+/** The adapter in the first tab of this language in the quick start. */
+function documentedAdapter(language: string): string {
+  const page = readFileSync(join(root, 'docs', 'quick-start.md'), 'utf8');
+  const [, adapter] =
+    new RegExp(`^### ${language}$.*?\`\`\`yaml\n(.*?)\`\`\``, 'ims').exec(page) ?? [];
+  if (adapter === undefined) throw new Error(`docs/quick-start.md has no adapter for ${language}`);
+  return adapter;
+}
+
+/**
+ * An example with the adapter of its quick start, which `command` builds. Only the build is cached,
+ * so that a change of the page takes effect.
+ */
 function quickStart(cache: string, language: string, command: string): Prepared {
   const cwd = join(cache, language);
   const system = join(cwd, 'dissent.yaml');
-  if (existsSync(system)) return { system };
-  cpSync(join(root, 'examples', `${language}-kv`), cwd, { recursive: true });
-  execFileSync('sh', ['-c', command], { cwd, stdio: ['ignore', 2, 2] });
-  const page = readFileSync(join(root, 'docs', `quick-start-${language}.md`), 'utf8');
-  const [, adapter = ''] = /```yaml\n(.*?)```/s.exec(page) ?? [];
-  writeFileSync(system, adapter.replace(/^build:.*\n/m, ''));
+  if (!existsSync(system)) {
+    cpSync(join(root, 'examples', `${language}-kv`), cwd, { recursive: true });
+    execFileSync('sh', ['-c', command], { cwd, stdio: ['ignore', 2, 2] });
+  }
+  writeFileSync(system, documentedAdapter(language).replace(/^build:.*\n/m, ''));
   return { system };
 }
 
