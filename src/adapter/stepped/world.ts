@@ -1,9 +1,10 @@
 /** Simulated stepped nodes as faults, operators and final checks see them, in either driver. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { firstOptions } from '#nemesis/upgrade';
 import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
 import type { MembersInForce } from '#nemesis/world/members-in-force';
-import type { World } from '#nemesis/world/world';
+import { Unavailable, type World } from '#nemesis/world/world';
 import { withCode } from '#packages/core/error-code';
 import { BadInput } from '#packages/core/errors';
 import type { Transport } from '../../builtin/node/line.ts';
@@ -92,7 +93,10 @@ export function steppedWorld(surface: Omit<World, 'nodes' | 'leaders'>, parts: W
     setLeaving: (node: string, isLeaving: boolean) => leaving[isLeaving ? 'add' : 'delete'](node),
     async setOptions(name: string, options: Options | undefined) {
       const node = nodeOf(name);
-      node.program = { ...node.program, options: { ...parts.options, ...options } };
+      const next = { ...parts.options, ...options };
+      if (isDeepStrictEqual(next, node.program.options))
+        throw new Unavailable(`${name} would be started with the same options`);
+      node.program = { ...node.program, options: next };
       return options ?? firstOptions;
     },
   };

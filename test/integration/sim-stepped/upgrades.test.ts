@@ -9,6 +9,13 @@ describe('the upgrade of a stepped node', () => {
   const flags = '--nodes 3 --time 6 --rate 5 --seed 1 --schedule s.json';
   const upgrade = (at) => ({ at, for: 1500, fault: 'upgrade', target: 'all' });
 
+  function withUpgradedOptions() {
+    const made = project();
+    const { adapter } = writeProject('upgrade-drops-entries', made.cwd, 'twin');
+    made.edit('dissent.yaml', /upgrade: .*/, 'upgrade: { batch: 2 }');
+    return { ...made, adapter };
+  }
+
   for (const sim of ['{"stepLoop":{}}', '{}']) {
     it(`runs the other build, and rolls it back, with ${sim}`, async () => {
       for (const [bug, variant, times, exitCode] of [
@@ -24,7 +31,28 @@ describe('the upgrade of a stepped node', () => {
         if (exitCode === 0) assert.equal(printed.includes('(a rollback)'), times.length > 1);
       }
     });
+
+    it(`does not count one that the test's options have already made, with ${sim}`, async () => {
+      const { dissent, schedule, adapter } = withUpgradedOptions();
+      schedule(upgrade(2000));
+      const printed = await dissent(
+        `test ${adapter} ${flags} --sim-options ${sim} --system-options {"batch":2}`,
+        2,
+      );
+      assert.match(printed, /n\d would be started with the same options/);
+    });
   }
+
+  it("does not count one that a hunt's options have already made", async () => {
+    const { dissent, adapter } = withUpgradedOptions();
+    const upgrades = async (batch: number, exitCode: number) =>
+      dissent(
+        `hunt ${adapter} --nemesis upgrade --runs 4 --system-options {"batch":${batch}}`,
+        exitCode,
+      );
+    assert.match(await upgrades(64, 0), /1 of 1 fault kind/);
+    assert.match(await upgrades(2, 2), /0 of 1 fault kind/);
+  });
 
   for (const [field, problem] of [
     ['{ bacth: 2 }', /other values for command, module, batch/],

@@ -1,5 +1,6 @@
 /** Derives the set-up of an episode from its test and its system. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { type Episode, keepsOneKey } from '../../../system-kind/episode.ts';
 import { logRulesOf } from '../../../system-kind/events/log-rules.ts';
 import type { Named } from '../../../system-kind/step-loop.ts';
@@ -15,7 +16,7 @@ export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Na
   const { options, timing } = stepped.settings(spec.systemOptions as Options);
   const { operations = usualOperations, fifo = false } = stepped.declared;
   const { actions: _actions, search: _search, ...episode } = spec.episode as Episode;
-  const { upgrade } = stepped.system;
+  const upgraded = { ...(options as object), ...stepped.system.upgrade };
   const goroutines = stepped.stalls && sim?.goroutines;
   const { fatal, ignore } = logRulesOf(stepped.system.logs);
   return {
@@ -29,7 +30,7 @@ export function setupOf(stepped: SteppedSystem, { spec, nodes, spares = [] }: Na
     fixedLearners: stepped.declared.fixedLearners,
     spares: spares.slice(0, episode.spares),
     options: options as object,
-    upgraded: upgrade && { ...(options as object), ...upgrade },
+    upgraded: isDeepStrictEqual(upgraded, options) ? undefined : upgraded,
     electionTimeoutMs: timing.electionTimeoutMs,
     tickMs: timing.heartbeatMs,
     opTimeoutMs: spec.longOpTimeoutMs ?? spec.opTimeoutMs,

@@ -17,7 +17,7 @@ export interface Setup extends Pick<TestSpec, WorkloadFields | 'inferred'> {
   /** The nodes that may join. */
   readonly spares: readonly string[];
   readonly options: object;
-  /** The options of an upgraded node, if the adapter has an `upgrade`. */
+  /** The options of an upgraded node, if the adapter's `upgrade` changes any in this test. */
   readonly upgraded?: object | undefined;
   readonly electionTimeoutMs: number;
   readonly tickMs: number;

@@ -293,11 +293,13 @@ export class World {
 
   #inject({ id, fault: spec, nodes: names }: ActionOf<'inject'>): boolean {
     const nodes = this.nodes.filter((node) => names.includes(node.name) && canAffect(spec, node));
-    if (nodes.length === 0) return false;
+    const { options, upgraded } = this.setup;
+    if (nodes.length === 0 || (spec.kind === 'upgrade' && upgraded === undefined)) return false;
     const fault = { id, spec, nodes, cuts: cutsOf(spec, nodes, this.nodes) };
     const unsynced = unsyncedIn(spec);
     this.faults.set(id, fault);
-    if (spec.kind === 'upgrade') for (const node of nodes) this.#switchBuild(node);
+    if (spec.kind === 'upgrade' && upgraded)
+      for (const node of nodes) node.options = node.options === options ? upgraded : options;
     for (const witness of this.#witnesses) witness.injected?.(fault);
     for (const [from, to] of fault.cuts) this.links.of(from, to).cuts += 1;
     for (const node of nodes) {
@@ -310,12 +312,6 @@ export class World {
       }
     }
     return true;
-  }
-
-  /** An upgraded node is rolled back. */
-  #switchBuild(node: WorldNode): void {
-    const { options, upgraded = options } = this.setup;
-    node.options = node.options === options ? upgraded : options;
   }
 
   #heal(id: number): boolean {
