@@ -77,14 +77,10 @@ const tests: Record<Use, (cell: Cell, world: World) => Promise<void>> = {
   adapter: forBoth(async ({ way }, world, { dissent, words }, isFaulty) => {
     // A smoke test may or may not meet a stale read.
     if (isFaulty && way.kind === 'shipped') return;
-    // In simulation it only remarks on a server's anomaly, which the adapter may have caused.
-    const isNode = way.kind === 'stepped' || way.kind === 'maelstrom';
-    const output = await dissent(
-      `adapter${words} --world ${world}`,
-      Number(isFaulty && (isNode || world === 'real')),
-      { msPerRun: 10_000 },
-    );
-    assert.equal(/✗|shows an anomaly/.test(output), isFaulty, output);
+    const output = await dissent(`adapter${words} --world ${world}`, Number(isFaulty), {
+      msPerRun: 10_000,
+    });
+    assert.equal(output.includes('✗'), isFaulty, output);
   }),
   hunt: forBoth(hunt),
   async replay(cell, world) {

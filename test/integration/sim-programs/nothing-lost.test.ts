@@ -46,7 +46,7 @@ describe('nothing is lost', () => {
     running.stdout.once('data', () => process.kill(-Number(running.pid), 'SIGTERM'));
     const { stdout, stderr, exitCode } = await running;
     assert.deepEqual([exitCode, stderr], [130, '']);
-    assert.match(stdout, /^(seed 1|the preparation) is still simulating .* CPU: n\d \d+ %/);
+    assert.match(stdout, /^(seed 1|the preparation) is still simulating .* CPU: .*n\d \d+ %/);
     assert.match(stdout, /^0 tests in [\d.]+ (s|min)\b.*the hunt was interrupted/m);
   });
 });
