@@ -6,6 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { enterCommandScope } from '#packages/core/command-scope';
 import { Host } from '#src/adapter/stepped/explorer/host';
+import { runInLanes } from '#src/adapter/stepped/explorer/lanes';
+import { Session } from '#src/adapter/stepped/explorer/session';
+import { workloadIn } from '#src/adapter/stepped/explorer/workloads';
 import { steppedSystem } from '#src/adapter/stepped/system';
 import { useBudgetClock } from '#src/batch/budget-clock';
 import { shrinkEpisode } from '#src/batch/hunt/shrink/episode';
@@ -44,16 +47,39 @@ describe('a search of a program', () => {
     return (await host.run(tasks)).map(({ suspect }) => suspect?.name);
   }
 
-  it('suspects only the episode that has crashed a process of several clusters', async () => {
+  const withClusters = (onInputs = '') => {
     const source = `import { createInterface } from 'node:readline';
       for await (const line of createInterface({ input: process.stdin })) {
         const inputs = JSON.parse(line);
-        if (inputs.some(({ type }) => type === 'request')) process.exit(1);
+        ${onInputs}
         const asking = inputs.filter((one) => one.type === 'start' && 'cluster' in one);
         console.log(JSON.stringify(asking.map(({ node }) => ({ type: 'clusters', node }))));
       }`;
-    const adapter = adapterOf(source, { command: [process.execPath, 'node.mjs'] });
+    return adapterOf(source, { command: [process.execPath, 'node.mjs'] });
+  };
+
+  it('suspects only the episode that has crashed a process of several clusters', async () => {
+    const adapter = withClusters(
+      "if (inputs.some(({ type }) => type === 'request')) process.exit(1);",
+    );
     assert.deepEqual(await suspicionsOf(adapter), ['crash']);
+  });
+
+  it('gives each episode among others the result that it has alone', async () => {
+    using _ = enterCommandScope();
+    const { program, sources } = steppedSystem(...withClusters());
+    using session = new Session(program, undefined);
+    const setup = setupWith({ episode: { faults: ['kill', 'partition'] } });
+    const shared = { setup, workload: workloadIn(setup), rules: { sources, continuesPast: [] } };
+    const tasks = Array.from({ length: 12 }, (_, seed) => ({
+      seed,
+      profile: seed,
+      endsCalm: false,
+    }));
+    assert.deepEqual(
+      await runInLanes(session, shared, tasks, 4),
+      await runInLanes(session, shared, tasks, 1),
+    );
   });
 
   it('suspects the episode in which a module has printed a fatal line', async () => {

@@ -12,6 +12,9 @@ import { ProcessLost, type Session } from './session.ts';
 export const lineOf = (inputs: readonly Input[], cluster?: number): string =>
   `[${inputs.map((input) => inputText(input, cluster)).join()}]`;
 
+/** Only an episode among others gets the effect `clusters`, so its adversary must not see it. */
+const isOfEpisode = ({ type }: { readonly type: string }): boolean => type !== 'clusters';
+
 interface Lane {
   readonly cluster: number | undefined;
   task: number;
@@ -67,7 +70,9 @@ export async function runInLanes(
       const responses = await session.exchange(lines);
       session.counts.responded();
       for (const [i, { episode }] of lanes.entries())
-        episode.take(effectsIn(responses[i] ?? '', nodes, hasClients) as readonly Effect[]);
+        episode.take(
+          effectsIn(responses[i] ?? '', nodes, hasClients).filter(isOfEpisode) as Effect[],
+        );
     } catch (error) {
       if (!(error instanceof ProcessLost || error instanceof ContractError)) throw error;
       session.discard();
