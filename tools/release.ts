@@ -1,8 +1,8 @@
 /**
  * Packs and publishes `porcupine-ts` and `dissent`, which have one version between them:
  *
- *     node tools/release.ts v0.10.0             what .github/workflows/release.yml does for a tag
- *     node tools/release.ts v0.10.0 --dry-run   does all of it but the upload; also without a tag, before there is one
+ *     node tools/release.ts v0.11.0             what .github/workflows/release.yml does for a tag
+ *     node tools/release.ts v0.11.0 --dry-run   does all of it but the upload; also without a tag, before there is one
  *
  * `--out <folder>` keeps the packed files in a folder that exists.
  *
