@@ -1,6 +1,6 @@
 /**
  * Remeasures every figure of the README. Run it on an idle machine before a release. It needs Go,
- * Cargo, x86-64 Linux, and Porcupine's histories in DISSENT_CORPUS.
+ * x86-64 Linux, and Porcupine's histories in DISSENT_CORPUS.
  *
  *     npm run bench -- readme
  */
@@ -11,8 +11,7 @@ import { join } from 'node:path';
 const commands = [
   ['transactions', '--only', '(rw-register|list-append).* strict-serializable'],
   ['porcupine', '--only', 'warm', '--rounds', '3'],
-  ['catalogue', '--cpu', '20', '--seeds', '5100011'],
-  ['catalogue', '--part', 'held-out', '--cpu', '45', '--seeds', '5100011'],
+  ['catalogue', '--part', 'held-out', '--cpu', '45', '--seeds', '6100019'],
 ] as const;
 
 for (const [name, ...args] of commands) {
