@@ -28,9 +28,10 @@ describe('sizes and limits of generated tests', () => {
   const names = [...algorithms.keys()];
   let specs = [];
   before(() => {
-    specs = Array.from({ length: 480 }, (_, seed) =>
-      drawTest({ system: names[seed % names.length] }, seed),
-    );
+    specs = names.flatMap((system, i) => {
+      const subject = { system };
+      return Array.from({ length: 60 }, (_, seed) => drawTest(subject, 60 * i + seed));
+    });
   });
 
   it('varies every internal limit', () => {
@@ -45,7 +46,8 @@ describe('sizes and limits of generated tests', () => {
 
   it('varies every numeric option of every algorithm', () => {
     for (const system of algorithms.keys()) {
-      const drawn = Array.from({ length: 40 }, (_, seed) => drawTest({ system }, seed));
+      const subject = { system };
+      const drawn = Array.from({ length: 40 }, (_, seed) => drawTest(subject, seed));
       for (const [name, usual] of Object.entries(systems.get(system).options.parse({}))) {
         if (typeof usual !== 'number') continue;
         assert.ok(

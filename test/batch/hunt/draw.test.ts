@@ -22,7 +22,8 @@ describe('swarm test generation', () => {
   function firstTests(system: string, count: number) {
     const specs = generated.get(system) ?? [];
     generated.set(system, specs);
-    while (specs.length < count) specs.push(drawTest(subject(system), specs.length));
+    const hunted = subject(system);
+    while (specs.length < count) specs.push(drawTest(hunted, specs.length));
     return specs.slice(0, count);
   }
 

@@ -1,6 +1,7 @@
 /** Chooses the final checks of a generated test (docs/liveness.md#fault-tolerance). */
 
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
+import { getOrCreate } from '#packages/core/maps';
 import { independentStream } from '#packages/core/random/random';
 import { mayLoseVoters } from '../../../run/recovery/survivors.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -114,17 +115,15 @@ export function withTurns(
   generate: Strategy['generate'],
   turnsOf: (subject: HuntSubject) => readonly Turn[],
 ): Strategy['generate'] {
-  // Seeds usually come in order, so the tests of the last call spare most of that work.
-  const last = new WeakMap<HuntSubject, ReadonlyMap<number, TestSpec>>();
+  // Seeds usually come in order, so the tests of the last period spare most of that work.
+  const recent = new WeakMap<HuntSubject, Map<number, TestSpec>>();
   return (subject, seed) => {
     const own = generate(subject, seed);
-    const tests = new Map([[seed, own]]);
-    function testOf(earlier: number): TestSpec {
-      const spec =
-        tests.get(earlier) ?? last.get(subject)?.get(earlier) ?? generate(subject, earlier);
-      tests.set(earlier, spec);
-      return spec;
-    }
+    const tests = (recent.get(subject) ?? new Map<number, TestSpec>()).set(seed, own);
+    recent.set(subject, tests);
+    for (const other of tests.keys()) if (Math.abs(seed - other) > usualPeriod) tests.delete(other);
+    const testOf = (earlier: number): TestSpec =>
+      getOrCreate(tests, earlier, () => generate(subject, earlier));
     function isDue({ at, every = usualPeriod, fits }: Turn): boolean {
       if (seed < at || !fits(own)) return false;
       const start = seed - ((seed - at) % every);
@@ -133,7 +132,6 @@ export function withTurns(
       return true;
     }
     const due = turnsOf(subject).filter(isDue);
-    last.set(subject, tests);
     return due.reduce((spec, { add }) => add(spec), own);
   };
 }
