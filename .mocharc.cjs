@@ -16,8 +16,6 @@ const all = [
 ];
 const args = process.argv.slice(2);
 const paths = args.filter(isTestPath);
-// Names the counts of a whole run.
-if (args.length === 0) process.env.DISSENT_TEST_POOL ??= 'unit';
 const isOneFile = paths.length === 1 && /^[^*{]+\.ts$/.test(paths[0]);
 // Rebuilding the bundle after an edit costs more than one file saves with it. A salt needs it.
 if (isOneFile && !process.env.DISSENT_HUNT_SALT) process.env.DISSENT_TEST_BUNDLE ??= '';
@@ -35,7 +33,7 @@ module.exports = {
     './test/support/example-glue.ts',
     './test/support/registries.ts',
     './test/support/worker-title.ts',
-    './test/support/costs/ledger.ts',
+    './test/support/pool/hooks.ts',
   ],
   'node-option': v8Flags,
   reporter: './test/support/reporter.ts',

@@ -2,8 +2,6 @@
 // for the gate.
 const { spec } = require('./.mocharc.cjs');
 
-process.env.DISSENT_TEST_POOL = 'nightly';
-
 module.exports = {
   ...require('./.mocharc.integration.cjs'),
   // Empty if the command line names files.

@@ -111,7 +111,7 @@ describe('clocks of real nodes', function () {
     await folder?.[Symbol.asyncDispose]();
   });
 
-  it('belong to a cluster that counts towards the ceilings', () => {
+  it('belong to a cluster that announces its start', () => {
     assert.deepEqual(started, [folder.path]);
   });
 

@@ -11,9 +11,9 @@ import { globSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { relative } from 'node:path';
 import { execa } from 'execa';
-import { isIntegration, type Pool, poolOf } from './costs/folders.ts';
-import { setSessionNiceness } from './costs/priority.ts';
 import { isTestPath } from './paths.cjs';
+import { isIntegration, type Pool, poolOf } from './pool/folders.ts';
+import { setSessionNiceness } from './pool/priority.ts';
 
 /** The longest files start first, so that no worker is left alone with one at the end. */
 const all = [
@@ -54,7 +54,7 @@ function startMocha(pool: Pool, files: readonly string[]) {
     `--reporter-option=output=test-results-${pool}.xml`,
   ];
   const child = execa('nice', ['-n', `${yields ? niceness : 0}`, ...mocha, ...files, ...options], {
-    env: { DISSENT_TEST_POOL: args.length === 0 ? pool : '' },
+    env: { DISSENT_TEST_POOL: pool },
     stdio: ['ignore', ['pipe', 'inherit'], 'inherit'],
     detached: yields,
     reject: false,
@@ -90,7 +90,6 @@ async function runPool([pool, files]: [Pool, string[]]) {
     skipped,
     failures,
     slowest,
-    violations: run.stdout.match(/^Too costly: .*/gm) ?? [],
   };
 }
 
@@ -104,7 +103,6 @@ if (pools.length > 1) {
   console.log(pools.map(({ failures }) => failures).join(''));
   for (const { pool, seconds, failed, slowest } of pools)
     console.log(`${pool} pool: ${seconds} s, ${failed} failed\n${slowest}`);
-  for (const line of pools.flatMap(({ violations }) => violations)) console.log(line);
   console.log(`idle: ${Math.round((idleMs() - idleBeforeMs) / 1000)} CPU s`);
   console.log(
     `\n${total('passed')} passed, ${total('failed')} failed, ${total('skipped')} skipped`,

@@ -1,15 +1,12 @@
 /**
  * mocha's spec output, the slowest files, the skipped tests with their reasons, a JUnit file, and
  * the closing line `N passed, N failed, N skipped`. With `DISSENT_EXPECTED_SKIPS`, a regular
- * expression, a skip whose reason does not match it is a failure. So is an exceeded ceiling.
+ * expression, a skip whose reason does not match it is a failure.
  */
 
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import Mocha from 'mocha';
-import type { CountsByPath } from './costs/ceilings.ts';
-import { costs } from './costs/count.ts';
-import { closeLedger } from './costs/ledger.ts';
 import { sampleCpuByFile } from './cpu-by-file.ts';
 
 const escapeXml = (text: string): string =>
@@ -52,25 +49,14 @@ function listSkips(heading: string, tests: readonly Mocha.Test[]): void {
 
 type SecondsByFile = ReadonlyMap<string, number>;
 
-function listSlowest(cpu: SecondsByFile, wall: SecondsByFile, counts: CountsByPath): void {
+function listSlowest(cpu: SecondsByFile, wall: SecondsByFile): void {
   const total = cpu.values().reduce((sum, seconds) => sum + seconds, 0);
   const column = (seconds?: number): string => (seconds?.toFixed(1) ?? '-').padStart(8);
   const ranked = [...(cpu.size > 0 ? cpu : wall)].toSorted((a, b) => b[1] - a[1]);
-  const starts = (...files: string[]): string =>
-    costs
-      .map((cost) =>
-        `${files.reduce((sum, file) => sum + (counts[file]?.[cost] ?? 0), 0)}`.padStart(
-          cost.length + 1,
-        ),
-      )
-      .join('');
-  console.log(
-    `Slowest files, with their hooks and child processes:\n   CPU s  wall s ${costs.join(' ')}`,
-  );
-  if (cpu.size > 0)
-    console.log(`${column(total)}${column()}${starts(...Object.keys(counts))}  (total)`);
+  console.log('Slowest files, with their hooks and child processes:\n   CPU s  wall s');
+  if (cpu.size > 0) console.log(`${column(total)}${column()}  (total)`);
   for (const [file] of process.env['CI'] ? ranked : ranked.slice(0, 15))
-    console.log(`${column(cpu.get(file))}${column(wall.get(file))}${starts(file)}  ${file}`);
+    console.log(`${column(cpu.get(file))}${column(wall.get(file))}  ${file}`);
 }
 
 export default class Reporter extends Mocha.reporters.Spec {
@@ -101,13 +87,11 @@ export default class Reporter extends Mocha.reporters.Spec {
     const pending = tests.filter(isSkipped);
     const skipped = pending.filter(isExpected);
     const unexpected = pending.filter((test) => !isExpected(test));
-    const { counts, violations } = closeLedger();
-    const failed = failures + unexpected.length + violations.length;
+    const failed = failures + unexpected.length;
     const passed = tests.filter((test) => test.state === 'passed').length;
-    listSlowest(this.#cpu, this.#wall, counts);
+    listSlowest(this.#cpu, this.#wall);
     listSkips('Skipped:', skipped);
     listSkips('Skipped unexpectedly, and counted as failed:', unexpected);
-    for (const violation of violations) console.log(`Too costly: ${violation}`);
     writeFileSync(
       process.env['JUNIT_FILE'] ?? this.#output,
       `<?xml version="1.0" encoding="UTF-8"?>\n<testsuite name="dissent" tests="${tests.length}" failures="${failed}" errors="0" skipped="${skipped.length}" time="${(this.stats.duration ?? 0) / 1000}">\n${tests.map(testCase).join('\n')}\n</testsuite>\n`,

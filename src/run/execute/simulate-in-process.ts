@@ -1,6 +1,5 @@
 /** `simulate` for systems that run in the caller's thread. */
 
-import { channel } from 'node:diagnostics_channel';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
@@ -38,7 +37,6 @@ export async function simulateInProcess(
   spec: TestSpec,
   given: SimulateOptions,
 ): Promise<SimulatedRun> {
-  channel('dissent:simulation').publish(spec);
   const files = new BufferedFiles();
   const traffic = new TrafficTally();
   const options = {

@@ -1,6 +1,5 @@
 /** Runs a test of the step loop, with its program as an ordinary process or in a runtime. */
 
-import { channel } from 'node:diagnostics_channel';
 import { BadInput } from '#packages/core/errors';
 import { prepareProcess } from '../../sim/runtime/launch.ts';
 import { LineCoverage } from '../../sim/runtime/native/coverage/line-coverage.ts';
@@ -37,7 +36,6 @@ function loadCluster({ spec: { system } }: ProgramJob) {
 
 /** Runs a test of the step loop in this thread, and writes its files if the job asks for them. */
 export async function runLoop(job: ProgramJob, host: LoopHost): Promise<ProgramRun> {
-  channel('dissent:simulation').publish(job.spec);
   const test = new LoopTest(job, host, await loadCluster(job));
   using _ = watchTest((realMs) => test.progress(realMs));
   const run = await test.run();

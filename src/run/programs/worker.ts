@@ -4,7 +4,6 @@
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
-import { channel } from 'node:diagnostics_channel';
 import { addAbortListener } from 'node:events';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
@@ -118,7 +117,6 @@ export class SimWorker {
     job: ProgramJob,
     { signal, onProgress }: Observers = {},
   ): Promise<ProgramRun | undefined> {
-    channel('dissent:simulation').publish(job.spec);
     const abort = (): void => void this.#child.send('abort' satisfies Request, () => undefined);
     const responding = this.#request({ job }, onProgress);
     if (signal?.aborted) abort();

@@ -5,7 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { flushCompileCache, registerHooks } from 'node:module';
-import { countStarts } from '../costs/count.ts';
+import { watchStarts } from '../pool/watch.ts';
 
 const sourceUrl = (source: string, bundle: URL): string =>
   new URL(`../../../${source}`, bundle).href;
@@ -50,7 +50,7 @@ export async function launch(source: string, stub: string): Promise<void> {
     .join(' ')
     .includes('--import');
   if (!hasPreload) redirect('entries', bundle);
-  if (/^src\/(cli|batch)\//.test(source)) countStarts();
+  if (/^src\/(cli|batch)\//.test(source)) watchStarts();
   await import(hasPreload ? sourceUrl(source, bundle) : stub.replace(/\.js$/, '.bundled.js'));
   // Many of these programs are killed, and would never write it.
   flushCompileCache();

@@ -1,4 +1,4 @@
-/** A test file's folder decides its pool and its ceilings. Paths are relative to the repository. */
+/** A test file's folder decides its pool. Paths are relative to the repository. */
 
 export type Pool = 'cpu-bound' | 'real-time';
 
@@ -12,11 +12,3 @@ export function poolOf(file: string): Pool {
 }
 
 export const isIntegration = (file: string): boolean => file.includes('test/integration/');
-
-/** The subject's folder. A subfolder that runs in the other pool has its own ceilings. */
-export function folderOf(file: string): string {
-  const [folder = '.'] =
-    /^(checkers\/[^/]+\/)?test(\/integration)?(\/[^/]+)?(?=\/)/.exec(file) ?? [];
-  if (!isIntegration(file) || poolOf(file) === poolOf(`${folder}/`)) return folder;
-  return `${folder}/${poolOf(file) === 'real-time' ? 'real' : 'sim'}`;
-}
