@@ -275,20 +275,80 @@ func labIsEmpty(v reflect.Value) bool {
 	return v.IsZero()
 }
 
+// decodeLab stores a message in the target as gob would.
 func decodeLab(text []byte, target any) {
-	steppedUnmarshal(text, target)
-	var commands []any
+	sent := reflect.New(reflect.TypeOf(target).Elem())
+	steppedUnmarshal(text, sent.Interface())
 	if _, data, ok := bytes.Cut(text, []byte(labGobField)); ok {
+		var commands []any
 		Check(gob.NewDecoder(bytes.NewReader(Decode[[]byte](data[:len(data)-1]))).Decode(&commands))
+		walkLab(sent, func(v reflect.Value) {
+			if v.Kind() == reflect.Interface && len(commands) > 0 {
+				v.Set(reflect.ValueOf(&commands[0]).Elem())
+				commands = commands[1:]
+			}
+		})
 	}
-	walkLab(reflect.ValueOf(target), func(v reflect.Value) {
-		if v.Kind() == reflect.Slice && v.Len() == 0 {
-			v.SetZero() // As gob does. Solutions recognize a heartbeat by it.
-		} else if v.Kind() == reflect.Interface && len(commands) > 0 {
-			v.Set(reflect.ValueOf(&commands[0]).Elem())
-			commands = commands[1:]
+	mergeLab(reflect.ValueOf(target).Elem(), sent.Elem())
+}
+
+// mergeLab follows gob, which clears nothing: it skips empty fields, adds to maps, and reuses
+// pointers and the memory of slices. A reply that is used twice therefore keeps old values.
+func mergeLab(target, source reflect.Value) {
+	_, decodesItself := target.Addr().Interface().(json.Unmarshaler)
+	switch kind := target.Kind(); {
+	case decodesItself:
+		target.Set(source)
+	case kind == reflect.Struct:
+		for i := range target.NumField() {
+			if field := target.Field(i); field.CanSet() && labIsSent(source.Field(i)) {
+				mergeLab(field, source.Field(i))
+			}
 		}
-	})
+	case kind == reflect.Pointer:
+		if source.IsNil() {
+			panic("gob cannot encode a nil element of type " + source.Type().String())
+		} else if target.IsNil() {
+			target.Set(reflect.New(target.Type().Elem()))
+		}
+		mergeLab(target.Elem(), source.Elem())
+	case kind == reflect.Map && !target.IsNil():
+		for key, value := range source.Seq2() {
+			target.SetMapIndex(key, value)
+		}
+	case kind == reflect.Slice || kind == reflect.Array:
+		if n := source.Len(); kind == reflect.Slice && target.Cap() < n {
+			target.Set(reflect.MakeSlice(target.Type(), n, n))
+		} else if kind == reflect.Slice {
+			target.SetLen(n)
+		}
+		if target.Type().Elem().Kind() == reflect.Uint8 {
+			reflect.Copy(target, source)
+			return
+		}
+		for i := range source.Len() {
+			mergeLab(target.Index(i), source.Index(i))
+		}
+	default:
+		target.Set(source)
+	}
+}
+
+// labIsSent reports whether gob sends a field. An empty slice arrives as nil, by which solutions
+// recognize a heartbeat.
+func labIsSent(field reflect.Value) bool {
+	switch field.Kind() {
+	case reflect.Slice:
+		return field.Len() > 0
+	case reflect.Pointer:
+		return !field.IsNil() && labIsSent(field.Elem())
+	case reflect.Array:
+		return true
+	case reflect.Struct:
+		_, encodesItself := field.Interface().(json.Marshaler)
+		return !encodesItself || !field.IsZero()
+	}
+	return !field.IsZero()
 }
 
 // walkLab visits a value and its exported parts.

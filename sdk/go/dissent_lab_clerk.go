@@ -55,23 +55,7 @@ func (c *labClerk) call(to, method string, args, reply any) bool {
 	if c.attempts.Add(1) > c.servers {
 		time.Sleep(rand.N(labMaxDelay))
 	}
-	fresh := reflect.New(reflect.TypeOf(reply).Elem())
-	if c.Call(to, method, body, &labReply{fresh.Interface()}) != nil {
-		return false
-	}
-	mergeLab(reflect.ValueOf(reply).Elem(), fresh.Elem())
-	return true
-}
-
-// mergeLab omits empty fields, as gob does. A reply that is used twice therefore keeps old values.
-func mergeLab(target, source reflect.Value) {
-	if target.Kind() == reflect.Struct && target.Type() != reflect.TypeFor[time.Time]() {
-		for i := range target.NumField() {
-			mergeLab(target.Field(i), source.Field(i))
-		}
-	} else if target.CanSet() && !source.IsZero() {
-		target.Set(source)
-	}
+	return c.Call(to, method, body, &labReply{reply}) == nil
 }
 
 func (c *labClerk) invoke(method string, arguments ...any) []reflect.Value {

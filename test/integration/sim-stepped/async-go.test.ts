@@ -49,9 +49,11 @@ describe('async nodes in Go', () => {
     assert.match(await dissent(`${test} --nodes 3`, 2), /cannot control: .*channel.*main\.go/);
   });
 
-  it("connect MIT's lab without an edit, and recover what it saves", async () => {
-    const { cwd, dissent, schedule } = project();
+  it("connect MIT's lab without an edit, recover what it saves, and decode replies as gob does", async () => {
+    const { cwd, dissent, edit, schedule } = project();
     cpSync('test/fixtures/async-go/lab', cwd, { recursive: true });
+    cpSync('test/fixtures/async-go/lab-replies.go', `${cwd}/raft/replies.go`);
+    edit('raft/raft.go', '\treturn rf\n', '\tgo rf.compareReplies()\n$&');
     assert.match(await dissent('init'), /MIT's Raft lab/);
     schedule({ at: 1000, for: 10, target: 'all', fault: { kind: 'power-loss' } });
     assert.match(
