@@ -24,14 +24,31 @@ describe('the labs of courses', () => {
       /power-loss +tested/,
     );
     const start = { type: 'start', node: 'n1', now: 0, version: 1, nodes: ['n1'], records: [] };
-    const effectsOf = (seed: number): string =>
+    const effectsOf = (fields, ...later): string =>
       String(
         execFileSync(join(cwd, 'dissent-node/node'), {
-          input: `${JSON.stringify([{ ...start, options: { snapshotEvery: 0 }, seed }])}\n`,
+          input: [{ ...start, options: { snapshotEvery: 0 }, seed: 1, ...fields }, ...later]
+            .map((input) => `${JSON.stringify([input])}\n`)
+            .join(''),
         }),
       );
-    assert.equal(effectsOf(1), effectsOf(1));
-    assert.notEqual(effectsOf(1), effectsOf(2));
+    assert.equal(effectsOf({}), effectsOf({}));
+    assert.notEqual(effectsOf({}), effectsOf({ seed: 2 }));
+
+    // The storage behaves as PeerStorage does.
+    const request = { type: 'request', node: 'n1', now: 0, body: { id: 1, f: 'read', key: 'k' } };
+    const records = effectsOf({}, request)
+      .trim()
+      .split('\n')
+      .flatMap((line) => JSON.parse(line))
+      .flatMap(({ record }) => record ?? []);
+    const ask = { type: 'message', node: 'n1', now: 0, from: 'n1', body: { To: 1 } };
+    assert.deepEqual(
+      effectsOf({ records }, ask, ask, ask).match(/first \d[^"]*(?=","MsgType)/g),
+      ['generating', 'ready', 'generating'].map(
+        (error) => `first 6, applied 6, snapshot ${error}, unavailable false`,
+      ),
+    );
   });
 
   /** Copies the Raft for one node, and a service. Only the clerks' links have faults. */

@@ -34,6 +34,7 @@ type message struct {
 
 type record struct {
 	Hard     pb.HardState
+	Applied  uint64
 	Entries  []pb.Entry   `json:",omitempty"`
 	Snapshot *pb.Snapshot `json:",omitempty"`
 }
@@ -52,12 +53,26 @@ func start(io *IO, s Start) Node {
 	for _, name := range s.Nodes {
 		disk.voters = append(disk.voters, Number(name))
 	}
+	var applied uint64
 	for _, text := range s.Records {
-		disk.load(Decode[record](text))
+		r := Decode[record](text)
+		disk.load(r)
+		applied = r.Applied
 	}
 	io.InstalledSnapshot(disk.applied)
-	config := &raft.Config{ID: Number(io.Name), ElectionTick: 10, HeartbeatTick: 2, Storage: disk, Applied: disk.applied}
-	return &node{IO: io, raft: Must(raft.NewRawNode(config)), disk: disk, every: uint64(every)}
+	n := &node{IO: io, disk: disk, every: uint64(every)}
+	// The state machine of raftstore is durable, so Raft restarts at its applied index.
+	if applied > disk.last() {
+		panic(fmt.Sprintf("index %d was applied, but the stable log ends at %d", applied, disk.last()))
+	}
+	for disk.applied < applied {
+		n.apply(disk.log[disk.applied+1-disk.log[0].Index])
+	}
+	n.raft = Must(raft.NewRawNode(&raft.Config{ID: Number(io.Name), ElectionTick: 10, HeartbeatTick: 2, Storage: disk, Applied: disk.applied}))
+	if len(disk.voters) == 1 {
+		Check(n.raft.Campaign())
+	}
+	return n
 }
 
 func (n *node) Tick() { n.raft.Tick() }
@@ -94,6 +109,9 @@ func (n *node) Flush() {
 		n.compact()
 		n.raft.Advance(ready)
 	}
+	if n.disk.isGenerating {
+		n.disk.isGenerating, n.disk.generated = false, n.disk.snapshot()
+	}
 	roles := map[raft.StateType]string{raft.StateFollower: "follower", raft.StateCandidate: "candidate", raft.StateLeader: "leader"}
 	if role, isKnown := roles[n.raft.Raft.State]; isKnown {
 		n.Role(role, n.raft.Raft.Term)
@@ -101,7 +119,7 @@ func (n *node) Flush() {
 }
 
 func (n *node) save(ready raft.Ready) {
-	r := record{Hard: n.disk.hard, Entries: ready.Entries}
+	r := record{Hard: n.disk.hard, Applied: n.disk.applied, Entries: ready.Entries}
 	if !raft.IsEmptyHardState(ready.HardState) {
 		r.Hard = ready.HardState
 	}
@@ -138,7 +156,7 @@ func (n *node) compact() {
 	s := n.disk
 	if first := s.log[0].Index; n.every > 0 && s.applied > first+n.every && s.applied <= s.last() {
 		s.log = s.log[s.applied-1-first:]
-		n.Replace(record{s.hard, s.log[2:], s.snapshot()})
+		n.Replace(record{s.hard, s.applied, s.log[2:], s.snapshot()})
 	}
 }
 
@@ -149,6 +167,8 @@ type storage struct {
 	voters               []uint64
 	store                Store
 	applied, appliedTerm uint64
+	isGenerating         bool
+	generated            *pb.Snapshot
 }
 
 func (s *storage) load(r record) {
@@ -177,25 +197,42 @@ func (s *storage) snapshot() *pb.Snapshot {
 func (s *storage) InitialState() (pb.HardState, pb.ConfState, error) {
 	return s.hard, *s.members(), nil
 }
-func (s *storage) FirstIndex() (uint64, error)    { return s.log[0].Index + 1, nil }
-func (s *storage) LastIndex() (uint64, error)     { return s.last(), nil }
-func (s *storage) Snapshot() (pb.Snapshot, error) { return *s.snapshot(), nil }
+func (s *storage) FirstIndex() (uint64, error) { return s.log[0].Index + 1, nil }
+func (s *storage) LastIndex() (uint64, error)  { return s.last(), nil }
+
+// Snapshot only requests a snapshot at first. A later call takes it, unless the log was compacted
+// beyond it.
+func (s *storage) Snapshot() (pb.Snapshot, error) {
+	generated := s.generated
+	if s.generated = nil; generated != nil && generated.Metadata.Index >= s.log[0].Index {
+		return *generated, nil
+	}
+	s.isGenerating = true
+	return pb.Snapshot{}, raft.ErrSnapshotTemporarilyUnavailable
+}
 
 func (s *storage) Term(index uint64) (uint64, error) {
-	if index < s.log[0].Index {
-		return 0, raft.ErrCompacted
-	} else if index > s.last() {
-		return 0, raft.ErrUnavailable
+	if index == s.log[0].Index {
+		return s.log[0].Term, nil
+	} else if err := s.check(index, index+1); err != nil {
+		return 0, err
 	}
 	return s.log[index-s.log[0].Index].Term, nil
 }
 
 func (s *storage) Entries(low, high uint64) ([]pb.Entry, error) {
-	first := s.log[0].Index
-	if low <= first {
-		return nil, raft.ErrCompacted
-	} else if low > high || high > s.last()+1 {
-		return nil, raft.ErrUnavailable
+	if err := s.check(low, high); err != nil || low == high {
+		return nil, err
 	}
-	return slices.Clone(s.log[low-first : high-first]), nil
+	return slices.Clone(s.log[low-s.log[0].Index : high-s.log[0].Index]), nil
+}
+
+// check never returns ErrUnavailable, which PeerStorage reserves for a gap in its log.
+func (s *storage) check(low, high uint64) error {
+	if low <= high && low <= s.log[0].Index {
+		return raft.ErrCompacted
+	} else if low > high || high > s.last()+1 {
+		return fmt.Errorf("the range from %d to %d is not in the log, which ends at %d", low, high, s.last())
+	}
+	return nil
 }
