@@ -50,7 +50,7 @@ const mayImport = new Map([
   ['reports', layer1],
   ['src/cluster', layer1],
   ['src/sim', layer1],
-  ['src/sim/runtime', [...layer1, 'src/sim']],
+  ['src/sim/runtime', [...layer1, 'src/sim', 'sdk']],
   ['src/system-kind', [...environments, 'src/sim/runtime']],
   ['src/builtin/consensus', layer0],
   ['src/builtin/node', [...layer0, 'src/builtin/consensus']],

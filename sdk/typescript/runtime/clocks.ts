@@ -1,8 +1,9 @@
 /** The clocks of a node: `Date`, `Temporal`, `Intl`, `performance` and those of `process`. */
 
 import { current, type EventLoop } from './event-loop.ts';
-import { builtin, define, overlay, patch } from './patch.ts';
+import { builtin, define, original, overlay, patch, type Virtuals } from './patch.ts';
 import { isOldTest } from './revision.ts';
+import { type UserTiming, userTiming, userTimingNames } from './user-timing.ts';
 
 function virtualDate(): DateConstructor {
   const date = overlay(Date, { now: (loop) => loop.readDate() }) as DateConstructor;
@@ -56,6 +57,19 @@ function installFormats(): void {
   define(globalThis, { Intl: view });
 }
 
+/** Nodes share a process, but not their marks. */
+function virtualTiming(): Virtuals {
+  const timings = new WeakMap<EventLoop, UserTiming>();
+  const virtual =
+    (name: keyof UserTiming) =>
+    (loop: EventLoop, ...args: unknown[]): unknown => {
+      const timing = timings.get(loop) ?? userTiming();
+      timings.set(loop, timing);
+      return Reflect.apply(timing[name], undefined, args);
+    };
+  return Object.fromEntries(userTimingNames.map((name) => [name, virtual(name)]));
+}
+
 export function installClocks(): void {
   installTemporal();
   installFormats();
@@ -66,14 +80,14 @@ export function installClocks(): void {
     },
   };
   const now = (loop: EventLoop): number => loop.readUptime('performance.now');
-  const mark = (loop: EventLoop, name: string, options?: object) =>
-    real.mark(name, { startTime: now(loop), ...options });
-  const clock = overlay(real, { now, mark }, origin);
+  const clock = overlay(real, { now, ...virtualTiming() }, origin);
   define(builtin('node:perf_hooks'), { performance: clock });
   define(globalThis, { performance: clock, Date: virtualDate() });
   patch(process, {
     uptime: (loop) => loop.readUptime('process.uptime') / 1000,
-    hrtime(loop, [seconds, ns]: [number, number] = [0, 0]) {
+    hrtime(loop, since: [number, number] = [0, 0]) {
+      if (!Array.isArray(since) || since.length !== 2) return original;
+      const [seconds, ns] = since;
       const ms = loop.readUptime('process.hrtime') - seconds * 1000 - ns / 1e6;
       return [Math.floor(ms / 1000), (ms % 1000) * 1e6];
     },

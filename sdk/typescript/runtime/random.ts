@@ -3,12 +3,37 @@
  * `Math.random`, which a library may replace with a generator that all nodes seed alike.
  */
 
+import { validate } from './arguments.ts';
 import type { EventLoop } from './event-loop.ts';
-import { builtin, type Callback, define, overlay, patch } from './patch.ts';
+import { builtin, type Callback, define, overlay, patch, type Virtuals } from './patch.ts';
 import { isOldTest } from './revision.ts';
 
-const below = (loop: EventLoop, limit: number): number =>
-  Math.floor((isOldTest ? Math.random() : loop.entropy()) * limit);
+/**
+ * A draw has 32 bits. A wider range takes its lower bits from a hash of that draw, so that every
+ * call advances the stream alike.
+ */
+function below(loop: EventLoop, limit: number): number {
+  if (isOldTest) return Math.floor(Math.random() * limit);
+  const draw = loop.entropy();
+  const bits = Math.imul(draw * 2 ** 32, 0x9e3779b1);
+  const lower = limit > 2 ** 32 ? ((bits ^ (bits >>> 15)) >>> 12) / 2 ** 52 : 0;
+  return Math.floor((draw + lower) * limit);
+}
+
+/**
+ * Returns the virtual functions, each of which first has the owner's original check its arguments.
+ */
+function validated(owner: object, virtuals: Virtuals): Virtuals {
+  const entries = Object.entries(virtuals).map(([name, virtual]) => {
+    const real = Reflect.get(owner, name);
+    const checked = (loop: EventLoop, ...args: never[]): unknown => {
+      validate(owner, real, args);
+      return virtual(loop, ...args);
+    };
+    return [name, checked];
+  });
+  return Object.fromEntries(entries);
+}
 
 const randomUUID = (loop: EventLoop): string =>
   'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => below(loop, 16).toString(16));
@@ -28,34 +53,34 @@ function fill(loop: EventLoop, target: ArrayBufferView | ArrayBuffer, offset = 0
   return target;
 }
 
+const getRandomValues = (loop: EventLoop, view: DataView): unknown => fill(loop, view);
+
 const deliver = (value: unknown, done: unknown): unknown =>
   typeof done === 'function' ? void setImmediate(done as Callback, null, value) : value;
 
 export function installRandom(): void {
   const module = builtin('node:crypto');
-  const web = {
-    randomUUID,
-    getRandomValues: (loop: EventLoop, view: DataView) => fill(loop, view),
-  };
-  patch(module, {
+  const web = validated(crypto, { randomUUID, getRandomValues });
+  const virtuals = validated(module, {
     randomUUID,
     ...(module.randomUUIDv7 && { randomUUIDv7 }),
-    randomBytes: (loop, size: number, done?: Callback) =>
+    ...(!isOldTest && { randomFillSync: fill }),
+    randomBytes: (loop: EventLoop, size: number, done?: Callback) =>
       deliver(fill(loop, Buffer.alloc(size)), done),
-    randomInt(loop, ...args: unknown[]) {
+    randomInt(loop: EventLoop, ...args: unknown[]) {
       const [max = 0, min = 0] = args.filter((one) => typeof one === 'number').reverse();
       return deliver(min + below(loop, max - min), args.at(-1));
     },
   });
+  patch(module, virtuals);
   define(globalThis, { crypto: overlay(crypto, web) });
   if (isOldTest) return;
-  patch(module, { randomFillSync: fill });
   const { randomBytes } = module;
   define(module, { prng: randomBytes, pseudoRandomBytes: randomBytes, rng: randomBytes });
   // Node's own `getRandomValues` cannot be replaced, but calls that of `webcrypto`. The simulated
   // runtime shares that object with Dissent.
   if (!Object.getOwnPropertyDescriptor(module, 'getRandomValues')?.configurable)
     return patch(module.webcrypto, web);
-  patch(module, { getRandomValues: web.getRandomValues });
+  patch(module, validated(module, { getRandomValues }));
   define(module, { webcrypto: overlay(module.webcrypto, web) });
 }

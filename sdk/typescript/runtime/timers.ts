@@ -1,6 +1,7 @@
 /** The timer functions of a node: the globals, `node:timers` and `AbortSignal.timeout`. */
 
 import { promisify } from 'node:util';
+import { isSignalDelay, isWait } from './arguments.ts';
 import type { EventLoop } from './event-loop.ts';
 import { builtin, type Callback, define, dispatchers, original, overlay, patch } from './patch.ts';
 import { isOldTest } from './revision.ts';
@@ -65,10 +66,13 @@ export function installTimers(): void {
   }
   patch(promises, {
     setTimeout: (_, ms: number, value: unknown, options?: Options) =>
-      sleep((done) => setTimeout(done, ms), value, options?.signal),
+      isWait(ms, options)
+        ? sleep((done) => setTimeout(done, ms), value, options?.signal)
+        : original,
     setImmediate: (_, value: unknown, options?: Options) =>
-      sleep(setImmediate, value, options?.signal),
-    setInterval: isOldTest ? sleeps : ticks,
+      isWait(0, options) ? sleep(setImmediate, value, options?.signal) : original,
+    setInterval: (loop, ms: number, value: unknown, options?: Options) =>
+      isWait(ms, options) ? (isOldTest ? sleeps : ticks)(loop, ms, value, options) : original,
   });
   const functions = dispatchers(timers, {
     setTimeout: set(false),
@@ -85,7 +89,8 @@ export function installTimers(): void {
     const copy = (functions[name] as Callback).bind(undefined);
     functions[name] = Object.assign(copy, { [promisify.custom]: promises[name] });
   }
-  function timeout(_: EventLoop, ms: number): AbortSignal {
+  function timeout(_: EventLoop, ms: number): AbortSignal | typeof original {
+    if (!isSignalDelay(ms)) return original;
     const controller = new AbortController();
     const message = 'The operation was aborted due to timeout';
     setTimeout(() => controller.abort(new DOMException(message, 'TimeoutError')), ms);

@@ -4,33 +4,25 @@
  */
 
 import { createHistogram } from 'node:perf_hooks';
+import {
+  type Entry,
+  queries,
+  userTiming,
+  userTimingNames,
+} from '../../../../sdk/typescript/runtime/user-timing.ts';
 import { refuse, refusing } from '../kernel/escapes.ts';
 import { current, perProcess, running, virtualize } from '../kernel/running.ts';
 import { defineGlobal } from './isolation.ts';
 import { Timer } from './timers.ts';
 
-interface Entry {
-  readonly name: string;
-  readonly entryType: 'mark' | 'measure';
-  readonly startTime: number;
-  readonly duration: number;
-  readonly detail: unknown;
+function notify(entry: Entry): void {
+  for (const add of stateOf().observers.values()) add(entry);
 }
 
 const stateOf = perProcess(() => ({
-  entries: [] as Entry[],
+  timing: userTiming(notify),
   observers: new Map<Observer, (entry: Entry) => void>(),
 }));
-
-function queries(entries: () => readonly Entry[]) {
-  const getEntries = (): Entry[] => entries().toSorted((a, b) => a.startTime - b.startTime);
-  return {
-    getEntries,
-    getEntriesByType: (type: string) => getEntries().filter((one) => one.entryType === type),
-    getEntriesByName: (name: string, type?: string) =>
-      getEntries().filter((one) => one.name === name && one.entryType === (type ?? one.entryType)),
-  };
-}
 
 /** Observes marks and measures. Garbage collections and the other kinds of entry never occur. */
 class Observer {
@@ -48,7 +40,7 @@ class Observer {
     for (const one of entryTypes) this.#types.add(one);
     stateOf().observers.set(this, (entry) => this.#add(entry));
     if (!buffered) return;
-    for (const entry of stateOf().entries) if (entry.entryType === type) this.#add(entry);
+    for (const entry of stateOf().timing.getEntriesByType(type)) this.#add(entry);
   }
 
   disconnect(): void {
@@ -70,54 +62,6 @@ class Observer {
     });
   }
 }
-
-function add(fields: Entry): Entry {
-  const entry = Object.defineProperty(fields, 'toJSON', { value: () => ({ ...fields }) });
-  const { entries, observers } = stateOf();
-  entries.push(entry);
-  for (const notify of observers.values()) notify(entry);
-  return entry;
-}
-
-function mark(name: string, options?: { startTime?: number; detail?: unknown }): Entry {
-  const { startTime = performance.now(), detail = null } = options ?? {};
-  return add({ name, entryType: 'mark', startTime, duration: 0, detail });
-}
-
-type Moment = string | number | undefined;
-
-function timeOf(moment: Moment): number | undefined {
-  if (typeof moment !== 'string') return moment;
-  const found = stateOf().entries.findLast(
-    (one) => one.entryType === 'mark' && one.name === moment,
-  );
-  if (found !== undefined) return found.startTime;
-  throw new DOMException(`The "${moment}" performance mark has not been set`, 'SyntaxError');
-}
-
-interface MeasureOptions {
-  readonly start?: Moment;
-  readonly end?: Moment;
-  readonly duration?: number;
-  readonly detail?: unknown;
-}
-
-function measure(name: string, from?: string | MeasureOptions, to?: string): Entry {
-  const options: MeasureOptions = typeof from === 'string' ? { start: from } : (from ?? {});
-  const { duration, detail = null } = options;
-  const start = timeOf(options.start);
-  const implied = start === undefined || duration === undefined ? undefined : start + duration;
-  const end = timeOf(to ?? options.end) ?? implied ?? performance.now();
-  const startTime = start ?? end - (duration ?? end);
-  return add({ name, entryType: 'measure', startTime, duration: end - startTime, detail });
-}
-
-const clearing = (type: Entry['entryType']) => (name?: string) => {
-  const state = stateOf();
-  state.entries = state.entries.filter(
-    (one) => one.entryType !== type || one.name !== (name ?? one.name),
-  );
-};
 
 /** Computing takes no time, so the loop is always idle. */
 function eventLoopUtilization(later?: { idle: number }, earlier?: { idle: number }): object {
@@ -171,16 +115,13 @@ function virtualizeGetter(owner: object, name: string, get: (self: object) => un
 
 export function installPerformance(): void {
   const methods = {
-    ...queries(() => stateOf().entries),
-    mark,
-    measure,
-    clearMarks: clearing('mark'),
-    clearMeasures: clearing('measure'),
     eventLoopUtilization,
     timerify: refusing('performance.timerify'),
     toJSON: refusing('performance.toJSON'),
   };
   for (const [name, method] of Object.entries(methods)) virtualize(performance, name, method);
+  for (const name of userTimingNames)
+    virtualize(performance, name, (...args) => Reflect.apply(stateOf().timing[name], null, args));
   const shared: object = Object.getPrototypeOf(performance);
   virtualizeGetter(shared, 'nodeTiming', () => refuse('performance.nodeTiming'));
   defineGlobal('PerformanceObserver', () => Observer);

@@ -1,8 +1,9 @@
 /** Seeded randomness behind `Math.random`, Web Crypto and `node:crypto`. */
 
 import nodeCrypto from 'node:crypto';
+import { validate } from '../../../../sdk/typescript/runtime/arguments.ts';
 import { unit } from '../../mix.ts';
-import { current, virtualize } from '../kernel/running.ts';
+import { current, outside, virtualize } from '../kernel/running.ts';
 
 export function fillRandom<View extends ArrayBufferView>(view: View): View {
   const process = current();
@@ -13,6 +14,13 @@ export function fillRandom<View extends ArrayBufferView>(view: View): View {
     bytes[i] = bits;
   }
   return view;
+}
+
+const hostRandomValues: unknown = Reflect.get(crypto, 'getRandomValues');
+
+export function getRandomValues<View extends ArrayBufferView>(view: View): View {
+  outside(() => validate(crypto, hostRandomValues, [view]));
+  return fillRandom(view);
 }
 
 /** 53 random bits in [0, 1). */
@@ -30,7 +38,7 @@ export function randomUUID(): string {
 
 export function installRandom(): void {
   virtualize(Math, 'random', () => randomFraction('math'));
-  virtualize(crypto, 'getRandomValues', fillRandom);
+  virtualize(crypto, 'getRandomValues', getRandomValues);
   virtualize(crypto, 'randomUUID', randomUUID);
   // For the harness, which names tables and containers with it. Programs get a module of their own.
   virtualize(nodeCrypto, 'randomBytes', (size: number) => fillRandom(Buffer.alloc(size)));

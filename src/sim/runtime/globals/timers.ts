@@ -4,6 +4,7 @@ import { AsyncResource } from 'node:async_hooks';
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { isSignalDelay, isWait } from '../../../../sdk/typescript/runtime/arguments.ts';
 import type { Phase } from '../kernel/backlog.ts';
 import type { VirtualProcess } from '../kernel/process.ts';
 import { current, perProcess, virtualize } from '../kernel/running.ts';
@@ -256,14 +257,13 @@ export function installTimers(): void {
     virtualize(timers, name, virtual);
     Reflect.set(globalThis, name, Reflect.get(timers, name));
   }
-  virtualize(promises, 'setTimeout', sleep);
-  virtualize(promises, 'setImmediate', nextTurn);
-  virtualize(promises, 'setInterval', ticks);
-  virtualize(promises.scheduler, 'wait', (ms: number, options?: WaitOptions) =>
-    sleep(ms, undefined, options),
-  );
+  virtualize(promises, 'setTimeout', sleep, (ms, _, options) => isWait(ms, options));
+  virtualize(promises, 'setImmediate', nextTurn, (_, options) => isWait(0, options));
+  virtualize(promises, 'setInterval', ticks, (ms, _, options) => isWait(ms, options));
+  const waitFor = (ms: number, options?: WaitOptions) => sleep(ms, undefined, options);
+  virtualize(promises.scheduler, 'wait', waitFor, isWait);
   virtualize(promises.scheduler, 'yield', () => nextTurn());
   Reflect.set(timers.setTimeout, promisify.custom, promises.setTimeout);
   Reflect.set(timers.setImmediate, promisify.custom, promises.setImmediate);
-  virtualize(AbortSignal, 'timeout', timeoutSignal);
+  virtualize(AbortSignal, 'timeout', timeoutSignal, isSignalDelay);
 }

@@ -42,11 +42,20 @@ export function perProcess<T>(
 /** Any function. */
 export type Callable = (...args: never[]) => unknown;
 
-/** Replaces a method for simulated processes. The host keeps the original. */
-export function virtualize(owner: object, name: string, virtual: Callable): void {
+/**
+ * Replaces a method for simulated processes. The host keeps the original, which also gets the
+ * arguments that `accepts` rejects, to throw its error.
+ */
+export function virtualize(
+  owner: object,
+  name: string,
+  virtual: Callable,
+  accepts?: (...args: unknown[]) => boolean,
+): void {
   const real = Reflect.get(owner, name) as Callable;
   function dispatch(this: unknown, ...args: unknown[]): unknown {
-    return Reflect.apply(running.process === undefined ? real : virtual, this, args);
+    const isReal = running.process === undefined || accepts?.(...args) === false;
+    return Reflect.apply(isReal ? real : virtual, this, args);
   }
   Object.defineProperty(dispatch, 'name', { value: name });
   Object.defineProperty(owner, name, { value: dispatch, writable: true, configurable: true });

@@ -3,7 +3,8 @@
  * and the result arrives as an event.
  */
 
-import { fillRandom, randomFraction, randomUUID } from '../globals/random.ts';
+import { validate } from '../../../../sdk/typescript/runtime/arguments.ts';
+import { fillRandom, getRandomValues, randomFraction, randomUUID } from '../globals/random.ts';
 import { current, outside } from '../kernel/running.ts';
 import { type Exports, hostModule, refusingModule } from './refusing-module.ts';
 
@@ -70,18 +71,24 @@ const unseeded = /^generate|DiffieHellman|ECDH|^publicEncrypt$|^encapsulate$/;
 
 export function cryptoModule(): Exports {
   const host = hostModule('crypto');
-  const randomBytes = optionalCallback((size: number) => fillRandom(Buffer.alloc(size)));
+  const validated =
+    (name: string, work: Work) =>
+    (...args: unknown[]): unknown => {
+      outside(() => validate(host, host[name], args));
+      return optionalCallback(work)(...args);
+    };
+  const randomBytes = validated('randomBytes', (size: number) => fillRandom(Buffer.alloc(size)));
   const module = refusingModule('crypto', (name) => unseeded.test(name));
   return Object.assign(addTwins(module, host, ['pbkdf2', 'scrypt', 'hkdf']), {
     randomBytes,
     pseudoRandomBytes: randomBytes,
     prng: randomBytes,
     rng: randomBytes,
-    randomFillSync,
-    randomFill: optionalCallback(randomFillSync),
-    randomInt: optionalCallback(randomInt),
+    randomFillSync: validated('randomFillSync', randomFillSync),
+    randomFill: validated('randomFillSync', randomFillSync),
+    randomInt: validated('randomInt', randomInt),
     randomUUID,
-    getRandomValues: fillRandom,
+    getRandomValues,
     sign: optionalCallback(onHost(host['sign'])),
     verify: optionalCallback(onHost(host['verify'])),
   });

@@ -1,7 +1,7 @@
 /** Idioms that must give the same results in Node and in the glue, whatever the machine's load. */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { pbkdf2, subtle } from 'node:crypto';
+import { pbkdf2, randomBytes, randomFillSync, randomInt, subtle } from 'node:crypto';
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import {
@@ -77,6 +77,26 @@ const idioms = {
     const controller = new AbortController();
     for await (const _ of every(1, 0, controller)) controller.abort();
   },
+  async measure() {
+    performance.mark('a', { startTime: performance.now() + 1e6 });
+    const { duration } = performance.measure('m', { start: performance.now() });
+    const names = performance.getEntries().map(({ name }) => name);
+    performance.clearMarks();
+    const error = await Promise.try(() => performance.measure('m', 'a')).catch(({ name }) => name);
+    return [duration >= 0 && duration < 60_000, names, error];
+  },
+  'low bits of a wide range': () =>
+    Array.from({ length: 20 }, () => randomInt(2 ** 47) % 1024).some((one) => one > 0),
+  'a fraction for randomInt': () => randomInt(150.5),
+  'an empty range': () => randomInt(5, 5),
+  'an empty range with a callback': () => randomInt(5, 5, () => {}),
+  'a negative size': () => randomBytes(-1, () => {}),
+  'a fill beyond the end': () => randomFillSync(Buffer.alloc(2), 1, 2).length,
+  'random floats': () => crypto.getRandomValues(new Float64Array(1)).length,
+  'a fraction for AbortSignal.timeout': () => AbortSignal.timeout(150.5).aborted,
+  'a string for a sleep': () => sleep('1'),
+  'a string for an interval': () => every('1').next(),
+  'a controller for a signal': () => sleep(1, 0, { signal: new AbortController() }),
   async WebAssembly() {
     const empty = Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0);
     const instance = await WebAssembly.instantiate(await WebAssembly.compile(empty));
