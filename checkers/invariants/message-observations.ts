@@ -35,7 +35,7 @@ export function mappingMiss(
       isOptional: true,
     };
   const { count = 0, problems: [problem] = [] } = summary.mappings[key] ?? {};
-  if (summary.inferred && (problem !== undefined || count === 0))
+  if (summary.inferred && isOptional && (problem !== undefined || count === 0))
     return {
       cause: plain(`the inferred mapping of ${key} did not match`),
       remedy: 'run more tests, or review the mapping that `dissent adapter --save-mapping` saves',

@@ -91,8 +91,13 @@ function namedByField(record: Readonly<Record<string, unknown>>): DecodedMessage
 const contentField = /^(body|msg|message|payload|rpc|request|response|content|inner)$/i;
 const envelopesMax = 4;
 
+export interface NamedMessage extends DecodedMessage {
+  /** The type with the variants that enclose it, as in `Response::Accept`, if there are any. */
+  readonly qualified?: string | undefined;
+}
+
 /** The type of a message, from a field or a serde enum variant, and its other fields. */
-export function namedMessage(value: unknown, depth = 0): DecodedMessage | undefined {
+export function namedMessage(value: unknown, depth = 0): NamedMessage | undefined {
   if (depth > envelopesMax) return undefined;
   if (Array.isArray(value)) return namedList(value, depth);
   if (!isRecord(value)) return undefined;
@@ -102,16 +107,14 @@ export function namedMessage(value: unknown, depth = 0): DecodedMessage | undefi
   const [[variant, content] = ['', undefined]] = entries;
   const isVariant = entries.length === 1 && /^(?!Ok$)[A-Z]\w*$/.test(variant);
   if (isVariant && typeof content === 'object') {
-    return (
-      (isRecord(content) && !hasType(content) && namedMessage(content, depth + 1)) || {
-        label: variant,
-        fields: content,
-      }
-    );
+    const inner = isRecord(content) && !hasType(content) && namedMessage(content, depth + 1);
+    return inner
+      ? { ...inner, qualified: `${variant}::${inner.qualified ?? inner.label}` }
+      : { label: variant, fields: content };
   }
   for (const [name, one] of entries) {
     const inner = contentField.test(name) && namedMessage(one, depth + 1);
-    if (inner) return { label: inner.label, fields: { ...value, [name]: inner.fields } };
+    if (inner) return { ...inner, fields: { ...value, [name]: inner.fields } };
   }
   return undefined;
 }

@@ -149,7 +149,8 @@ function savedMapping(
   try {
     return saveMapping(kind.file, checks);
   } catch (error) {
-    if (hasFailed && error instanceof BadInput) return error.message.split('\n', 1).join();
+    const isRefusal = error instanceof BadInput || error instanceof Undecided;
+    if (hasFailed && isRefusal) return error.message.split('\n', 1).join();
     throw error;
   }
 }

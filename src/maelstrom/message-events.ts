@@ -22,10 +22,8 @@ export function messageHooksFor(sink: MessageSink, nodes: readonly string[]): Me
         receipts.set(body, [{ arrive: (when) => sink(notice).arrive(when) }]);
         return;
       }
-      const read = (one: unknown): Receipt => {
-        const { label = 'message', fields = one } = namedMessage(one) ?? {};
-        return sink({ from, to, label, fields });
-      };
+      const read = (fields: unknown): Receipt =>
+        sink({ from, to, label: 'message', fields, ...namedMessage(fields) });
       receipts.set(body, unbatched(body).map(read));
     },
     onReceive({ body }) {

@@ -184,7 +184,7 @@ export class NodeObserver {
     for (const fields of sink || onActivity ? unbatched(opened(body.value)) : []) {
       const named = namedMessage(fields);
       const label = named?.label ?? 'message';
-      const message = { from, to, label, fields: named ? named.fields : fields };
+      const message = { from, to, label, fields, ...named };
       if (label !== 'message') onActivity?.(from, `the message "${label}"`);
       if (sink) receipts.push(sink(message));
     }

@@ -2,10 +2,12 @@
 
 import { namedMessage } from '#reports/trace/message-text';
 import type { EventSources } from '../../system-kind/events/recorder.ts';
+import { partsOf } from '../../system-kind/messages/batch.ts';
+import { Directions } from '../../system-kind/messages/direction.ts';
 import { type Inferred, sourcesWith } from '../../system-kind/messages/inferred.ts';
 import type { Mapped, MessageKey } from '../../system-kind/messages/mapping.ts';
 import { Matcher } from '../../system-kind/messages/matcher.ts';
-import { unbatched } from '../../system-kind/messages/message.ts';
+import { type SentMessage, unbatched } from '../../system-kind/messages/message.ts';
 import { unwrapped } from '../../system-kind/messages/presets.ts';
 import { opened } from '../../system-kind/messages/values.ts';
 import type { Effect } from './contract.ts';
@@ -38,13 +40,14 @@ const isNews = (known: Parameters<RoleReader>[1], { role, term }: RoleEffect): b
 function roleReaderOf(mapped: readonly Mapped[]): RoleReader {
   const library = mapped[0]?.library;
   const matchers = mapped.flatMap((one) => (one.mapping.type ? new Matcher(one) : []));
-  function effectOf(node: string, value: unknown): RoleEffect | undefined {
-    const named = namedMessage(value) ?? { label: 'message', fields: value };
-    const sent = { from: node, to: node, label: named.label, fields: named.fields };
-    const { label, fields } = library ? unwrapped(library, sent) : sent;
-    const matching = matchers.filter(
-      (one) => one.mapped.mapping.type === label && one.match(fields),
+  const directions = new Directions(mapped);
+  function effectOf(node: string, sent: SentMessage): RoleEffect | undefined {
+    const message = library ? unwrapped(library, sent) : sent;
+    const { label, qualified, fields } = message;
+    const all = matchers.filter(
+      (one) => [label, qualified].includes(one.mapped.mapping.type) && one.match(fields),
     );
+    const matching = directions.filter(all, (one) => one.mapped, message);
     const [first] = matching;
     if (!first || matching.some((one) => one.mapped.kind === 'preVote')) return undefined;
     const [role, term] = [senders[first.mapped.kind], Number(first.match(fields)?.ballot)];
@@ -52,7 +55,15 @@ function roleReaderOf(mapped: readonly Mapped[]): RoleReader {
   }
   return (node, known, body) =>
     unbatched(opened(body.value))
-      .map((value) => effectOf(node, value))
+      .map((fields) => ({
+        from: node,
+        to: node,
+        label: 'message',
+        fields,
+        ...namedMessage(fields),
+      }))
+      .flatMap((sent) => partsOf(sent, mapped[0]?.traffic.batch) ?? sent)
+      .map((sent) => effectOf(node, sent))
       .findLast((effect) => effect && isNews(known, effect));
 }
 

@@ -86,6 +86,10 @@ function eventsSchema(): z.ZodType {
     unique: custom,
     monotonic: custom,
     optional: z.array(z.string()),
+    unconfirmed: z
+      .boolean()
+      .describe('Nobody has reviewed the mapping of messages, so it counts as inferred.'),
+    batch: z.string().describe('The path of the list in which an envelope holds its messages.'),
     pairing: z
       .strictObject({
         request: z.string().describe('The path of the ID in a request.'),

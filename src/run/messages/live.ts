@@ -132,8 +132,15 @@ export class LiveDecoder {
     const [named, { name, value, problem }] = this.#decode(frame, direction);
     const request = isResponse ? pairing?.requestOf(frame, value) : undefined;
     const batch = messagesIn(named, name, value, isResponse);
-    const receipts = batch.map(({ label, fields }) =>
-      this.#sink({ from, to, label, fields, request: batch.length > 1 ? undefined : request }),
+    const receipts = batch.map(({ label, qualified, fields }) =>
+      this.#sink({
+        from,
+        to,
+        label,
+        qualified,
+        fields,
+        request: batch.length > 1 ? undefined : request,
+      }),
     );
     if (!isResponse) pairing?.add(frame, value, receipts.length > 1 ? undefined : receipts[0]);
     // A node learns nothing from itself, as when its gateway calls its gRPC server.

@@ -1,7 +1,6 @@
 /** Names a decoded message, alike for diagrams and for `events.messages`. */
 
-import type { DecodedMessage } from '#reports/trace/event-log';
-import { namedMessage } from '#reports/trace/message-text';
+import { type NamedMessage, namedMessage } from '#reports/trace/message-text';
 import { unbatched } from '../../system-kind/messages/message.ts';
 import type { Frame } from './frame.ts';
 
@@ -14,7 +13,7 @@ export function labelled(
   name: string | undefined,
   fields: unknown,
   fallback: string,
-): DecodedMessage {
+): NamedMessage {
   // A method says more than a `type` field, and a failure more than its body.
   const isSpecific = (frame.isGrpc && frame.value === undefined) || /^HTTP [^2]/.test(name ?? '');
   const named = frame.isRpc || isSpecific ? undefined : namedMessage(fields);
@@ -30,7 +29,7 @@ export const messagesIn = (
   tag: string | undefined,
   value: unknown,
   isResponse: boolean,
-): DecodedMessage[] =>
+): NamedMessage[] =>
   value === undefined
     ? []
     : unbatched(value).map((one) => labelled(frame, frame.name ?? tag, one, unnamed(isResponse)));

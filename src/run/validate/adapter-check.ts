@@ -17,6 +17,8 @@ import { checkNativeClient, nativeWorkloadNamed } from './native-check.ts';
 export interface AdapterCheck {
   /** YAML to add to the adapter. */
   readonly proposal?: string;
+  /** Set if this check shows that the proposed mapping must not be saved. */
+  readonly rejectsProposal?: true;
   readonly name: string;
   /** Omitted if the check passed. */
   readonly problem?: string;

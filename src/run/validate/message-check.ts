@@ -93,6 +93,10 @@ export function proofChecks(
 /** A mapping with more fields gets a line for each. */
 const inlineFieldsMax = 5;
 
+/** The line of `events` that marks a proposed mapping as a guess. */
+export const unconfirmedLine =
+  '  unconfirmed: true # delete this line once you have reviewed the mapping';
+
 function yamlOf(messages: MessageMappings, traffic: TrafficSettings): string[] {
   const document = new Document({ events: { messages, ...traffic } });
   visit(document, {
@@ -104,7 +108,8 @@ function yamlOf(messages: MessageMappings, traffic: TrafficSettings): string[] {
       list.flow = ancestors.length !== 7;
     },
   });
-  return document.toString({ lineWidth: 0, singleQuote: true }).trimEnd().split('\n').map(plain);
+  const lines = document.toString({ lineWidth: 0, singleQuote: true }).trimEnd().split('\n');
+  return lines.map(plain).toSpliced(1, 0, unconfirmedLine);
 }
 
 const tieAssumption =
@@ -132,6 +137,14 @@ function contradictionChecks({ notes }: Proposal): AdapterCheck[] {
     };
   });
 }
+
+/** Returns the check of a proposal under which a run without faults violates these properties. */
+export const faultFreeConflictCheck = (names: readonly string[]): AdapterCheck => ({
+  name: `with this mapping even a run without faults violates ${names.join(', ')}`,
+  details: ['next: fix the bug, or correct the lines above and add them yourself'],
+  isOpen: true,
+  rejectsProposal: true,
+});
 
 /**
  * Presents a proposed mapping as checks. None fails: only a mapping in the adapter affects a

@@ -5,9 +5,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { isMap, isScalar, parse, parseDocument, type YAMLMap } from 'yaml';
-import { BadInput, messageOf } from '#packages/core/errors';
+import { BadInput, messageOf, Undecided } from '#packages/core/errors';
 import { shortPath } from '#packages/core/short-path';
 import type { AdapterCheck } from './adapter-check.ts';
+import { unconfirmedLine } from './message-check.ts';
 
 const columnAt = (text: string, at: number): number => at - text.slice(0, at).lastIndexOf('\n') - 1;
 
@@ -38,7 +39,9 @@ function withField(
 function edited(text: string, proposal: string): string {
   const root = parseDocument(text).contents as YAMLMap.Parsed;
   const events: unknown = root.get('events', true);
-  const lines = proposal.split('\n');
+  // The mark may be left from a mapping that the user has removed.
+  const isMarked = isMap(events) && events.has('unconfirmed');
+  const lines = proposal.split('\n').filter((line) => !isMarked || line !== unconfirmedLine);
   if (events === undefined) return withField(text, root, lines);
   const messages = lines.slice(1).map((line) => line.slice(2));
   if (isMap(events)) return withField(text, events as YAMLMap.Parsed, messages);
@@ -67,15 +70,15 @@ export function withProposal(source: string, proposal: string): string | undefin
 
 /**
  * Writes the mapping that the checks propose into a YAML adapter, and returns the line that
- * says whether there was one. Throws BadInput.
+ * says whether there was one. Throws BadInput, or Undecided if the mapping fails without faults.
  */
 export function saveMapping(file: string | undefined, checks: readonly AdapterCheck[]): string {
   const refusal = (cause: string): BadInput => new BadInput(`No mapping was saved: ${cause}`);
-  const proposal = checks.findLast((one) =>
-    one.proposal?.startsWith('events:\n  messages:'),
-  )?.proposal;
+  const proposal = checks.findLast((one) => one.proposal?.includes('\n  messages:'))?.proposal;
   if (proposal === undefined || file === undefined)
     return 'No mapping was saved, since none was proposed. To replace `events.messages`, remove it first.';
+  const rejection = checks.find(({ rejectsProposal }) => rejectsProposal);
+  if (rejection) throw new Undecided(`No mapping was saved: ${rejection.name}.`);
   const paste = '.\nnext: add the lines above yourself';
   if (!/\.(ya?ml|json)$/i.test(file)) throw refusal(`${shortPath(file)} is not YAML${paste}`);
   const text = withProposal(readFileSync(file, 'utf8'), proposal);
@@ -86,5 +89,5 @@ export function saveMapping(file: string | undefined, checks: readonly AdapterCh
   } catch (error) {
     throw refusal(messageOf(error) + paste);
   }
-  return `Saved the mapping in ${shortPath(file)}.`;
+  return `Saved the mapping in ${shortPath(file)}.\nnext: review it, and delete its line \`unconfirmed: true\`; until then, a violated rule alone fails no test`;
 }

@@ -1,6 +1,6 @@
 /** Checks that an adapter's system can be simulated. */
 
-import { mkdirSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessageSummary } from '#checkers/invariants/log-event';
 import type { History } from '#packages/core/history/operation';
@@ -12,8 +12,8 @@ import type { Verdict } from '../analyze/verdict.ts';
 import type { SimulatedRun } from '../execute/simulated-run.ts';
 import { unstampedLogs } from '../folder/node-logs.ts';
 import { formatOf } from '../messages/infer/infer.ts';
-import { duelsOf, failoverSpec, type PlanOf, refinedProposal } from '../messages/infer/runs.ts';
-import { proposalFor } from '../messages/propose/propose.ts';
+import { calmOf, failoverSpec, type PlanOf, refinedProposal } from '../messages/infer/runs.ts';
+import { conflictsUnder, proposalFor } from '../messages/propose/propose.ts';
 import { liveFormatOf } from '../programs/message-watch.ts';
 import { simulatedTrial } from '../programs/simulate-program.ts';
 import { evidenceIn } from '../rules/all.ts';
@@ -28,7 +28,12 @@ import { deposeTimeouts, eventChecks, invariantChecks, powerLossChecks } from '.
 import { anomalyChecks, commonErrors } from './history-check.ts';
 import { exceptionChecks, logChecks } from './log-check.ts';
 import { needsMeasurement, storageChecks, timeoutCheck } from './measured-check.ts';
-import { mappingChecks, proofChecks, proposalChecks } from './message-check.ts';
+import {
+  faultFreeConflictCheck,
+  mappingChecks,
+  proofChecks,
+  proposalChecks,
+} from './message-check.ts';
 import { repeatChecks } from './repeat-check.ts';
 
 /** A restart and, with `deposes`, a pause of the leader. */
@@ -124,7 +129,16 @@ async function proposedMappings(
   const first = proposalFor(run.captured?.writes ?? [], format);
   const { best, last } = await refinedProposal(first, format, deposing);
   const found = last ? await earlyEndFindings(kind, last) : { checks: [] };
-  return { ...found, checks: [...found.checks, ...proposalChecks(best)] };
+  const checks = [...found.checks, ...proposalChecks(best)];
+  const conflictsIn = ({ captured }: SimulatedRun): string[] =>
+    conflictsUnder(best, captured?.writes ?? [], format);
+  // Both runs begin without faults, so a further one is needed only to place their conflicts.
+  const mayConflict = last && (best.conflict !== undefined || conflictsIn(run).length > 0);
+  const conflicts = mayConflict ? conflictsIn(await deposing(calmOf)) : [];
+  return {
+    ...found,
+    checks: conflicts.length > 0 ? [...checks, faultFreeConflictCheck(conflicts)] : checks,
+  };
 }
 
 async function provenMappings(
@@ -258,8 +272,7 @@ export async function checkSimulation(
   const { ms } = timeout;
   const timed = ms === undefined ? kind : { ...kind, electionTimeoutMs: () => ms };
   const deposing = async (planOf: PlanOf): Promise<SpecifiedRun> => {
-    const files = { folder: join(folder, planOf === duelsOf ? 'duels' : 'election') };
-    mkdirSync(files.folder, { recursive: true });
+    const files = { folder: mkdtempSync(join(folder, 'trial-')) };
     const failovers = failoverSpec(timed, { ...base, nodes }, Object(options), planOf);
     return { ...(await runInMemory(failovers, { by: [], files, signal })), spec: failovers };
   };

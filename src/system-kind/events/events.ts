@@ -42,6 +42,8 @@ export interface Events extends TrafficSettings, Partial<Readonly<Record<EventKe
    * omitted, simulated hunts infer a mapping; `none` prevents that.
    */
   readonly messages?: DeclaredMessages;
+  /** Nobody has reviewed `messages`, so it counts as inferred. `--save-mapping` writes this. */
+  readonly unconfirmed?: boolean;
   /** The keys of patterns that may match no line of a test, such as `vote` or `unique.NAME`. */
   readonly optional?: readonly string[];
   /** The names of protocol rules that the design does not follow, such as `commit-own-term`. */

@@ -5,7 +5,12 @@ import { protocolRules } from '#checkers/protocol/all';
 import { messageOf } from '#packages/core/errors';
 import { aName, shown } from '#packages/core/shape';
 import { mappedIn } from '../messages/mapping.ts';
-import { messageProblems, pairingProblems, statelessProblems } from '../messages/schema.ts';
+import {
+  batchProblems,
+  messageProblems,
+  pairingProblems,
+  statelessProblems,
+} from '../messages/schema.ts';
 import { backtrackingProblem } from './backtracking.ts';
 import { customKinds, eventKinds, fieldOfGroup, type Groups } from './events.ts';
 import { patternsOf } from './patterns.ts';
@@ -143,6 +148,8 @@ function problemsOf(events: unknown): Problem[] {
     if (key === 'preset') return oneOf([key], given, names);
     if (key === 'messages') return messageProblems(given);
     if (key === 'skipRules') return skipProblems(given);
+    if (key === 'unconfirmed') return oneOf([key], given, [true, false]);
+    if (key === 'batch') return batchProblems(given);
     if (key === 'pairing') return pairingProblems(given);
     if (key === 'stateless') return statelessProblems(given);
     if (key === 'unique' || key === 'monotonic') return customProblems(key, given, taken);
@@ -157,6 +164,8 @@ function problemsOf(events: unknown): Problem[] {
         ...Object.keys(customKinds),
         'optional',
         'messages',
+        'unconfirmed',
+        'batch',
         'pairing',
         'stateless',
         'skipRules',

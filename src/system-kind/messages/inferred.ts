@@ -14,7 +14,7 @@ import {
   type TrafficSettings,
   yieldOf,
 } from './mapping.ts';
-import { messageProblems, pairingProblems, statelessProblems } from './schema.ts';
+import { batchProblems, messageProblems, pairingProblems, statelessProblems } from './schema.ts';
 
 export interface Inferred extends TrafficSettings {
   /** As `events.messages`, which replaces it. */
@@ -37,6 +37,7 @@ export const inferredSchema = z.strictObject({
   messages: checkedBy(messageProblems),
   stateless: checkedBy(statelessProblems),
   pairing: checkedBy(pairingProblems),
+  batch: checkedBy(batchProblems),
   contradicted: z.array(z.string()).optional(),
   assumesTieOrder: z.literal(true).optional(),
   roles: z.literal(true).optional(),
@@ -44,21 +45,21 @@ export const inferredSchema = z.strictObject({
 
 /** No test need match an inferred mapping, because nobody has declared it. */
 export const inferredMappings = memoizedByIdentity(
-  ({ messages = {}, stateless, pairing }: Inferred): Mapped[] =>
-    mappedIn({ messages, stateless, pairing }).map((one) => ({
+  ({ messages = {}, ...traffic }: Inferred): Mapped[] =>
+    mappedIn({ ...traffic, messages, unconfirmed: true }).map((one) => ({
       ...one,
       isOptional: true,
-      isInferred: true,
     })),
 );
 
-/** The adapter's own `stateless` and `pairing` apply to an inferred mapping too. */
-function withWritten(inferred: Inferred, { stateless, pairing }: TrafficSettings): Inferred {
-  if (stateless === undefined && pairing === undefined) return inferred;
+/** The adapter's own `stateless`, `pairing` and `batch` apply to an inferred mapping too. */
+function withWritten(inferred: Inferred, { stateless, pairing, batch }: TrafficSettings): Inferred {
+  if ((stateless ?? pairing ?? batch) === undefined) return inferred;
   return {
     ...inferred,
     stateless: [...(inferred.stateless ?? []), ...(stateless ?? [])],
     pairing: pairing ?? inferred.pairing,
+    batch: batch ?? inferred.batch,
   };
 }
 

@@ -129,6 +129,8 @@ export interface TrafficSettings {
   readonly stateless?: readonly (string | Selector)[] | undefined;
   /** The fields in which a request and its response have the request's ID. */
   readonly pairing?: { readonly request: string; readonly response: string } | undefined;
+  /** The path of the list in which an envelope holds its messages, or `$` for its whole content. */
+  readonly batch?: string | undefined;
 }
 
 export interface Mapped {
@@ -146,8 +148,8 @@ export interface Mapped {
   readonly traffic: TrafficSettings;
   /** Each group decides one value. The model treats it as a slot, so `slot` repeats `group`. */
   readonly isSingleDecree: boolean;
-  /** A hunt has inferred it. */
-  readonly isInferred?: true;
+  /** A hunt has inferred it, or the adapter has it with `unconfirmed: true`. */
+  readonly isInferred?: true | undefined;
 }
 
 /** Whether the mappings, which may be invalid, have values and groups but no slots. */
@@ -163,13 +165,14 @@ type Declared =
   | string
   | (TrafficSettings & {
       readonly messages?: DeclaredMessages;
+      readonly unconfirmed?: boolean;
       readonly optional?: readonly string[];
     });
 
 /** The settings for a mapping that a hunt infers. Undefined if `events` has `messages`. */
 export function unmappedIn(events: Declared = {}): TrafficSettings | undefined {
-  const { messages, stateless, pairing } = typeof events === 'string' ? {} : events;
-  return messages === undefined ? { stateless, pairing } : undefined;
+  const { messages, stateless, pairing, batch } = typeof events === 'string' ? {} : events;
+  return messages === undefined ? { stateless, pairing, batch } : undefined;
 }
 
 /** The later mappings of a list are for variants, which may be rare. */
@@ -179,6 +182,8 @@ export function mappedIn(events: Declared = {}): Mapped[] {
     optional = [],
     stateless,
     pairing,
+    batch,
+    unconfirmed,
   } = typeof events === 'string' ? {} : events;
   if (given === 'none') return [];
   const messages = typeof given === 'string' ? messagePresets[given] : given;
@@ -191,7 +196,8 @@ export function mappedIn(events: Declared = {}): Mapped[] {
       mapping: isSingleDecree && mapping?.group ? { ...mapping, slot: mapping.group } : mapping,
       isSingleDecree,
       library: libraryOf(given),
-      traffic: { stateless, pairing },
+      traffic: { stateless, pairing, batch },
+      isInferred: unconfirmed || undefined,
       isOptional: i > 0 || messageKinds[kind].isRare || optional.includes(`messages.${kind}`),
     })),
   );

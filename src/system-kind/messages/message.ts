@@ -7,9 +7,13 @@ export interface SentMessage {
   readonly to: string;
   /** Its type, as diagrams show it. */
   readonly label: string;
+  /** Its type with the enclosing variants, as in `Response::Accept`, if there are any. */
+  readonly qualified?: string | undefined;
   readonly fields: unknown;
   /** Of the request to which its transport says that it responds. */
   readonly request?: Receipt | undefined;
+  /** Set for a message that was taken out of the list that `events.batch` names. */
+  readonly isPart?: true;
   /** It stands for traffic that could not be decoded, and `label` is the cause. */
   readonly isUndecoded?: true;
   /** Of such traffic in an HTTP request, as in `POST /gossip`. */

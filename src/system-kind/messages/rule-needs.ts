@@ -69,9 +69,11 @@ export function uncheckedRules(
     if (skipped.includes(rule.name))
       return [[rule.name, { cause: 'events.skipRules lists it', remedy: 'remove it from there' }]];
     const fields = lacking(rule.needs, all).join(', ').replaceAll('|', ' or ');
-    const [subject, action] = all[0]?.isInferred
-      ? ['the inferred mapping', 'run `dissent adapter --save-mapping`, and extend']
-      : ['events.messages', 'extend'];
+    // An unconfirmed mapping is already in the adapter, where its usual messages are not optional.
+    const [subject, action] =
+      all[0]?.isInferred && all.every(({ isOptional }) => isOptional)
+        ? ['the inferred mapping', 'run `dissent adapter --save-mapping`, and extend']
+        : ['events.messages', 'extend'];
     const remedy = `${action} the mapping (docs/protocol-rules.md)`;
     return fields ? [[rule.name, { cause: `${subject} lacks ${fields}`, remedy }]] : [];
   });

@@ -154,6 +154,9 @@ export const statelessProblems = (given: unknown): Problem[] =>
     'a list of types, such as [ClientRequest] or [{type: message, when: {kind: 0}}]',
   );
 
+export const batchProblems = (given: unknown): Problem[] =>
+  unless(isPath(given), ['batch'], given, 'the path of a list of messages, such as body.items');
+
 export const pairingProblems = (given: unknown): Problem[] =>
   unless(
     isMapping(given) &&

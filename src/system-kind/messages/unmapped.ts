@@ -39,6 +39,11 @@ export class UnmappedTypes {
     );
   }
 
+  /** Whether `events.stateless` names this type. */
+  declares(type: string): boolean {
+    return this.#stateless.some((one) => one.type === type);
+  }
+
   /** A request for votes that its mapping excludes by a flag is a pre-vote. */
   isStateless(type: string, fields?: unknown): boolean {
     const isDeclared = this.#stateless.some(

@@ -102,4 +102,12 @@ describe('a hunt without a mapping', () => {
       /rules of Raft or Paxos; an inferred mapping violates/,
     );
   });
+
+  it('saves no mapping that a run without faults violates', async () => {
+    const { cwd, edit, dissent } = unmappedRaft();
+    edit('raft.ts', '!this.isQuorum(this.votes.size)', 'this.ticksLeft < 0');
+    edit('raft.ts', '10 + 10 * Math.random()', '5 * Number(this.io.name.slice(1)) + 5');
+    assert.match(await dissent('adapter --save-mapping', 2), /even a run without faults violates/);
+    assert.doesNotMatch(readFileSync(join(cwd, 'dissent.yaml'), 'utf8'), /messages:/);
+  });
 });

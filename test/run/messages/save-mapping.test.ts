@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
+import { parse } from 'yaml';
 import { saveMapping, withProposal } from '#src/run/validate/save-mapping';
+import { eventProblems } from '#src/system-kind/events/schema';
+import { mappedIn } from '#src/system-kind/messages/mapping';
+import { checksOf, raft } from './streams.ts';
 
 describe('saving a proposed mapping', () => {
   const messages = '  messages:\n    vote: { term: t }\n';
@@ -33,6 +37,17 @@ describe('saving a proposed mapping', () => {
       assert.equal(withProposal(ofWindows(before), proposal), ofWindows(after));
     });
   }
+
+  it('saves a proposal as unconfirmed, and so as an inferred mapping', () => {
+    const [{ proposal }] = checksOf(raft());
+    for (const before of ['name: a\n', '{"name": "a"}', 'events:\n  unconfirmed: true\n']) {
+      const { events } = parse(withProposal(before, proposal));
+      assert.deepEqual(eventProblems(events), []);
+      assert.ok(mappedIn(events).every(({ isInferred }) => isInferred));
+    }
+    const confirmed = withProposal('name: a\n', proposal).replace(/.*# delete this line.*\n/, '');
+    assert.ok(!mappedIn(parse(confirmed).events).some(({ isInferred }) => isInferred));
+  });
 
   it('refuses what it cannot do safely', () => {
     for (const text of [

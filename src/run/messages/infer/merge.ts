@@ -88,6 +88,7 @@ export function extended(known: Inferred, later: Later): Inferred | undefined {
   });
   const isUsable =
     isDeepStrictEqual(known.pairing, later.traffic.pairing) &&
+    known.batch === later.traffic.batch &&
     messageProblems(messages).length === 0;
   return isUsable && !isDeepStrictEqual(result, known) ? result : undefined;
 }

@@ -10,7 +10,7 @@ import { buildSpec, type TestRequest } from '../../spec/build-spec.ts';
 import { isExcluded } from '../../spec/possible-faults.ts';
 import type { TestSpec } from '../../spec/spec.ts';
 import type { LiveFormat } from '../live.ts';
-import { type Proposal, proposalFor } from '../propose/propose.ts';
+import { type Proposal, proposalFor, sizeOf } from '../propose/propose.ts';
 
 interface Plan {
   /** In seconds. */
@@ -82,8 +82,6 @@ export function failoverSpec(
   const systemOptions = { ...lowered, ...Object(base.systemOptions) };
   return buildSpec({ ...base, sim, systemOptions, ...planOf(kind, options, base.nodes) }, 1);
 }
-
-const sizeOf = ({ mappings }: Proposal): number => Object.keys(mappings).length;
 
 /**
  * Improves the proposal of a first run, unless it is empty. Only the further runs are sure to have

@@ -39,9 +39,10 @@ export function matchesOf(
   const matcher = new Matcher(mappedIn({ messages: { [kind]: mapping } })[0] as Mapped);
   const asked = new Set<unknown>(requests.map(({ sample }) => sample));
   return samples.flatMap((sample) => {
-    const { label, request, fields } = sample.message;
+    const { label, qualified, request, fields } = sample.message;
     const content =
-      (mapping.type ? mapping.type === label : asked.has(request)) && matcher.match(fields);
+      (mapping.type ? [label, qualified].includes(mapping.type) : asked.has(request)) &&
+      matcher.match(fields);
     return content ? { sample, content } : [];
   });
 }

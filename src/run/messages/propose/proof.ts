@@ -15,6 +15,7 @@ import {
   stepsOf,
   valueAt,
 } from '../../../system-kind/messages/values.ts';
+import { withoutBatches } from './batches.ts';
 import { type Recorded, replay } from './recording.ts';
 
 /** What to do with a matched message. Undefined keeps it. */
@@ -192,7 +193,7 @@ export function unprovenRules(
   const reader = new MessageReader(mapped, () => undefined, {
     onMatch: (match) => matches.set(current, match),
   });
-  replay(messages, reader, (one) => {
+  replay(withoutBatches(messages, mapped[0]?.traffic.batch), reader, (one) => {
     current = one;
     matches.set(one, undefined);
     return {};

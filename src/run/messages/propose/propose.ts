@@ -14,18 +14,20 @@ import { RequestIds } from '../../../system-kind/messages/request-ids.ts';
 import { messageProblems } from '../../../system-kind/messages/schema.ts';
 import { stepsOf } from '../../../system-kind/messages/values.ts';
 import type { LiveFormat } from '../live.ts';
-import { lacksTie } from './ballot-order.ts';
+import { typedListsIn, withoutBatches } from './batches.ts';
+import { withDirections } from './directions.ts';
 import { forwardedTypes } from './forwarded.ts';
 import type { Contradiction, NoteField } from './matches.ts';
-import { paxosMappings } from './paxos.ts';
-import { withAcceptAsResponse, withPaxosNames } from './paxos-flow.ts';
+import { lacksTie } from './paxos/ballot-order.ts';
+import { withAcceptAsResponse, withPaxosNames } from './paxos/flow.ts';
+import { paxosMappings } from './paxos/paxos.ts';
+import type { PaxosMappings } from './paxos/single-decree.ts';
 import { unprovenRules } from './proof.ts';
 import { raftMappings } from './raft.ts';
 import { withTerms } from './raft-terms.ts';
-import { type Recording, recordingOf, replay, type Write } from './recording.ts';
+import { type Recorded, type Recording, recordingOf, replay, type Write } from './recording.ts';
 import { inferredPairing } from './request-ids.ts';
 import { type MessageType, type Sample, sampleOf, samplesOf, typesOf } from './samples.ts';
-import type { PaxosMappings } from './single-decree.ts';
 
 /** Why a field is not proposed, or how the run contradicts it. */
 export interface FieldNote {
@@ -88,7 +90,7 @@ function tried(guess: Guess, recording: Recording): Proposal {
 }
 
 /** Paired as the reader would pair them without `events.pairing`. */
-function samplesIn({ messages }: Recording): Sample[] {
+function samplesIn(messages: readonly Recorded[]): Sample[] {
   const samples = new Map<unknown, Sample>();
   const [ids, byId] = [new RequestIds([]), new Map<string, Sample>()];
   for (const one of messages.filter(({ message }) => !message.isUndecoded)) {
@@ -143,17 +145,33 @@ function pairedGuess(types: readonly MessageType[], samples: readonly Sample[]):
     const message = { ...one.message, request: copies.get(pairs.get(one)) };
     copies.set(one, { ...one, message, needsType: pairing.request === pairing.response });
   }
-  const guess = guessFor(typesOf([...copies.values()]), pairing);
+  const guess = guessFor(withDirections(typesOf([...copies.values()])), pairing);
   const paths = mappedIn({ messages: guess.mappings })
     .flatMap(({ kind, mapping }) => rolesOf(kind).flatMap((role) => mapping[role] ?? []))
     .map((path) => stepsOf(path).join('.'));
   return paths.some((path) => `${pairing.request}.`.startsWith(`${path}.`)) ? undefined : guess;
 }
 
+function proposalWith(recording: Recording, batch?: string): Proposal {
+  const samples = samplesIn(withoutBatches(recording.messages, batch));
+  const types = withDirections(typesOf(samples));
+  const guess = pairedGuess(types, samples) ?? guessFor(types);
+  return tried({ ...guess, traffic: { ...guess.traffic, ...(batch && { batch }) } }, recording);
+}
+
+/** Counts the kinds of message that a proposal maps. */
+export const sizeOf = ({ mappings }: Proposal): number => Object.keys(mappings).length;
+
 /** Guesses a Raft or Paxos mapping from captured traffic, and tries it on that traffic. */
 export function proposalFor(writes: readonly Write[], format: LiveFormat): Proposal {
   const recording = recordingOf(writes, format);
-  const samples = samplesIn(recording);
-  const types = typesOf(samples);
-  return tried(pairedGuess(types, samples) ?? guessFor(types), recording);
+  const plain = proposalWith(recording);
+  const lists = mappedIn({ messages: plain.mappings }).map(({ mapping: { entries = '' } }) =>
+    stepsOf(String(entries)).join('.'),
+  );
+  // A list is a batch if its items are several kinds of the protocol's messages.
+  const batched = typedListsIn(recording.messages)
+    .filter((path) => !lists.includes(path))
+    .map((path) => proposalWith(recording, path));
+  return batched.find((one) => sizeOf(one) >= Math.max(2, sizeOf(plain))) ?? plain;
 }

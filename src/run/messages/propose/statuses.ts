@@ -3,7 +3,7 @@
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { meets, scalarText } from '../../../system-kind/messages/values.ts';
 import { fractionOf, isData, isPositional } from './columns.ts';
-import { overlaps, type Paths } from './paxos-fields.ts';
+import { overlaps, type Paths } from './paxos/fields.ts';
 import {
   isNumeric,
   isStructure,

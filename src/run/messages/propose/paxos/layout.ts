@@ -3,7 +3,7 @@
  * such as `P2A(from, ballot, slot, command)`, have no names.
  */
 
-import { integerOf } from '../../../system-kind/messages/values.ts';
+import { integerOf } from '../../../../system-kind/messages/values.ts';
 import {
   bestOf,
   determines,
@@ -17,8 +17,7 @@ import {
   textAt,
   valuesAt,
   variesOnLinks,
-} from './columns.ts';
-import { namedBallot, partsOfBallot } from './paxos-fields.ts';
+} from '../columns.ts';
 import {
   isNumeric,
   isScalar,
@@ -29,7 +28,8 @@ import {
   preferred,
   type Sample,
   sole,
-} from './samples.ts';
+} from '../samples.ts';
+import { namedBallot, partsOfBallot } from './fields.ts';
 
 type Layout = Partial<Record<'ballot' | 'group' | 'slot' | 'value', string | undefined>>;
 

@@ -3,9 +3,9 @@
  * `[round, node]`, so no path leads to that ballot.
  */
 
-import type { MessageMappings } from '../../../system-kind/messages/mapping.ts';
-import { fractionOf, spreadOf, textAt, valuesAt } from './columns.ts';
-import { isScalar, type MessageType, pathsIn, sampleOf } from './samples.ts';
+import type { MessageMappings } from '../../../../system-kind/messages/mapping.ts';
+import { fractionOf, spreadOf, textAt, valuesAt } from '../columns.ts';
+import { isScalar, type MessageType, pathsIn, sampleOf } from '../samples.ts';
 
 /** Returns the prepares with each body as field `0`, if accept requests repeat those bodies. */
 export function withNestedBallot(

@@ -1,8 +1,8 @@
 /** The usual names of Paxos's messages and fields, and the parts of a ballot. */
 
-import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
-import { fieldsIn, scalarText } from '../../../system-kind/messages/values.ts';
-import { isFixedBy, textAt, valuesAt } from './columns.ts';
+import type { MessageMapping } from '../../../../system-kind/messages/mapping.ts';
+import { fieldsIn, scalarText } from '../../../../system-kind/messages/values.ts';
+import { isFixedBy, textAt, valuesAt } from '../columns.ts';
 import {
   type Fields,
   fieldNamed,
@@ -15,7 +15,7 @@ import {
   normalized,
   preferred,
   type Sample,
-} from './samples.ts';
+} from '../samples.ts';
 
 /** The field of a ballot, or the fields of its parts. */
 export type Paths = MessageMapping['ballot'];

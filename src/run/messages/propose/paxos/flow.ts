@@ -1,9 +1,9 @@
 /** Names the messages of Paxos by their order, where types are numbers or have other names. */
 
-import { isPositional, textAt } from './columns.ts';
-import { ballotAt, ballotFieldOf, names, partsOfBallot } from './paxos-fields.ts';
-import { withLayouts } from './paxos-layout.ts';
-import { commandIn, type MessageType, pathsIn, type Sample, valueIn } from './samples.ts';
+import { isPositional, textAt } from '../columns.ts';
+import { commandIn, type MessageType, pathsIn, type Sample, valueIn } from '../samples.ts';
+import { ballotAt, ballotFieldOf, names, partsOfBallot } from './fields.ts';
+import { withLayouts } from './layout.ts';
 
 /** By message. A paired response has that of its request. */
 type Ballots = ReadonlyMap<unknown, string>;

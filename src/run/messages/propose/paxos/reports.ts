@@ -1,11 +1,10 @@
 /** Finds the fields in which a promise reports its sender's acceptances. */
 
 import { precedes } from '#checkers/invariants/rank';
-import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
-import { entryKey, fieldsIn, keyedEntries } from '../../../system-kind/messages/values.ts';
-import { bestOf, fractionOf, isData, spreadOf, textAt } from './columns.ts';
-import { type Matched, matchesOf, type NoteField, responsesOf } from './matches.ts';
-import { ballotAt, namedBallot, names, overlaps, type Paths } from './paxos-fields.ts';
+import type { MessageMapping } from '../../../../system-kind/messages/mapping.ts';
+import { entryKey, fieldsIn, keyedEntries } from '../../../../system-kind/messages/values.ts';
+import { bestOf, fractionOf, isData, spreadOf, textAt } from '../columns.ts';
+import { type Matched, matchesOf, type NoteField, responsesOf } from '../matches.ts';
 import {
   entriesIn,
   type Fields,
@@ -20,7 +19,8 @@ import {
   type Sample,
   sole,
   valueIn,
-} from './samples.ts';
+} from '../samples.ts';
+import { ballotAt, namedBallot, names, overlaps, type Paths } from './fields.ts';
 import type { PaxosMappings } from './single-decree.ts';
 
 /** Zero and below stand for no acceptance. */

@@ -2,9 +2,9 @@
  * Tells a promise or an acceptance from a refusal, and which fields repeat those of its request.
  */
 
-import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
-import { usualFlagIn } from './behaviour.ts';
-import { fractionOf, textAt, valuesAt } from './columns.ts';
+import type { MessageMapping } from '../../../../system-kind/messages/mapping.ts';
+import { usualFlagIn } from '../behaviour.ts';
+import { fractionOf, textAt, valuesAt } from '../columns.ts';
 import {
   consentIn,
   isScalar,
@@ -13,8 +13,8 @@ import {
   pathsIn,
   type Sample,
   samplesOf,
-} from './samples.ts';
-import { isNamedLikeStatus, usualStatusIn } from './statuses.ts';
+} from '../samples.ts';
+import { isNamedLikeStatus, usualStatusIn } from '../statuses.ts';
 
 /** A type with the fields of its group, ballot and slot. */
 export interface Placed {
@@ -94,6 +94,25 @@ export const echoesBallot = (responses: Placed, requests: Placed, phases: Phases
       textAt(one, responses.place.ballot) ===
       textAt(one.message.request as Sample, requests.place.ballot),
   ) > 0.5;
+
+/**
+ * Returns a promise that does not repeat the ballot of a prepare, if most do not. Only the first on
+ * each link counts, because a later one may report an acceptance of the same proposer.
+ */
+export function promiseWithoutBallot(promises: Placed, prepares: Placed): Sample | undefined {
+  const prepared = new Set(
+    prepares.type.samples.map((one) => `${one.message.from} ${textAt(one, prepares.place.ballot)}`),
+  );
+  const byLink = Map.groupBy(
+    promises.type.samples,
+    (one) => `${one.message.from} ${one.message.to} ${textAt(one, promises.place.group)}`,
+  );
+  const firsts = [...byLink.values()].flatMap((own) => own.slice(0, 1));
+  const others = firsts.filter(
+    (one) => !prepared.has(`${one.message.to} ${textAt(one, promises.place.ballot)}`),
+  );
+  return 2 * others.length > firsts.length ? others[0] : undefined;
+}
 
 /**
  * Whether responses repeat the slot of their request. A field with another name than the request's

@@ -1,14 +1,8 @@
 /** Guesses the messages of Paxos from the names in its papers, or else from their values. */
 
-import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
-import { integerOf, scalarText } from '../../../system-kind/messages/values.ts';
-import { withBallotOrder, withTieBreaker } from './ballot-order.ts';
-import { withBareBallot, withNestedBallot } from './bare-ballot.ts';
-import { matchesOf, type NoteField } from './matches.ts';
-import { ballotAt, ballotFieldOf, names, overlaps, partsOfBallot } from './paxos-fields.ts';
-import { withLayouts } from './paxos-layout.ts';
-import { checkedReports } from './paxos-reports.ts';
-import { echoesBallot, echoesSlot, type Placed, successIn } from './paxos-responses.ts';
+import type { MessageMapping, MessageMappings } from '../../../../system-kind/messages/mapping.ts';
+import { integerOf, scalarText } from '../../../../system-kind/messages/values.ts';
+import { matchesOf, type NoteField } from '../matches.ts';
 import {
   commandIn,
   fieldNamed,
@@ -20,10 +14,23 @@ import {
   pathsIn,
   refusalWord,
   responseWord,
+  type Sample,
   samplesOf,
   selected,
   valueIn,
-} from './samples.ts';
+} from '../samples.ts';
+import { withBallotOrder, withTieBreaker } from './ballot-order.ts';
+import { withBareBallot, withNestedBallot } from './bare-ballot.ts';
+import { ballotAt, ballotFieldOf, names, overlaps, partsOfBallot } from './fields.ts';
+import { withLayouts } from './layout.ts';
+import { checkedReports } from './reports.ts';
+import {
+  echoesBallot,
+  echoesSlot,
+  type Placed,
+  promiseWithoutBallot,
+  successIn,
+} from './responses.ts';
 import { groupedByKey, type PaxosMappings } from './single-decree.ts';
 
 /** How the messages tell instances of Paxos apart. */
@@ -102,18 +109,19 @@ function responseTo(
   [prepare, accept]: readonly [MessageType, MessageType],
   types: readonly MessageType[],
   instances: Instances,
+  note: NoteField,
 ): MessageMapping | undefined {
   const isNamed = request === prepare ? isPromise : isAccepted;
   const placed = (type: MessageType): Placed => ({ type, place: placeIn(type, instances) });
   const phases = [placed(prepare), placed(accept)] as const;
   const conditionOf = (type: MessageType): MessageMapping['when'] =>
     successIn(placed(type), placed(request), phases);
-  const separate = types.find(
-    (one) =>
-      isNamed(one.name) &&
-      ballotFieldOf(one) &&
-      one.samples.some(({ message }) => !message.request),
+  const unpaired = types.filter(
+    (one) => isNamed(one.name) && one.samples.some(({ message }) => !message.request),
   );
+  const withoutBallot = (type: MessageType): Sample | undefined =>
+    request === prepare ? promiseWithoutBallot(placed(type), placed(prepare)) : undefined;
+  const separate = unpaired.find((one) => ballotFieldOf(one) && !withoutBallot(one));
   if (separate) {
     const { place } = placed(separate);
     const slot = echoesSlot(placed(separate), placed(request)) ? place.slot : undefined;
@@ -128,6 +136,13 @@ function responseTo(
     // An untyped response may also refuse by a field that this run never set.
     if (paired.selector.type) return { ...paired.selector, ballot };
   }
+  const [sample] = unpaired.flatMap((one) => withoutBallot(one) ?? []);
+  if (sample)
+    note(
+      'promise.ballot',
+      `${sample.message.label} does not repeat the ballot of its prepare, so a proposer may count a late promise for another ballot`,
+      { samples: [sample], isMapped: false },
+    );
   return undefined;
 }
 
@@ -238,8 +253,9 @@ function phaseMappings(
   prepare: MessageType,
   accept: MessageType,
   instances: Instances,
+  note: NoteField,
 ): PaxosMappings {
-  const promise = responseTo(prepare, [prepare, accept], types, instances);
+  const promise = responseTo(prepare, [prepare, accept], types, instances, note);
   const asked = { ...prepare.selector, ...placeIn(prepare, instances) };
   const proposal = withValue(accept, instances);
   // Unless both name the slot, it only says where the sender's log ends.
@@ -252,7 +268,7 @@ function phaseMappings(
       promise: { ...promise, ...forAllSlots },
     }),
     accept: proposal,
-    accepted: responseTo(accept, [prepare, accept], types, instances),
+    accepted: responseTo(accept, [prepare, accept], types, instances, note),
     decide: decisionIn(types, accept, instances),
   };
 }
@@ -268,7 +284,7 @@ export function paxosMappings(all: readonly MessageType[], note: NoteField): Mes
   const instances = phases && instancesOf(...phases);
   if (!phases || !instances) return {};
   const samples = samplesOf(types);
-  const found = withTieBreaker(phaseMappings(types, ...phases, instances), samples);
+  const found = withTieBreaker(phaseMappings(types, ...phases, instances, note), samples);
   if (!(found.promise ?? found.accepted ?? found.accept?.value)) return {};
   const reports = checkedReports(found, instances.parts, samples, note);
   const mappings = withBallotOrder(

@@ -1,10 +1,10 @@
 /** Finds out from the acceptors' responses how ballots of the same round are ordered. */
 
 import { precedes } from '#checkers/invariants/rank';
-import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
-import { hasOneSenderPerValue, isFixedBy, textAt, valuesAt } from './columns.ts';
-import { type Matched, matchesOf, responsesOf } from './matches.ts';
-import { isScalar, parentOf, pathsIn, type Sample, sole } from './samples.ts';
+import type { MessageMapping } from '../../../../system-kind/messages/mapping.ts';
+import { hasOneSenderPerValue, isFixedBy, textAt, valuesAt } from '../columns.ts';
+import { type Matched, matchesOf, responsesOf } from '../matches.ts';
+import { isScalar, parentOf, pathsIn, type Sample, sole } from '../samples.ts';
 import type { PaxosMappings } from './single-decree.ts';
 
 type Change = readonly [earlier: string, later: string];

@@ -1,8 +1,8 @@
 /** Checks that a Paxos with keys and without slots decides one value for each key. */
 
-import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
-import { type Matched, matchesOf, type NoteField, responsesOf } from './matches.ts';
-import type { Sample } from './samples.ts';
+import type { MessageMapping } from '../../../../system-kind/messages/mapping.ts';
+import { type Matched, matchesOf, type NoteField, responsesOf } from '../matches.ts';
+import type { Sample } from '../samples.ts';
 
 export type PaxosMappings = Partial<
   Record<'prepare' | 'promise' | 'accept' | 'accepted' | 'decide', MessageMapping | undefined>
