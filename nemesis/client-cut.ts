@@ -21,7 +21,6 @@ export const clientCut: ShippedFault<z.infer<typeof schema>> = {
   schema,
   group: 'cuts',
   storageEffect: () => 'none',
-  isUsual: true,
   state: 'no clients',
   texture: 'diagonal',
   sentence: (subject, { style }) =>

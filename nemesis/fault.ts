@@ -125,11 +125,6 @@ export interface Fault<Parameters = unknown> {
   readonly group?: FaultGroup;
   /** Most bugs need a fault of this severity, so half of all generated tests include one. */
   readonly isGrave?: true;
-  /**
-   * It needs no privileges and every system must tolerate it, so hunts on real clusters use it by
-   * default.
-   */
-  readonly isUsual?: true;
   /** The state of an affected node in charts, such as `killed`. Default: the kind. */
   readonly state?: string;
   /** Default: `dots`. */

@@ -28,7 +28,6 @@ export const flapping: ShippedFault<Flapping> = {
   schema,
   group: 'cuts',
   storageEffect: () => 'none',
-  isUsual: true,
   texture: 'diagonal',
   sentence: ({ who }) => `the links of ${who} are repeatedly partitioned and healed`,
   plans(nodes, random) {

@@ -96,7 +96,6 @@ export const kill: ShippedFault<Kill> = {
   group: 'processes',
   storageEffect: () => 'delays',
   isGrave: true,
-  isUsual: true,
   state: 'killed',
   stopsNodes: true,
   texture: 'cross',

@@ -32,7 +32,6 @@ const ofAnyType: ShippedFault<Loss> = degraded(
     summary: 'drops messages on the links of nodes; over TCP this appears as retransmission delay',
     schema,
     group: 'links',
-    isUsual: true,
     state: 'losing',
     quantity: { unit: 'share', of: (share) => ({ kind: 'loss', direction: 'both', loss: share }) },
     sentence: (subject, { direction, loss, type }) =>

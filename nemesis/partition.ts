@@ -218,7 +218,6 @@ export const partition: ShippedFault<Partition> = {
   group: 'cuts',
   storageEffect: () => 'none',
   isGrave: true,
-  isUsual: true,
   texture: 'diagonal',
   sentence(subject, parameters) {
     const { type, style, shape } = parameters;

@@ -19,7 +19,6 @@ export const pause: ShippedFault<z.infer<typeof schema>> = {
   group: 'processes',
   storageEffect: () => 'delays',
   isGrave: true,
-  isUsual: true,
   state: 'paused',
   stopsNodes: true,
   texture: 'upright',

@@ -21,7 +21,6 @@ export const reset: ShippedFault<Reset> = {
   schema,
   group: 'links',
   storageEffect: () => 'none',
-  isUsual: true,
   sentence: ({ who }) => `the connections of ${who} are reset repeatedly`,
   plans: (nodes, random) => {
     const everyMs = 200 + random.below(801);

@@ -26,7 +26,6 @@ export const slowLink: ShippedFault<SlowLink> = degraded(
     summary: 'adds latency and jitter to the links of nodes, in one or both directions',
     schema,
     group: 'links',
-    isUsual: true,
     state: 'delayed',
     quantity: {
       unit: 'ms',

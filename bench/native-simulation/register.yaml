@@ -5,7 +5,7 @@ workloads: [register]
 command: target/release/register {dir} {client} {peers}
 peerPorts: [client]
 peers: '{host}:{port}'
-hunt: { faults: [power-loss], nodes: [3] }
+hunt: { nodes: [3] }
 client:
   read: { send: [GET, '{key}'] }
   write: { send: [SET, '{key}', '{value}'] }

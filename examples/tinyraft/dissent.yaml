@@ -11,8 +11,6 @@ client:
   leader: { field: leader }
 electionTimeoutMs: 500
 maxValueSize: 1024
-hunt:
-  faults: [power-loss]
 events:
   leader: 'became leader in term (?<term>\d+)'
   candidate: 'became candidate in term (?<term>\d+)'

@@ -154,6 +154,8 @@ export interface Evidence {
   readonly liveness?: LivenessEvidence;
   /** A likely cause, with its remedy. */
   readonly advice?: string;
+  /** How a design gives up the faults that preceded the failure. */
+  readonly exclusion?: string;
 }
 
 /** A property of the system that decides what the rules require of it. */

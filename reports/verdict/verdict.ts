@@ -192,7 +192,7 @@ function headlineOf(kind: VerdictKind, results: Results): Headline {
 /** The strings are not escaped, and may contain untrusted names. */
 export function verdictOf(results: Results): Verdict {
   const kind = kindOf(results);
-  const advice = adviceOf(results);
+  const advice = adviceOf(results).concat(results.evidence?.exclusion ?? []);
   const why = [
     ...(kind === 'valid' ? evidence(results) : reasonsOf(results)),
     ...(kind === 'valid' ? caveats(results) : ineffectiveFaults(results)),

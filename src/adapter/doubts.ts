@@ -1,10 +1,11 @@
 /** Which checks for faults without effect apply to the local nodes of a user's adapter. */
 
 import type { Doubts } from '../cluster/doubts.ts';
+import { exclusionsOf } from './hunt-space.ts';
 import type { System } from './system.ts';
 
 export function doubtsAbout(system: System): Doubts {
-  const { engine, excludeFaults = [], network, addresses, clientProgram } = system;
+  const { engine, network, addresses, clientProgram } = system;
   // The processes of a container belong to its engine.
   if (engine !== undefined) return {};
   // `network: proxies` vouches for the proxies.
@@ -14,7 +15,7 @@ export function doubtsAbout(system: System): Doubts {
   const ports = clientProgram === undefined ? 'all-ports' : 'peer-port';
   return {
     foreignServer: true,
-    strayFiles: !excludeFaults.some((kind) => kind === 'kill' || kind === 'power-loss'),
+    strayFiles: !exclusionsOf(system).some((kind) => kind === 'kill' || kind === 'power-loss'),
     udp: mayBypass,
     shortConnections: mayBypass && !hasRelays ? ports : undefined,
   };

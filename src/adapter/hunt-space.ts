@@ -1,4 +1,4 @@
-/** What an adapter lets hunts vary. */
+/** What an adapter lets hunts vary, and which faults it excludes. */
 
 import { defaultOptions } from './groups.ts';
 import { fixedSize } from './listen/declared.ts';
@@ -13,4 +13,11 @@ export function huntSpaceOf(system: System, options: Options = {}): HuntSpace {
   const isSingle = system.defaults?.nodes === 1 && system.groups === undefined;
   const size = fixedSize(system) ?? (isSingle ? 1 : undefined);
   return size === undefined ? (declared ?? {}) : { nodes: [size], ...declared };
+}
+
+/** The fault kinds that the adapter lists in `excludeFaults`, given the options of a test. */
+export function exclusionsOf(system: System, options: unknown = {}): readonly string[] {
+  const { excludeFaults = [] } = system;
+  if (typeof excludeFaults !== 'function') return excludeFaults;
+  return excludeFaults({ ...defaultOptions(system), ...Object(options) });
 }

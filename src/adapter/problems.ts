@@ -259,6 +259,10 @@ export const systemSchema = fieldsOf(
     digest: aFunction,
     needsRestart: aFunction,
     maintenance: z.record(z.string(), aFunction, 'functions by operation name'),
+    excludeFaults: allowed(
+      z.union([faultKinds, aFunction]),
+      `a list of ${shippedKinds.join(', ')}; or a function that returns one`,
+    ),
     // Checked below, like `groups`.
     hunt: z.unknown(),
     connect: aFunction,

@@ -285,8 +285,8 @@ export interface Digest {
 /** What hunts may vary. Whatever the command line sets stays fixed. */
 export interface HuntSpace {
   /**
-   * The fault kinds that it tolerates besides network faults, kills and pauses, such as
-   * `power-loss`, `disk` and `clock`.
+   * `[damage]` if the system tolerates corrupted files. Hunts use every other fault kind unless
+   * `excludeFaults` lists it.
    */
   readonly faults?: readonly string[];
   /** The cluster sizes to choose from; repeat one to make it more likely. Default: 3 to 5. */
@@ -517,10 +517,11 @@ export interface System extends NodeSetup, ClientSide {
    */
   needsRestart?(at: At): Promise<boolean>;
   /**
-   * Fault kinds that the system is not meant to survive, such as `kill` for a store in memory. They
-   * are injected only if they are named. `kill` also excludes the other faults that restart a node.
+   * The fault kinds that the system is not meant to survive, such as `kill` for a store in memory;
+   * a function if they depend on the options. No command injects them. `kill` also excludes the
+   * other faults that restart a node.
    */
-  readonly excludeFaults?: readonly string[];
+  readonly excludeFaults?: readonly string[] | ((options: Options) => readonly string[]);
   /**
    * The outages that the system must serve through: `minority`, `backups`, `none` or a number of
    * nodes.

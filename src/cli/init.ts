@@ -135,7 +135,6 @@ const clientTodo =
 function huntLines(preset?: string): readonly string[] {
   const example = (key: keyof typeof eventKinds): string => `${key}: '${eventKinds[key].example}'`;
   return [
-    'hunt: { faults: [power-loss] }     # so that hunts find a missing fsync; remove it if writes need not survive a power loss',
     '# For Raft or Paxos, `dissent adapter --world sim` proposes invariants from JSON or gRPC messages.',
     '# Log lines enable them too: see docs/protocol-rules.md',
     ...(preset === undefined

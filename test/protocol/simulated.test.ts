@@ -240,9 +240,6 @@ ${leads}`,
         'events.commit matches no line',
       ],
     );
-    assert.match(
-      JSON.stringify(checks),
-      /3 nodes start.*candidate=n\d term=1.*power-loss is not declared/,
-    );
+    assert.match(JSON.stringify(checks), /3 nodes start.*candidate=n\d term=1/);
   });
 });

@@ -18,7 +18,7 @@ const endsLease = 'this.transferTerm = this.log.term;';
  * wait for the lease, so a leader that has begun one no longer uses it.
  */
 const lease: readonly Edit[] = [
-  ['[power-loss, clock]', '[power-loss]'],
+  ['\nhunt:', '\nexcludeFaults: [clock]$&'],
   ['transfer, membership]', 'transfer]'],
   ['  ticks = 0;', '$&\n  transferTerm = 0;\n  sentAt = [-Infinity];'],
   ['this.round++;', 'this.sentAt[++this.round] = this.io.now;'],

@@ -12,7 +12,7 @@ export const onMessage = (text: string): Edit => [
   `$&\n    ${text}`,
 ];
 
-export const withoutClockFaults: Edit = ['[power-loss, clock]', '[power-loss]'];
+export const withoutClockFaults: Edit = ['\nhunt:', '\nexcludeFaults: [clock]$&'];
 
 /** Followers echo a stamp of each append, so the leader knows since when a quorum follows it. */
 const stamps = (stamp: string): Edit[] => [
@@ -86,10 +86,10 @@ export const clockTimers: readonly Edit[] = [
   ],
 ];
 
-/** An adapter with only a register and the default faults, for which a hunt draws other tests. */
+/** An adapter with only a register and no varied options, for which a hunt draws other tests. */
 export const plainAdapter: readonly Edit[] = [
   [', delete, add, append]', ']'],
-  ['hunt:\n  faults: [power-loss, clock]\n  options: { batch: [2, 64] }\n', ''],
+  ['hunt:\n  options: { batch: [2, 64] }\n', ''],
 ];
 
 /** Every twentieth write replaces all records with one. */

@@ -4,5 +4,3 @@ stepped:
   operations: [read, write, cas]
 leaderless: true
 electionTimeoutMs: 1000 # about the longest wait before a coordinator retries
-hunt:
-  faults: [power-loss, clock]

@@ -3,8 +3,6 @@ stepped:
   module: ./paxos.ts
   operations: [read, write, cas]
 electionTimeoutMs: 1000
-hunt:
-  faults: [power-loss, clock]
 events:
   messages:
     prepare: { type: Prepare, ballot: ballot }

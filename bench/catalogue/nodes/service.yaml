@@ -6,7 +6,6 @@ stepped:
 electionTimeoutMs: 1000
 options: { batch: 64, snapshotEvery: 1000, chunks: 1 }
 hunt:
-  faults: [power-loss, clock]
   options: { batch: [2, 64], snapshotEvery: [5, 20, 1000], chunks: [1, 3] }
 events:
   stateless: [Chunk, ChunkReply]

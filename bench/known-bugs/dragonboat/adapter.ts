@@ -47,7 +47,6 @@ const system: System = {
   maintenance,
   transfer: ({ node }, from) => call(from, { op: 'transfer', node }),
   hunt: {
-    faults: ['power-loss'],
     options: { machine: ['memory', 'disk'] },
     limits: { snapshot: [8, 32] },
     coverage: { snapshot: 'starts to restore snapshot' },

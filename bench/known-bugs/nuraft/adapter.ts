@@ -39,7 +39,6 @@ const system: System = {
     snapshot: /^installed snapshot (?<index>\d+)/,
   },
   hunt: {
-    faults: ['power-loss'],
     limits: { snapshot: [4, 16], trailing: [2, 8], batch: [1, 4] },
   },
 };

@@ -61,7 +61,6 @@ const system: System = {
   peerPorts: ['client'],
   tolerates: 'minority',
   hunt: {
-    faults: ['power-loss'],
     options: { 'log-max-file-size': [2000, 8000, 64_000] },
     limits: {
       'log-max-cache-size': [1000],

@@ -131,6 +131,6 @@ const system: System = {
   demote: (at, leader) => assign(at, leader, roles.standby),
   promote: (at, leader) => assign(at, leader),
   transfer: (to, from) => call(from, 'transfer', to.number),
-  hunt: { faults: ['power-loss'], limits: { snapshot: [4, 16], trailing: [8, 32] } },
+  hunt: { limits: { snapshot: [4, 16], trailing: [8, 32] } },
 };
 export default system;

@@ -34,7 +34,6 @@ const system: System = {
   transfer: ({ node }, from) =>
     call(from, { op: 'transfer', node, address: hostPort(from.peer(node)) }),
   hunt: {
-    faults: ['power-loss'],
     limits: { snapshot: [4, 16], trailing: [2, 8], batch: [1, 4] },
     coverage: { snapshot: 'Installed remote snapshot' },
   },

@@ -31,7 +31,6 @@ const system = {
   ...operations,
   events: { preset: 'openraft', apply: /^applied (?<index>\d+) (?<value>\w+)/ },
   hunt: {
-    faults: ['power-loss'],
     limits: { snapshot: [4, 16], trailing: [2, 8], batch: [1, 4], chunkBytes: [128, 1024] },
     coverage: { snapshot: 'installed snapshot' },
   },

@@ -8,7 +8,6 @@ options: { bug: none, snapshotEntries: 10000, batch: 1048576, preVote: false }
 leads: { GET: /status, field: leads }
 transfer: { POST: '/admin/transfer/{number}' }
 hunt:
-  faults: [power-loss]
   limits: { snapshotEntries: [5, 50], batch: [1, 256] }
   options: { preVote: [false, true] }
   coverage: { snapshot: installed snapshot at }

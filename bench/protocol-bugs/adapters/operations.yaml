@@ -18,7 +18,6 @@ promote: { POST: '/admin/promote/{number}' }
 transfer: { POST: '/admin/transfer/{number}' }
 maintenance: { snapshot: { POST: /admin/snapshot } }
 hunt:
-  faults: [power-loss, disk]
   limits: { snapshotEntries: [5, 50], batch: [1, 256] }
   coverage: { snapshot: installed snapshot at }
 client:

@@ -7,7 +7,6 @@ env: { PLANTED_BUG: '{bug}' }
 options: { bug: none, snapshotEntries: 10000, batch: 1 }
 leads: { GET: /status, field: leads }
 hunt:
-  faults: [power-loss]
   limits: { snapshotEntries: [5, 50] }
   options: { batch: [1, 4] }
   coverage: { snapshot: installed snapshot at }

@@ -7,7 +7,6 @@ env: { PLANTED_BUG: '{bug}' }
 options: { bug: none, snapshotEntries: 10000, batch: 1048576, preVote: false }
 leads: { GET: /status, field: leads }
 hunt:
-  faults: [power-loss]
   limits: { snapshotEntries: [5, 50], batch: [1, 256] }
   coverage: { snapshot: installed snapshot at }
 client:

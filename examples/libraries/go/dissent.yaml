@@ -7,5 +7,4 @@ electionTimeoutMs: 1000 # ten ticks
 events: { messages: etcd }
 options: { snapshotEvery: 1000, batchBytes: 65536, preVote: false }
 hunt:
-  faults: [power-loss, clock]
   options: { snapshotEvery: [4, 16, 1000], batchBytes: [1, 65536], preVote: [false, false, true] }

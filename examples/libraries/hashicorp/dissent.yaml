@@ -8,5 +8,4 @@ electionTimeoutMs: 1000
 events: { messages: hashicorp-raft }
 options: { snapshotEvery: 1000, trailingLogs: 10240, batch: 64, preVote: true, fastPath: true, oldSnapshots: true }
 hunt:
-  faults: [power-loss, clock]
   options: { snapshotEvery: [4, 1000], trailingLogs: [2, 10240], batch: [4, 64], preVote: [false, true] }

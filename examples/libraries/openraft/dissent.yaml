@@ -6,7 +6,6 @@ stepped:
 electionTimeoutMs: 1000 # The leader's lease. A follower's own timeout begins when that ends.
 options: { batch: 300, snapshotEvery: 1000, preVote: false, heartbeatMs: 500, minTimeoutMs: 600 }
 hunt:
-  faults: [power-loss, clock]
   options: { batch: [4, 300], snapshotEvery: [4, 16, 1000], preVote: [false, false, true] }
 events:
   stateless: [PreVote, Transfer]

@@ -7,7 +7,6 @@ stepped:
 electionTimeoutMs: 1000 # ten ticks
 options: { batch: 1 }
 hunt:
-  faults: [power-loss, clock]
   options: { batch: [1, 4] }
 # Sequence Paxos sends no slots with its entries, so values cannot be compared.
 events:

@@ -5,7 +5,6 @@ stepped:
 electionTimeoutMs: 1000 # ten ticks
 options: { batch: 64 }
 hunt:
-  faults: [power-loss, clock]
   options: { batch: [2, 64] }
 events:
   messages:

@@ -31,7 +31,8 @@ const sectionsOf: Readonly<Record<string, readonly string[]>> = {
 
 /** The fields that have no row on that page. */
 const others: Readonly<Record<string, string>> = {
-  'hunt.faults': 'Further fault kinds that the system must survive, such as power-loss.',
+  'hunt.faults':
+    '[damage] if the system tolerates corrupted files. Other faults are on by default.',
   'hunt.nodes': 'The cluster sizes to choose from (default: 3 to 5).',
   'hunt.options': 'The values to choose from, by option.',
   'hunt.limits': 'Tiny values for batch, cache and segment sizes, by option.',

@@ -30,7 +30,9 @@ function weaknessOf({ spec, folder, results: { resources, cost } }: MeasuredRun)
   if (resources?.total.diskBytesPerOp === 0) return { loss: 'kill', why: 'wrote nothing to disk' };
   if (spec.world === 'real' && leftNoData(folder))
     return { loss: 'kill', why: 'left its data directories empty' };
-  const loss = ['kill', 'power-loss'].find((kind) => isExcluded(kind, [spec.system]));
+  const loss = ['kill', 'power-loss'].find((kind) =>
+    isExcluded(kind, [spec.system], spec.systemOptions),
+  );
   if (loss !== undefined) return { loss, why: `excludes the fault ${loss}` };
   const isUnsynced = cost.fsyncsPerOp === 0 || resources?.fsyncs === 0;
   return isUnsynced ? { loss: 'power-loss', why: 'called no fsync' } : undefined;

@@ -201,7 +201,7 @@ class Subject implements MeasuredSystem {
       throw new BadInput(`${this.name} has no leader to fail over from`);
     }
     for (const way of request.ways) {
-      const why = whyImpossible(way, this.#kind, request.world);
+      const why = whyImpossible(way, this.#kind, spec);
       if (why !== undefined) this.impossible.set(way, why);
     }
     if (this.possible.length > 0) return;

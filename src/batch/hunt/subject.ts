@@ -119,7 +119,7 @@ export function canHave(name: string, kind: string, options: unknown = {}): bool
   const parsed = system.running && system.options.safeParse(options).data;
   const running = parsed === undefined ? undefined : system.running?.(parsed);
   const possible = running?.faults ?? possibleKinds(system, options);
-  return possible.includes(kind) && !isExcluded(kind, [name]);
+  return possible.includes(kind) && !isExcluded(kind, [name], options);
 }
 
 /** Returns the system's own defaults for tests, given its options. */

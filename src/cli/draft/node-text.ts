@@ -10,10 +10,8 @@ const headOf = (page: string, name: string, build?: string): readonly string[] =
   ...(build ? [fields({ build })] : []),
 ];
 
-const faultLines = [
-  'hunt: { faults: [power-loss, clock] }     # remove clock if safety depends on leases',
-  '# excludeFaults: [kill]     # if the node writes nothing',
-];
+const faultLine =
+  '# excludeFaults: [kill]     # if the node writes nothing; [clock] if safety depends on leases';
 
 const storeAbilities = [
   "  operations: [read, write, cas, delete, add, append]     # those of the glue's Store",
@@ -32,7 +30,7 @@ export const steppedText = (
     ...abilities,
     `electionTimeoutMs: ${electionTimeoutMs}     # ${hasTicks ? 'ten ticks' : 'a guess, which `dissent adapter` checks by measuring'}`,
     ...(options ? [`options: ${options}`] : []),
-    ...faultLines,
+    faultLine,
     '',
   ].join('\n');
 
@@ -46,6 +44,6 @@ export const maelstromText = (
     `  durable: ${isDurable}     # whether it keeps its state in $DISSENT_DATA_DIR, and may be restarted`,
     `${events ? '' : '# '}tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down; without failover: backups or none`,
     "# electionTimeoutMs: 300     # the nodes' shortest election timeout",
-    ...(isDurable ? faultLines : []),
+    ...(isDurable ? [faultLine] : []),
     events,
   ].join('\n');

@@ -9,8 +9,7 @@ const request = (f: string, ...values: readonly string[]): string =>
 const rest = String.raw`
 # electionTimeoutMs: 1000     # the library's shortest election timeout; if omitted, it is measured
 tolerates: minority
-hunt: { faults: [power-loss] }     # finds a missing fsync
-# excludeFaults: [kill]     # in place of the line above, if the library stores nothing
+# excludeFaults: [kill]     # if the library stores nothing
 values: integers     # this line and the next keep commands short; to test long ones, remove both
 maxValueSize: 24
 

@@ -115,7 +115,7 @@ const optionalFields = [
   "cwd: '{dir}'     # if it writes to its working directory",
   'listen: [127.0.0.1:8001, 127.0.0.1:8002, 127.0.0.1:8003]     # if its addresses are fixed',
   "ready: { run: 'true' }     # if it listens only on UDP",
-  'excludeFaults: [kill]     # if it keeps its state only in memory; then also remove `hunt`',
+  'excludeFaults: [kill]     # if it keeps its state only in memory',
   'tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down',
 ];
 

@@ -33,6 +33,7 @@ import { recordsOf } from '../rules/probes.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { nodesIn } from '../spec/spares.ts';
 import { readBallots } from '../states/ballots.ts';
+import { exclusionAdvice } from '../storage/exclusion-advice.ts';
 import { neverStoredAdvice } from '../storage/never-stored.ts';
 import { readThreads } from '../threads/file.ts';
 import { withBackgroundFaults } from './background-faults.ts';
@@ -188,6 +189,14 @@ function stallEvidence(
   return lost ? { steps: [...steps, lost], advice: lostMessageAdvice } : { steps };
 }
 
+/** Returns the likely cause, and how to give up a fault unless that cause already says so. */
+function adviceFor(recorded: Recorded, results: Results, harm: Harm, cause: string | undefined) {
+  const failedAtMs = harm.betweenMs?.[1];
+  const advice = neverStoredAdvice(recorded, failedAtMs) ?? cause;
+  if (advice?.includes('excludeFaults')) return { advice };
+  return { advice, exclusion: exclusionAdvice(results, failedAtMs) };
+}
+
 /** Reads the events of a run and, if it failed, adds the evidence for that to its results. */
 export async function explainRun(
   recorded: Recorded,
@@ -242,8 +251,8 @@ export async function explainRun(
   ].sort((a, b) => a.timeMs - b.timeMs);
   const steps = withBackgroundFaults(observed, spec, list);
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
-  const advice = neverStoredAdvice(recorded, harm.betweenMs?.[1]) ?? own?.advice ?? ofStall.advice;
-  const evidence = { headline, harm, steps, ...withoutUndefined({ advice, liveness }) };
+  const advice = adviceFor(recorded, results, harm, own?.advice ?? ofStall.advice);
+  const evidence = { headline, harm, steps, ...withoutUndefined({ ...advice, liveness }) };
   return {
     results: { ...results, evidence },
     events: { ...events, ...(threads && { threads }) },

@@ -182,7 +182,8 @@ export async function probeOldData(
   const repeatsFinalReads = step !== 'healed' && spec.workloadVersion !== undefined;
   if (!sentinel?.isStored && !repeatsFinalReads) return true;
   // A store in memory is not meant to keep its data through a kill.
-  if (injectedKinds(given).some((kind) => isExcluded(kind, [spec.system]))) return true;
+  if (injectedKinds(given).some((kind) => isExcluded(kind, [spec.system], spec.systemOptions)))
+    return true;
   const mayBeStale =
     workload.finalReads?.mayBeStale === true || allowsStaleReads(spec.consistencyModels);
   // A stale replica may need the absent nodes to catch up.

@@ -32,6 +32,7 @@ import {
   isKeptHere,
   needsPeers,
   possibleKinds,
+  refuseExcluded,
   refuseOnRunningCluster,
 } from './possible-faults.ts';
 import { warnOfIgnoredOptions, withWorkBudget } from './sim-options.ts';
@@ -254,6 +255,7 @@ function refuseUnrunnable(spec: TestSpec, system: SystemKind): void {
   refuseMisfits(spec, system);
   refuseLargeValues(spec, system);
   refuseUnknownGroups(spec, system);
+  refuseExcluded(spec);
   if (system.refusesFaults && spec.nemesis.length + spec.schedule.length > 0)
     throw new BadInput(system.refusesFaults);
 }
@@ -337,7 +339,7 @@ function kindsOf(request: TestRequest, system: SystemKind, nodes: number): reado
     (kind) =>
       kind !== 'none' &&
       isPossible(kind) &&
-      (nemesis.includes(kind) || !isExcluded(kind, alike)) &&
+      (nemesis.includes(kind) || !isExcluded(kind, alike, request.systemOptions)) &&
       (nodes > 1 || nemesis.includes(kind) || !needsPeers(kind)) &&
       (!hasHosts || nemesis.includes(kind) || isKeptHere(kind, alike)),
   );

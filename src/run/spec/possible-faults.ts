@@ -4,10 +4,12 @@ import { clientCut, type Fault, faults, powerLoss, shippedKinds } from '#nemesis
 import { transfer } from '#nemesis/transfer';
 import type { NodePart } from '#nemesis/world/world';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
+import { exclusionsOf } from '../../adapter/hunt-space.ts';
 import type { System } from '../../adapter/system.ts';
 import { type MissingSupport, missingSupportFor } from '../../cluster/machine-support.ts';
-import { adapterOf, type SystemKind } from '../../systems/index.ts';
+import { adapterOf, type SystemKind, systems } from '../../systems/index.ts';
 import { warnOnce } from '../warn-once.ts';
+import { known } from './known.ts';
 import type { TestSpec } from './spec.ts';
 import { worldKindOf } from './worlds.ts';
 
@@ -26,13 +28,52 @@ export function possibleKinds(system: SystemKind, options: unknown = {}): readon
 /** These may kill a node as part of their work. */
 const killing = ['power-loss', 'disk', 'damage', 'upgrade', 'membership'];
 
+/** The entry of the system's `excludeFaults` that covers this kind, if there is one. */
+function exclusionOf(kind: string, system: string, options: unknown): string | undefined {
+  const adapter = adapterOf(system);
+  const excluded = adapter === undefined ? [] : exclusionsOf(adapter, options);
+  if (excluded.includes(kind)) return kind;
+  return killing.includes(kind) && excluded.includes('kill') ? 'kill' : undefined;
+}
+
+/** Whether the adapter of any of these systems excludes the kind. */
+export const isExcluded = (kind: string, names: readonly string[], options?: unknown): boolean =>
+  names.some((system) => exclusionOf(kind, system, options) !== undefined);
+
 /**
- * For kinds that the user has not named: whether the adapter of any of these systems excludes it.
+ * Why a test must not have this kind even if the user names it; undefined if it may. Users cannot
+ * edit a shipped adapter, so they may name its excluded faults to see what the system loses. Only
+ * some membership changes restart a node, so `kill` does not forbid naming them.
  */
-export const isExcluded = (kind: string, systems: readonly string[]): boolean =>
-  systems
-    .flatMap((system) => adapterOf(system)?.excludeFaults ?? [])
-    .some((excluded) => excluded === kind || (excluded === 'kill' && killing.includes(kind)));
+export function whyForbidden(
+  kind: string,
+  { name, file }: SystemKind,
+  options: unknown,
+): string | undefined {
+  const entry = exclusionOf(kind, name, options);
+  if (entry === undefined || file === undefined) return undefined;
+  if (entry === kind) return `the adapter of ${name} excludes the fault ${kind}`;
+  if (kind === 'membership') return undefined;
+  return `the adapter of ${name} excludes the fault ${entry}, and with it ${kind}`;
+}
+
+/** Throws BadInput if the test has a forbidden fault, and warns of any other excluded one. */
+export function refuseExcluded(
+  test: Pick<TestSpec, 'system' | 'systemOptions' | 'nemesis' | 'schedule'>,
+): void {
+  const { nemesis, schedule, systemOptions } = test;
+  const system = known(systems, 'system', test.system);
+  for (const kind of new Set([...nemesis, ...schedule.map(({ fault }) => fault.kind)])) {
+    const reason = whyForbidden(kind, system, systemOptions);
+    if (reason !== undefined) {
+      throw new BadInput(
+        `${reason}.\nnext: omit that fault; or, if the system should survive it, remove it from \`excludeFaults\``,
+      );
+    }
+    if (exclusionOf(kind, system.name, systemOptions) === kind)
+      warnOnce(`with these options, ${system.name} does not promise to survive the fault ${kind}`);
+  }
+}
 
 /**
  * Whether the fault acts on links between nodes or moves the leadership, which a single node rules
@@ -90,8 +131,8 @@ export function lackHere(kind: string, system: string): MissingSupport | undefin
  * For kinds that the user has not named: whether this machine can inject it into all these systems.
  * If not, warns once.
  */
-export function isKeptHere(kind: string, systems: readonly string[]): boolean {
-  const [lack] = systems.flatMap((system) => lackHere(kind, system) ?? []);
+export function isKeptHere(kind: string, names: readonly string[]): boolean {
+  const [lack] = names.flatMap((system) => lackHere(kind, system) ?? []);
   if (lack === undefined) return true;
   warnOnce(`the fault ${kind} is omitted on this machine: ${lack.reason}`);
   return false;

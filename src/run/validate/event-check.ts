@@ -1,8 +1,5 @@
-/**
- * Shows what the patterns of `events` matched, and whether hunts would look for a missing fsync.
- */
+/** Shows what the patterns of `events` matched. */
 
-import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckResult } from '#checkers/checker';
 import { isMessageKey } from '#checkers/invariants/message-observations';
@@ -10,10 +7,8 @@ import { ranksOf } from '#checkers/invariants/rank';
 import { logsInFolder } from '#checkers/log-pattern';
 import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import { plain, plural } from '#reports/kit/text';
-import { huntSpaceOf } from '../../adapter/hunt-space.ts';
 import type { EventOffer, PatternMatches } from '../../system-kind/protocol.ts';
-import { adapterOf, invariants, type RunningSystem, type SystemKind } from '../../systems/index.ts';
-import { isExcluded } from '../spec/possible-faults.ts';
+import { invariants, type RunningSystem, type SystemKind } from '../../systems/index.ts';
 import type { AdapterCheck } from './adapter-check.ts';
 import { logChecks } from './log-check.ts';
 
@@ -98,29 +93,6 @@ async function provokeEvents(
 }
 
 /**
- * Returns a remark if a user's adapter neither declares nor excludes power losses. Call it only if
- * the nodes write files.
- */
-export function powerLossChecks({ name: system, file }: SystemKind): AdapterCheck[] {
-  const adapter = file === undefined ? undefined : adapterOf(system);
-  if (adapter === undefined || adapter.engine !== undefined || adapter.disk === 'none') return [];
-  const isDecided =
-    huntSpaceOf(adapter).faults?.includes('power-loss') ||
-    ['power-loss', 'kill'].some((kind) => isExcluded(kind, [system]));
-  if (isDecided) return [];
-  return [
-    {
-      name: 'the nodes write files, but power-loss is not declared, so hunts cannot find a missing fsync',
-      next: 'add `hunt: { faults: [power-loss] }`, or `excludeFaults: [power-loss]` if writes need not survive one',
-      isOpen: true,
-    },
-  ];
-}
-
-const hasFiles = (folder: string): boolean =>
-  fs.globSync('nodes/*/data/**', { cwd: folder, withFileTypes: true }).some((one) => one.isFile());
-
-/**
  * Provokes protocol events in a real cluster, and checks its logs, event patterns and invariants.
  * Call it after the other checks, whose requests and restart produce the lines.
  */
@@ -139,6 +111,5 @@ export async function checkRealEvents(
     ...(await logChecks(logsInFolder(folder), kind.logRules?.(options))),
     ...eventChecks(offer, system.patternMatches?.()),
     ...invariantChecks(result),
-    ...(hasFiles(folder) ? powerLossChecks(kind) : []),
   ];
 }

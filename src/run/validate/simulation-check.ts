@@ -24,7 +24,7 @@ import { isExcluded } from '../spec/possible-faults.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { AdapterCheck } from './adapter-check.ts';
 import { afterFailure, type Findings, failureIn } from './bug-check.ts';
-import { deposeTimeouts, eventChecks, invariantChecks, powerLossChecks } from './event-check.ts';
+import { deposeTimeouts, eventChecks, invariantChecks } from './event-check.ts';
 import { anomalyChecks, commonErrors } from './history-check.ts';
 import { exceptionChecks, logChecks } from './log-check.ts';
 import { needsMeasurement, storageChecks, timeoutCheck } from './measured-check.ts';
@@ -210,7 +210,7 @@ async function firstRunFindings(
           ...mappingChecks(kind.events?.(options, 'sim'), run.invariants),
           ...invariantChecks(run.invariants),
         ]),
-    ...(writesData(run) ? powerLossChecks(kind) : storageChecks(spec, run)),
+    ...(writesData(run) ? [] : storageChecks(spec, run)),
   ];
   return { checks, failed };
 }

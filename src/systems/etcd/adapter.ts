@@ -349,7 +349,7 @@ export const adapter: System = {
       'snapshot installed': 'restored snapshot',
       compaction: 'finished scheduled compaction',
     },
-    faults: ['power-loss', 'disk', 'clock', 'transfer', 'membership', 'damage'],
+    faults: ['damage'],
     // The pages of the database have no checksums.
     files: ['*.wal', '*.snap'],
     limits,

@@ -168,13 +168,10 @@ export const kafka: System = {
   // A running cluster has no groups, and so no leader: clients cannot reach its controllers.
   groups: { node: { leads } },
   joined,
-  // Without fsync, Kafka keeps a message only while an in-sync replica stays alive.
-  hunt: ({ fsync }) => ({
-    faults: fsync === true ? ['power-loss'] : [],
-    nodes: [3],
-    limits,
-    time: 90,
-  }),
+  // Without fsync, Kafka keeps a message only while an in-sync replica stays alive. It documents no
+  // tolerance of clock faults.
+  excludeFaults: ({ fsync }) => ['clock', ...(fsync === true ? [] : ['power-loss', 'disk'])],
+  hunt: { nodes: [3], limits, time: 90 },
   endpoints: urlsOf,
   clients,
 };

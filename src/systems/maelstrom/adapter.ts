@@ -5,6 +5,7 @@ import { shippedKinds } from '#nemesis/index';
 import { pickFields } from '#packages/core/fields';
 import { problemsIn, shown, wrongShape } from '#packages/core/shape';
 import { applicableOffer, electionTimeoutOf } from '../../adapter/events.ts';
+import { exclusionsOf } from '../../adapter/hunt-space.ts';
 import { adapterKind } from '../../adapter/kind.ts';
 import { conflicts } from '../../adapter/problems.ts';
 import { starterProblem } from '../../adapter/stepped/starter.ts';
@@ -49,7 +50,7 @@ const faultsOf = ({ maelstrom: { durable } }: MaelstromAdapter): readonly string
 function systemOf(adapter: MaelstromAdapter): System {
   const { maelstrom: node, hunt, ...shared } = adapter;
   const { workload = 'lin-kv', durable } = node;
-  const { faults, options: all } = whenDurable.huntSpace;
+  const { options: all } = whenDurable.huntSpace;
   // Maelstrom itself never duplicates a message.
   const varied = durable ? all : pickFields(all, ['latency', 'latencyDistribution']);
   const free = Object.entries(varied).filter(([name]) => shared.options?.[name] === undefined);
@@ -63,8 +64,8 @@ function systemOf(adapter: MaelstromAdapter): System {
     options: { ...routerDefaults, ...shared.options },
     checkOptions,
     defaults: { ...defaults, ...shared.defaults },
-    excludeFaults: [...(shared.excludeFaults ?? []), ...unsupported],
-    hunt: { faults, ...hunt, options },
+    excludeFaults: [...exclusionsOf(shared), ...unsupported],
+    hunt: { ...hunt, options },
   };
 }
 

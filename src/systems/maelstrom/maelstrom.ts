@@ -146,7 +146,6 @@ export const whenDurable = {
   huntNote:
     'Maelstrom nodes are many times slower to test than stepped ones; for a library without threads, see docs/async-nodes.md',
   huntSpace: {
-    faults: ['power-loss'],
     options: {
       latency: [1, 3, 10],
       latencyDistribution: ['exponential'],

@@ -140,12 +140,8 @@ export const mariadb: System = {
   },
   leads: async () => true,
   maintenance: { optimize },
-  hunt: (options) => ({
-    faults: isDurable(options) ? ['power-loss'] : [],
-    nodes: [1],
-    limits,
-    time: 40,
-  }),
+  excludeFaults: (options) => (isDurable(options) ? [] : ['power-loss', 'disk']),
+  hunt: { nodes: [1], limits, time: 40 },
   endpoints,
   clients: sqlClients(dialect, ({ options }) => isolationOf(options)),
 };

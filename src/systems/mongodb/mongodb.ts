@@ -180,12 +180,9 @@ export const mongodb: System = {
   form,
   transfer: (to) => admin(to, { replSetStepUp: 1 }),
   maintenance: { checkpoint },
-  hunt: ({ writeConcern }) => ({
-    // A majority write is acknowledged once a majority has journaled it.
-    faults: writeConcern === 'majority' ? ['power-loss', 'transfer'] : [],
-    limits,
-    time: 60,
-  }),
+  // A majority write is acknowledged once a majority has journaled it.
+  excludeFaults: ({ writeConcern }) => (writeConcern === 'majority' ? [] : ['power-loss', 'disk']),
+  hunt: { limits, time: 60 },
   ...clientSide,
   clients: { ...clientSide.clients, watch },
   workloads: [

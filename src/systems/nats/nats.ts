@@ -157,15 +157,16 @@ export const nats: System = {
   form,
   needsRestart,
   transfer,
-  hunt: ({ syncInterval }) => ({
-    // Otherwise the server acknowledges writes before it syncs them.
-    faults: ['transfer', 'damage', ...(syncInterval === 'always' ? ['power-loss', 'disk'] : [])],
+  // With any other interval, the server acknowledges writes before it syncs them.
+  excludeFaults: ({ syncInterval }) => (syncInterval === 'always' ? [] : ['power-loss', 'disk']),
+  hunt: {
+    faults: ['damage'],
     // The stream's blocks and index, and the logs and snapshots of the Raft groups. All have
     // checksums.
     files: ['**/streams/*/msgs/*.blk', 'index.db', '**/_js_/*/msgs/*.blk', 'snap.*'],
     options: { assertions: [true] },
     limits,
     time: 60,
-  }),
+  },
   ...clientSide,
 };

@@ -99,7 +99,6 @@ function consistencyModel(options: Options): string {
 const nonDurable = /^(?:fsync|synchronous_commit|full_page_writes)=(?!on$)/i;
 
 const hunt = (options: Options): HuntSpace => ({
-  faults: settingList(options).some((one) => nonDurable.test(one)) ? [] : ['power-loss', 'disk'],
   // Replicas matter little unless they serve reads, or a setting involves them.
   ...(options['reads'] === 'primary' && settingList(options).length === 0 && { nodes: [1, 1, 2] }),
   limits,
@@ -170,6 +169,8 @@ export const postgres: System = {
   },
   leads: async ({ node }) => node === primary,
   maintenance,
+  excludeFaults: (options) =>
+    settingList(options).some((one) => nonDurable.test(one)) ? ['power-loss', 'disk'] : [],
   hunt,
   endpoints,
   clients: sqlClients(dialect, levelAt),

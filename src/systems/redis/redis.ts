@@ -31,6 +31,12 @@ const common = ({ listen, from, dir }: At): string[] => [
   `dir "${dir}"`,
 ];
 
+/** With these settings, a server acknowledges writes before it syncs them. */
+const nonDurable = /^(?:appendonly=no|appendfsync=(?!always$)|no-appendfsync-on-rewrite=yes)/i;
+
+const isDurable = (options: At['options']): boolean =>
+  !settingList(options).some((one) => nonDurable.test(one));
+
 const config = (lines: readonly string[]): string => `${lines.join('\n')}\n`;
 
 const isColocated = ({ options }: At): boolean => !options['sentinels'];
@@ -182,6 +188,8 @@ export const redis: System = {
   leads: isPrimary,
   form,
   maintenance,
-  hunt: { faults: ['power-loss'], limits, time: 30 },
+  // After a clock jump, a Sentinel enters its TILT mode, and starts no failover for 30 seconds.
+  excludeFaults: (options) => ['clock', ...(isDurable(options) ? [] : ['power-loss', 'disk'])],
+  hunt: { limits, time: 30 },
   ...clientSide,
 };

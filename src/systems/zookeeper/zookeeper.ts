@@ -161,7 +161,7 @@ export const zookeeper: System = {
       'snapshot saved': 'Snapshotting',
       'catch-up from the log': 'Getting a diff from the leader',
     },
-    faults: ['power-loss', 'disk', 'clock', 'damage'],
+    faults: ['damage'],
     // Both have checksums.
     files: ['log.*', 'snapshot.*'],
     limits,

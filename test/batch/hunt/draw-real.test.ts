@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { usualKinds } from '#src/batch/hunt/generate/declared';
 import { realStrategy } from '#src/batch/hunt/generate/real';
 
 const subject = {
@@ -9,6 +8,8 @@ const subject = {
   workload: undefined,
   nemesis: undefined,
 };
+
+const unrequested = new Set(['damage', 'byzantine', 'membership', 'transfer', 'upgrade']);
 
 const kindsIn = ({ schedule }) => [...new Set(schedule.map(({ fault }) => fault.kind))];
 
@@ -22,9 +23,7 @@ describe('a generated real-cluster test', () => {
         assert.equal(spec.systemOptions['checkQuorum'], false);
         assert.ok(spec.time >= 6 && spec.time <= 10);
         const kinds = new Set(spec.schedule.map(({ fault }) => fault.kind));
-        assert.ok(
-          kinds.size > 0 && kinds.isSubsetOf(new Set(usualKinds)) && spec.nemesis.length <= 3,
-        );
+        assert.ok(kinds.size > 0 && kinds.isDisjointFrom(unrequested) && spec.nemesis.length <= 3);
         // Only a regular schedule guarantees that each of its kinds takes effect.
         if (spec.nemesis.length > 0) assert.deepEqual(kinds, new Set(spec.nemesis));
         for (const { at, for: lasts } of spec.schedule) assert.ok(at + lasts <= spec.time * 1000);

@@ -4,12 +4,13 @@ import type { System } from '#src/adapter/system';
 import { chosenGroups } from '#src/batch/chaos/options';
 import { specOf } from '#src/batch/chaos/real-run';
 import { noCounts } from '#src/batch/formats/hunt-result';
-import { omittedKinds, toleratedKinds, usualKinds } from '#src/batch/hunt/generate/declared';
+import { omittedKinds, toleratedKinds } from '#src/batch/hunt/generate/declared';
 import { huntPlanOf } from '#src/batch/hunt/generate/plan';
 import { programStrategy } from '#src/batch/hunt/generate/program';
 import { realStrategy } from '#src/batch/hunt/generate/real';
 import type { HuntSubject } from '#src/batch/hunt/subject';
 import { buildSpec } from '#src/run/spec/build-spec';
+import { lackHere } from '#src/run/spec/possible-faults';
 import type { TestSpec } from '#src/run/spec/spec';
 import { addSystem } from '#src/systems/index';
 import { huntReportText } from '#test/support/hunt-report';
@@ -32,6 +33,13 @@ function register(name: string, fields: Partial<System>): HuntSubject {
   return { system: name, workload: 'register' };
 }
 
+const networkKinds = ['bandwidth', 'flapping', 'loss', 'partition', 'reset', 'slicer', 'slow-link'];
+const nodeKinds = ['client-cut', 'kill', 'pause', 'slow-cpu'];
+
+/** A real cluster gets the faults of disks and clocks if this machine can inject them. */
+const machineKinds = (system: string) =>
+  ['clock', 'disk', 'power-loss'].filter((kind) => lackHere(kind, system) === undefined);
+
 type Entry = TestSpec['schedule'][number];
 const isCrash = ({ fault }: Entry): boolean => ['kill', 'power-loss'].includes(fault.kind);
 const startsDuring = (inner: Entry, outer: Entry): boolean =>
@@ -40,7 +48,10 @@ const startsDuring = (inner: Entry, outer: Entry): boolean =>
 describe('swarm tests', () => {
   it('use the default faults and sizes for an adapter that declares none', () => {
     const specs = tests(register('swarm-plain', {}), 150);
-    assert.deepEqual(kindsIn(specs), new Set(usualKinds));
+    assert.deepEqual(
+      kindsIn(specs),
+      new Set([...networkKinds, ...nodeKinds, ...machineKinds('swarm-plain')]),
+    );
     assert.deepEqual(new Set(specs.map(({ nodes }) => nodes)), new Set([3, 4, 5]));
     const targets = specs.flatMap(({ schedule }) => schedule.map(({ target }) => target));
     assert.ok(!targets.some((target) => /leader|follower/.test(target)));
@@ -79,15 +90,16 @@ describe('swarm tests', () => {
   it('use what an adapter declares for its options, and say why they omit the rest', () => {
     const subject = register('swarm-declared', {
       options: { safe: true, snapshots: 5 },
+      excludeFaults: ({ safe }) => ['clock', 'disk', 'power-loss', ...(safe ? [] : ['slow-cpu'])],
       hunt: ({ safe }) => ({
-        faults: safe ? ['slow-cpu', 'transfer'] : [],
+        faults: safe ? ['transfer'] : [],
         nodes: [1, 4],
         options: { snapshots: [1, 2] },
         time: 12,
       }),
     });
     const specs = tests(subject, 150);
-    assert.deepEqual(kindsIn(specs), new Set([...usualKinds, 'slow-cpu']));
+    assert.deepEqual(kindsIn(specs), new Set([...networkKinds, ...nodeKinds]));
     assert.deepEqual(new Set(specs.map(({ nodes }) => nodes)), new Set([1, 4]));
     assert.deepEqual(new Set(specs.map((one) => one.systemOptions['snapshots'])), new Set([1, 2]));
     assert.ok(specs.every(({ time }) => time === 12));
@@ -99,11 +111,11 @@ describe('swarm tests', () => {
     const result = { ...noCounts, valid: true, seconds: 1, seedsPerSecond: 1, neverReached: [] };
     const summary = huntReportText({ ...result, omittedFaults: omittedKinds(unsafe) });
     assert.match(summary, /partition.*: there is only one node/);
-    assert.match(summary, /slow-cpu.*: the adapter does not declare/);
+    assert.match(summary, /slow-cpu.*: the adapter excludes it/);
     assert.match(summary, /transfer.*: the adapter does not support it/);
   });
 
-  it('omit the faults that an adapter excludes, as campaigns and `all` do, unless they are named', () => {
+  it('omit the faults that an adapter excludes, as campaigns and `all` do', () => {
     const client = { read: { GET: '/{key}' }, write: { PUT: '/{key}', body: '{value}' } };
     const yaml = {
       name: 'swarm-memory',
@@ -125,7 +137,6 @@ describe('swarm tests', () => {
       );
     }
     assert.equal(omittedKinds(subject)?.['kill'], 'the adapter excludes it');
-    assert.deepEqual(kindsIn(generated(['kill'])), new Set(['kill']));
   });
 
   it('have faults even if they are too short for one of every kind', () => {
@@ -158,10 +169,11 @@ describe('swarm tests', () => {
       ['postgres', { settings: 'synchronous_commit=off' }],
       ['mongodb', { writeConcern: 'w1' }],
       ['mariadb', { binlog: false }],
+      ['redis', { settings: 'appendfsync=everysec' }],
     ] as const) {
       const reason = (subject: HuntSubject) => omittedKinds(subject)?.['power-loss'] ?? '';
-      assert.match(reason({ system, systemOptions }), /does not declare/, system);
-      assert.doesNotMatch(reason({ system }), /does not declare/, system);
+      assert.match(reason({ system, systemOptions }), /excludes it/, system);
+      assert.doesNotMatch(reason({ system }), /excludes it/, system);
     }
   });
 

@@ -20,10 +20,7 @@ describe('dissent init', () => {
     const shipped = (name: string) => readFileSync(`examples/systems/${name}`, 'utf8');
     const written = (name: string) => readFileSync(join(cwd, name), 'utf8');
     assert.equal(written('kv-server.js'), shipped('kv-server.js'));
-    assert.deepEqual(parse(written('kv.yaml')), {
-      ...parse(shipped('kv.yaml')),
-      hunt: { faults: ['power-loss'] },
-    });
+    assert.deepEqual(parse(written('kv.yaml')), parse(shipped('kv.yaml')));
     const { events } = parse(written('kv.yaml').replace(/^# (?=events:| {2})/gm, ''));
     assert.deepEqual(
       [Object.keys(events), eventProblems(events)],

@@ -62,7 +62,11 @@ describe('the labs of courses', () => {
       rmSync(join(cwd, 'raft'), { recursive: true });
     }
     assert.match(await dissent('init'), /MIT's key-value lab/);
-    edit('dissent.yaml', /^hunt:.*/m, 'excludeFaults: [kill, power-loss, pause, partition]');
+    edit(
+      'dissent.yaml',
+      /^# excludeFaults:.*/m,
+      'excludeFaults: [kill, power-loss, pause, partition]',
+    );
     const hunt = (runs: number, expected: number): Promise<string> =>
       dissent(
         `hunt --seed 1 --runs ${runs} --nodes 1 --workers 1 --workload set-full --failures 1 --shrink-budget 0`,

@@ -1,6 +1,6 @@
-/** What a hunt may do to a system with an adapter, according to that adapter and this machine. */
+/** What a hunt may do to a system, according to its adapter and this machine. */
 
-import { faults, isOffered, shippedKinds } from '#nemesis/index';
+import { changesClocks, faults, isOffered, shippedKinds } from '#nemesis/index';
 import { huntSpaceOf } from '../../../adapter/hunt-space.ts';
 import type { HuntSpace, Options } from '../../../adapter/system.ts';
 import { known } from '../../../run/spec/known.ts';
@@ -35,61 +35,46 @@ export function declaredSpace({ system, systemOptions = {} }: HuntSubject): Hunt
 export const isSingleNode = (subject: HuntSubject): boolean =>
   declaredSpace(subject)?.nodes?.every((count) => count === 1) === true;
 
-/** The fault kinds that need no privileges, and that every system must tolerate. */
-export const usualKinds: readonly string[] = shippedKinds.filter(
-  (kind) => faults.get(kind)?.isUsual,
-);
-
-/** Those of the usual kinds that this system can have. Throws BadInput for an unknown system. */
-export function usualKindsOf({ system, systemOptions = {}, nodes }: HuntSubject) {
-  const kind = known(systems, 'system', system);
-  const options = kind.options.safeParse(systemOptions);
-  const running = options.success ? kind.running?.(options.data) : undefined;
-  const possible = (running?.faults ?? possibleKinds(kind)).filter(
-    (one) => !isExcluded(one, [system]),
-  );
-  if (running !== undefined) return possible;
-  return usualKinds.filter((one) => possible.includes(one) && !(nodes === 1 && needsPeers(one)));
-}
-
-/** To declare an operation is to say that it is safe. */
-const operationKinds = ['maintenance', 'membership', 'transfer', 'upgrade'];
-
-/** Why a default hunt does not use this kind; undefined if it does. */
-function whyOmitted(
-  kind: string,
-  subject: HuntSubject,
-  space: HuntSpace,
-  world: World,
-): string | undefined {
+/**
+ * Why a default hunt does not use this kind; undefined if it does. A consensus system must survive
+ * every fault within its failure model, so only the faults outside it need a declaration.
+ */
+function whyOmitted(kind: string, subject: HuntSubject, world: World): string | undefined {
   const system = known(systems, 'system', subject.system);
+  const space = declaredSpace(subject) ?? {};
   const fault = faults.get(kind);
   const isSupported =
     fault !== undefined &&
     possibleKinds(system, subject.systemOptions).includes(kind) &&
     isOffered(fault, system.offers ?? []);
   if (!isSupported) return 'the adapter does not support it';
-  if (isExcluded(kind, [subject.system])) return 'the adapter excludes it';
+  if (isExcluded(kind, [subject.system], subject.systemOptions)) return 'the adapter excludes it';
   if (
     (needsPeers(kind) || kind === 'membership') &&
     (subject.nodes ?? Math.max(...(space.nodes ?? [3]))) === 1
   ) {
     return 'there is only one node';
   }
-  if (kind === 'damage' && space.faults?.includes(kind) && (subject.nodes ?? 3) < 3) {
-    return 'the cluster cannot spare a node';
-  }
-  if (![...usualKinds, ...operationKinds, ...(space.faults ?? [])].includes(kind)) {
+  if (fault.onlyByName && !space.faults?.includes(kind)) {
     return 'the adapter does not declare that this configuration tolerates it';
   }
+  if (kind === 'damage' && (subject.nodes ?? 3) < 3) return 'the cluster cannot spare a node';
   return worldKindOf({ world }).hasHosts ? lackHere(kind, subject.system)?.reason : undefined;
 }
 
-/** The fault kinds of a hunt that names none. */
+/** The fault kinds of a hunt that names none. Throws BadInput for an unknown system. */
 export function toleratedKinds(subject: HuntSubject, world: World = 'real'): readonly string[] {
-  const space = declaredSpace(subject);
-  if (space === undefined) return usualKindsOf(subject);
-  return shippedKinds.filter((kind) => whyOmitted(kind, subject, space, world) === undefined);
+  const { system, systemOptions = {} } = subject;
+  const kind = known(systems, 'system', system);
+  const options = kind.options.safeParse(systemOptions);
+  const running = options.success ? kind.running?.(options.data) : undefined;
+  if (running !== undefined)
+    return running.faults.filter((one) => !isExcluded(one, [system], systemOptions));
+  const kinds = shippedKinds.filter((one) => whyOmitted(one, subject, world) === undefined);
+  if (kind.algorithm === undefined) return kinds;
+  // The operations of a built-in algorithm depend on its options, and its leases on its clocks.
+  const isLeased = systemOptions['reads'] === 'lease';
+  return kinds.filter((one) => !faults.get(one)?.onRequest && !(isLeased && changesClocks(one)));
 }
 
 /** The fault kinds of a hunt: those that the user has named, or else the tolerated ones. */
@@ -117,11 +102,10 @@ export function omittedKinds(
   subject: HuntSubject,
   world: World = 'real',
 ): Readonly<Record<string, string>> | undefined {
-  const space = declaredSpace(subject);
-  if (space === undefined || subject.nemesis !== undefined) return undefined;
+  if (declaredSpace(subject) === undefined || subject.nemesis !== undefined) return undefined;
   return Object.fromEntries(
     shippedKinds.flatMap((kind) => {
-      const reason = whyOmitted(kind, subject, space, world);
+      const reason = whyOmitted(kind, subject, world);
       return reason === undefined ? [] : [[kind, reason]];
     }),
   );

@@ -7,6 +7,7 @@ import { fraction, independentStream, pick, type Random } from '#packages/core/r
 import type { HuntSpace } from '../../../adapter/system.ts';
 import { outageFaultOf } from '../../../run/recovery/outages.ts';
 import { toleranceOf } from '../../../run/rules/traits.ts';
+import { refuseExcluded } from '../../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type Episode, longestKeyLife } from '../../../system-kind/episode.ts';
 import type { StepLoop } from '../../../system-kind/step-loop.ts';
@@ -174,6 +175,7 @@ export function episodeTest(
     checkTimeoutMs: 120_000,
     sim: simOf(loop, seed, t),
   });
+  refuseExcluded({ ...spec, nemesis: [...kinds] });
   const operations = operationsOf(kinds, loop, seed);
   const changes = operations.spares > 0;
   const endsInOutage = !changes && hasSurvivors(spec, subject, kinds);

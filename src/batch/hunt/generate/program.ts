@@ -143,7 +143,7 @@ function scheduledTest(plan: Plan, seed: number): TestSpec {
     name: `hunt-${subject.system}`,
     systemOptions: drawOptions(subject, random('options')),
     ...drawWorkload(subject, random('workload')),
-    nemesis: shuffledKinds(subject, random('kinds')).slice(0, pick(sizes, [1, 2, 2, 3, 3])),
+    nemesis: shuffledKinds(plan, random('kinds')).slice(0, pick(sizes, [1, 2, 2, 3, 3])),
     intensity: pick(sizes, ['normal', 'normal', 'hell']),
     nodes,
     clients: nodes * pick(sizes, [1, 2, 2, 3]),

@@ -13,7 +13,7 @@ import { compacts, drawLogBounds } from '../builtin/conditions.ts';
 import type { HuntSubject } from '../subject.ts';
 import { withShutdowns } from './added-faults.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
-import { kindsOf, toleratedKinds, usualKindsOf } from './declared.ts';
+import { kindsOf, toleratedKinds } from './declared.ts';
 import { finalCheckTurns, withFinalChecks, withTurns } from './final-checks.ts';
 import { type Plan, planOf } from './plan.ts';
 import { shuffledKinds, withShortSchedule } from './schedule.ts';
@@ -27,7 +27,7 @@ const timeoutsPerTest = 8;
 
 function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
   const t = Math.ceil(Math.min(electionTimeoutOf(spec), (spec.time * 1000) / timeoutsPerTest));
-  return faultSpaceOf(spec, subject.nemesis ?? usualKindsOf(subject), t, []);
+  return faultSpaceOf(spec, kindsOf(subject, 'real'), t, []);
 }
 
 function drawSizes(subject: HuntSubject, random: Random) {
@@ -56,7 +56,7 @@ function shortTest(plan: Plan, seed: number): TestSpec {
     systemOptions: systemOptions ?? (compacts(system) ? drawLogBounds(random('log'), subject) : {}),
     ...drawWorkload(subject, random('workload')),
     oddValues: takesOddValues(subject) && random('values').below(4) === 0,
-    nemesis: shuffledKinds(subject, random('kinds')).slice(0, kinds),
+    nemesis: shuffledKinds(plan, random('kinds')).slice(0, kinds),
     ...sizes,
     world: 'real',
   });

@@ -3,8 +3,6 @@
 import { faultsOf } from '#nemesis/index';
 import { independentStream, type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import type { HuntSubject } from '../subject.ts';
-import { usualKindsOf } from './declared.ts';
 import { withElections } from './election-test.ts';
 import { dense, layered, withFewKinds } from './layouts.ts';
 import type { Plan } from './plan.ts';
@@ -12,10 +10,10 @@ import { between } from './sampling.ts';
 import type { FaultSpace } from './space.ts';
 
 /** The allowed kinds in random order. Throws BadInput for an unknown kind. */
-export const shuffledKinds = (subject: HuntSubject, random: Random): readonly string[] =>
+export const shuffledKinds = ({ kinds }: Plan, random: Random): readonly string[] =>
   shuffle(
     random,
-    faultsOf(subject.nemesis ?? usualKindsOf(subject)).map(({ kind }) => kind),
+    faultsOf(kinds).map(({ kind }) => kind),
   );
 
 /**

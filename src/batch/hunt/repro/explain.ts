@@ -45,9 +45,10 @@ export function briefOf({ evidence }: Pick<Results, 'evidence'>): Omit<FailurePa
   const texts = (...kinds: readonly string[]): string[] =>
     evidence.steps.flatMap(({ kind, text }) => (kinds.includes(kind) ? text : []));
   const logged = evidence.harm.crash === undefined ? texts('disk', 'log') : texts('disk');
+  const advice = [evidence.advice ?? [], evidence.exclusion ?? []].flat();
   return {
     headline: evidence.headline,
-    ...(evidence.advice && { advice: [evidence.advice] }),
+    ...(advice.length > 0 && { advice }),
     ...(evidence.liveness && { liveness: texts('liveness') }),
     ...(logged.length > 0 && { logged }),
   };

@@ -125,7 +125,7 @@ const table = {
     bugs: ['deposed-reads'],
     needs: [need.isolation],
     test: { ...ofElections, finalChecks: { replication: 1, survivors: 2 } },
-    turns: { own: 18, shipped: 3, real: 3 },
+    turns: { own: 28, shipped: 3, real: 6 },
     isReached: is.some(shows.staleRead()),
   },
   operations: {
@@ -134,7 +134,7 @@ const table = {
       ...ofElections,
       finalChecks: { replication: 1, transfers: 1, reconfiguration: 3, pauses: 5 },
     },
-    turns: { own: 12, real: 2 },
+    turns: { own: 16, real: 3 },
   },
   // A comparison of the replicas shows an entry that was skipped or applied twice.
   maintenance: {
@@ -459,7 +459,7 @@ const table = {
       return [...rounds, onAll(endOf(rounds) + t, 10, blackout)];
     },
     isReached: is.some(is.disk({ only: 'fsync' }), shows.lastWriteBeforePowerLoss),
-    remedy: 'ignore this if the server does not sync its writes',
+    remedy: 'ignore this if the nodes do not sync their writes',
   },
   replacement: {
     title: 'a node replaced under its name',

@@ -35,8 +35,7 @@ describe('an adapter file', () => {
     const { exitCode, stdout, stderr } = await dissentInProcess(['adapter', kvYaml, '--json']);
     assert.equal(exitCode, 0, String(stderr));
     const { checks, workloads } = JSON.parse(String(stdout)) as Record<string, readonly unknown[]>;
-    assert.equal(checks?.length, 8);
-    assert.match(stdout, /power-loss is not declared/);
+    assert.equal(checks?.length, 7);
     assert.ok(workloads?.includes('queue') && !workloads.includes('list-append'));
     const text = readFileSync(kvYaml, 'utf8')
       .replace(/^files: .*\n/m, '')
