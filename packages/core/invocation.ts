@@ -10,6 +10,8 @@ export interface Invocation {
   readonly signal?: AbortSignal | undefined;
   /** On the clock of `performance.now()`. */
   readonly startedMs: number;
+  /** Called when the command has reached a verdict, which is then its exit code. */
+  readonly onVerdict?: () => void;
   exitCode: number;
 }
 

@@ -5,6 +5,7 @@
 import type { z } from 'zod';
 import { Interrupted } from '#packages/core/errors';
 import { createRunFolder } from '../run/folder/folder.ts';
+import { programDigestOf, type Tested } from '../run/program-files/digest.ts';
 import type { RunOptions } from '../run/run-test.ts';
 import { ResultsFile } from './results-file.ts';
 import { type Batch, runBatch, Stopwatch } from './run-batch.ts';
@@ -33,7 +34,7 @@ export interface ResumeOptions {
  * that ended it early.
  */
 export async function runInFolder<Job, Result>(
-  { name, request, schema }: { name: string; request: object; schema: z.ZodType<Result> },
+  { name, request, schema }: { name: string; request: Tested; schema: z.ZodType<Result> },
   { store, words, signal, commandLine, ...options }: RunOptions & ResumeOptions,
   batchIn: (folder: string) => Batch<Job, Result>,
   watch: Stopwatch = new Stopwatch(),
@@ -42,6 +43,7 @@ export async function runInFolder<Job, Result>(
   const results = await ResultsFile.open({
     folder,
     asked: request,
+    programDigest: programDigestOf(request),
     command: commandLine,
     schema,
     onTrouble: (message) => words?.write(`${message}\n`),

@@ -11,7 +11,7 @@ import {
   mkdirSync,
   openSync,
   readSync,
-  writeFileSync,
+  rmSync,
 } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -21,6 +21,9 @@ import { maskOption } from '#packages/core/credentials';
 import { BadInput } from '#packages/core/errors';
 import { refuseNewer, stamped } from '#packages/core/format';
 import { formatFields } from '#packages/core/format-fields';
+import { shellWord } from '#packages/core/shell-word';
+import { runFiles } from '../run/folder/run-files.ts';
+import { replaceFile } from '../run/folder/whole-files.ts';
 import { resultsFile } from './file-names.ts';
 
 const headSchema = z.looseObject({
@@ -29,6 +32,8 @@ const headSchema = z.looseObject({
   startedAt: z.string(),
   /** The request. A folder holds the results of only one batch. */
   asked: z.record(z.string(), z.unknown()),
+  /** Identifies the code under test. Omitted for built-in algorithms, and by earlier releases. */
+  programDigest: z.string().optional(),
   /** The command line that started the batch. Omitted if it was started through the library. */
   command: z.array(z.string()).optional(),
 });
@@ -94,44 +99,80 @@ export async function* storedResults<Result>(
 export interface ResultsOptions<Result> {
   readonly folder: string;
   readonly asked: object;
+  readonly programDigest?: string | undefined;
   readonly command?: readonly string[] | undefined;
   readonly schema: z.ZodType<Result>;
-  /** Called once if the file cannot be written. The batch continues, but cannot be resumed. */
+  /** Called with problems that do not end the batch, such as a file that cannot be written. */
   readonly onTrouble?: ((message: string) => void) | undefined;
+}
+
+/**
+ * The files that record the end of a batch. A resumed batch removes them, since it is unfinished
+ * until it writes them again.
+ */
+const endFiles = [runFiles.results, runFiles.report, runFiles.summary, runFiles.junit];
+
+function refuseOther<Result>(head: BatchHead, options: ResultsOptions<Result>): void {
+  const { folder, asked, programDigest, onTrouble } = options;
+  if (!isDeepStrictEqual(head.asked, asked)) {
+    throw new BadInput(
+      `${folder} has the results of another batch: ${JSON.stringify(head.asked)}, not ${JSON.stringify(asked)}`,
+    );
+  }
+  if (head.programDigest === programDigest) return;
+  if (head.programDigest === undefined) {
+    onTrouble?.(
+      `warning: an earlier release stored ${folder} without the program's version, so its results may be of other code`,
+    );
+    return;
+  }
+  throw new BadInput(
+    `${folder} has results of another version: the program, its imports or its adapter have changed since (digest ${head.programDigest}, now ${programDigest ?? 'none'}).\n` +
+      `next: undo the change to resume, or start again${head.command ? `: npx dissent ${head.command.map(shellWord).join(' ')}` : ''}`,
+  );
 }
 
 export class ResultsFile<Result> {
   readonly startedAt: string;
+  /** The version of all its results. Undefined if that is unknown for some. */
+  readonly programDigest: string | undefined;
   readonly #options: ResultsOptions<Result>;
   #isBroken = false;
 
-  private constructor(options: ResultsOptions<Result>, startedAt: string) {
+  private constructor(
+    options: ResultsOptions<Result>,
+    head: Pick<BatchHead, 'startedAt' | 'programDigest'>,
+  ) {
     this.#options = options;
-    this.startedAt = startedAt;
+    this.startedAt = head.startedAt;
+    this.programDigest = head.programDigest;
   }
 
-  /** Creates or reopens the file. Throws BadInput if it belongs to another batch. */
+  /**
+   * Creates or reopens the file. Throws BadInput if it belongs to another batch, or to another
+   * version of the program.
+   */
   static async open<Result>(options: ResultsOptions<Result>): Promise<ResultsFile<Result>> {
-    const { folder, command } = options;
+    const { folder, command, programDigest } = options;
     const file = join(folder, resultsFile);
     // In its stored form: without undefined values and credentials.
     const asked = JSON.parse(JSON.stringify(options.asked, maskOption));
     if (existsSync(file)) {
       const head = await readHead(folder);
-      if (isDeepStrictEqual(head.asked, asked)) {
+      refuseOther(head, { ...options, asked });
+      const reopened = new ResultsFile(options, head);
+      reopened.#write(() => {
         endLastLine(file);
-        return new ResultsFile(options, head.startedAt);
-      }
-      throw new BadInput(
-        `${folder} has the results of another batch: ${JSON.stringify(head.asked)}, not ${JSON.stringify(asked)}`,
-      );
+        for (const name of endFiles) rmSync(join(folder, name), { force: true });
+      });
+      return reopened;
     }
     const startedAt = new Date().toISOString();
-    const opened = new ResultsFile(options, startedAt);
-    const head = { kind: 'dissent-batch', startedAt, asked, ...(command && { command }) };
+    const head = { kind: 'dissent-batch', startedAt, programDigest, asked, command };
+    const opened = new ResultsFile(options, head);
     opened.#write(() => {
       mkdirSync(folder, { recursive: true });
-      writeFileSync(file, `${JSON.stringify(stamped(head))}\n`);
+      replaceFile(file, `${JSON.stringify(stamped(head))}\n`);
     });
     return opened;
   }
@@ -144,7 +185,7 @@ export class ResultsFile<Result> {
   /** The results from before the batch was resumed. */
   earlier(): AsyncIterable<StoredResult<Result>> | readonly [] {
     const { folder, schema } = this.#options;
-    return this.#isBroken ? [] : storedResults(folder, schema);
+    return existsSync(join(folder, resultsFile)) ? storedResults(folder, schema) : [];
   }
 
   add(line: StoredResult<Result>): void {

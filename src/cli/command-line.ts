@@ -107,6 +107,7 @@ export interface CommandContext {
   /** Replaces the threads and simulation processes that the command would start. */
   readonly worker?: SharedWorker | undefined;
   readonly clock?: BudgetClock | undefined;
+  readonly onVerdict?: () => void;
 }
 
 /** Returns the exit code. Rejects while another command runs in this process. */

@@ -19,6 +19,7 @@ import { lcovFile } from '../batch/hunt/source-coverage.ts';
 import { unfinishedHunt } from '../batch/hunt/stored.ts';
 import { readDocument } from '../run/folder/document.ts';
 import { runFiles } from '../run/folder/run-files.ts';
+import { writeVerdict } from '../run/folder/whole-files.ts';
 import { describeIssues, outlineOf } from '../run/spec/spec.ts';
 import { foldersOf } from '../store/entries.ts';
 import { newCommand } from './command.ts';
@@ -53,23 +54,25 @@ async function resultOf(path: string): Promise<HuntResult> {
   return existsSync(file) ? read(file) : unfinishedHunt(path);
 }
 
+function writeFiles(shell: Shell, merged: HuntResult, { out, report }: Flags): void {
+  if (out !== undefined) writeUserFile(out, documentText(merged));
+  if (report !== undefined) {
+    const html = renderHunt(merged, (page) => relative(dirname(report), page));
+    writeUserFile(report, html);
+  }
+  const written = out ?? report;
+  if (merged.source === undefined || written === undefined) return;
+  const lcov = join(dirname(written), lcovFile);
+  writeUserFile(lcov, lcovOf(merged.source));
+  shell.line(`lcov: ${lcov}`);
+}
+
 async function run(shell: Shell, given: readonly string[], flags: Flags): Promise<Outcome> {
   const paths = foldersOf(given, 'hunt');
   const parts = paths.map(async (file) => ({ file, result: await resultOf(file) }));
   const { merged, missing } = merge(await Promise.all(parts));
-  if (flags.out !== undefined) await writeUserFile(flags.out, documentText(merged));
-  const { report } = flags;
-  if (report !== undefined) {
-    const html = renderHunt(merged, (page) => relative(dirname(report), page));
-    await writeUserFile(report, html);
-  }
   for (const line of huntSummary(merged)) shell.line(line);
-  const written = flags.out ?? report;
-  if (merged.source !== undefined && written !== undefined) {
-    const lcov = join(dirname(written), lcovFile);
-    await writeUserFile(lcov, lcovOf(merged.source));
-    shell.line(`lcov: ${lcov}`);
-  }
+  writeVerdict(merged.valid, () => writeFiles(shell, merged, flags));
   if (missing > 0) shell.line(`${missing} of ${paths.length + missing} shards are missing`);
   return { result: merged, exitCode: huntExitCode(merged) };
 }

@@ -23,7 +23,7 @@ const pageFor = (repro = ''): string =>
 async function run(shell: Shell, repro: string | undefined, { out }: Flags): Promise<Outcome> {
   const data = repro === undefined ? empty : await recordRepro(readSimulatedRepro(repro));
   const file = out ?? pageFor(repro);
-  await writeUserFile(file, renderPlayground(data));
+  writeUserFile(file, renderPlayground(data));
   shell.line(`${file}: open it in a browser`);
   return {};
 }

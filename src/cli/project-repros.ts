@@ -1,9 +1,10 @@
 /** The project's folder of repros, which `hunt` fills and `replay` runs. */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { BadInput, messageOf } from '#packages/core/errors';
 import { findRepros } from '../batch/replay/find-repros.ts';
+import { createFile } from '../run/folder/whole-files.ts';
 import { besideAdapter, registerSystemFile } from '../run/spec/system-files.ts';
 import { adapterOf } from '../systems/index.ts';
 import { resultsFolder } from './results-folder.ts';
@@ -31,8 +32,7 @@ function copyInto(folder: string, repro: string): string {
   mkdirSync(folder, { recursive: true });
   for (let count = 1; ; count += 1) {
     const copy = join(folder, `${name}${count === 1 ? '' : `.${count}`}.repro.json`);
-    if (!existsSync(copy)) writeFileSync(copy, content, { flag: 'wx' });
-    if (readFileSync(copy).equals(content)) return copy;
+    if (createFile(copy, content) || readFileSync(copy).equals(content)) return copy;
   }
 }
 

@@ -23,6 +23,7 @@ import {
 } from '../run/analyze/verdict.ts';
 import { writeWhole } from '../run/folder/folder.ts';
 import { runFiles } from '../run/folder/run-files.ts';
+import { writeVerdict } from '../run/folder/whole-files.ts';
 import type { Shell } from './shell.ts';
 
 /** As a hunt prints it. `whole`: the results of the run, which may have further failures. */
@@ -119,8 +120,10 @@ export function concluded(
     notes: [],
     repros: [row],
   });
-  for (const name of [runFiles.junit, runFiles.summary])
-    writeWhole(folder, name, files[name] ?? '');
+  writeVerdict(valid, () => {
+    for (const name of [runFiles.junit, runFiles.summary])
+      writeWhole(folder, name, files[name] ?? '');
+  });
   shell.line(`${status}: ${detail}`);
   return { ...results, valid, exitCode, reasons: valid === true ? [] : [detail] };
 }

@@ -46,6 +46,7 @@ import type { CheckedFolder } from '../run/analyze/analyze.ts';
 import { readReport } from '../run/analyze/render.ts';
 import { readResults, readTest, writeWhole } from '../run/folder/folder.ts';
 import { runFiles } from '../run/folder/run-files.ts';
+import { writeVerdict } from '../run/folder/whole-files.ts';
 import { finishTest, runTest } from '../run/run-test.ts';
 import { refuseNetworkInSimulation } from '../run/spec/network-of.ts';
 import { loadParts } from '../run/spec/parts.ts';
@@ -204,7 +205,9 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
     const command = commandFor(isStored ? flags.path : folder);
     const report = await simulatedReport(folder, shown, command, shown.warning);
     // Not beside the repro: after a fix, the page there cannot be made again.
-    writeWhole(folder, reproPage, renderHtml(report));
+    writeVerdict(shown.runs.failed === undefined, () =>
+      writeWhole(folder, reproPage, renderHtml(report)),
+    );
     if (shown.runs.failed !== undefined) printFailure(shell, report, results);
     shell.line(`report: ${shortPath(join(folder, reproPage))}`);
   } else await printRun(shell, checked, shown.runs);

@@ -97,7 +97,7 @@ async function run(shell: Shell, name: string | undefined, flags: Flags): Promis
   }
   shell.line(`${total(done)}.\n${criterion}`);
   if (html !== undefined) {
-    await writeUserFile(html, renderReproduced(done));
+    writeUserFile(html, renderReproduced(done));
     shell.line(html);
   }
   return { result: { experiments: done, tolerance } };

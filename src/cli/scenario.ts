@@ -25,7 +25,7 @@ async function run(shell: Shell, file: string, flags: Flags): Promise<Outcome> {
   const held = checks.filter(({ ok }) => ok).length;
   shell.line(`\n${held} of ${checks.length} expectations hold.`);
   if (flags.html !== undefined) {
-    await writeUserFile(flags.html, renderScenario(played));
+    writeUserFile(flags.html, renderScenario(played));
     shell.line(flags.html);
   }
   const result = { ...played, ...(flags.html === undefined ? {} : { html: flags.html }) };

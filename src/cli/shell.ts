@@ -84,8 +84,9 @@ export function inShell<Args extends unknown[]>(
       if (isInterrupted && resumable !== undefined) {
         shell.line(`next: npx dissent resume ${shellWord(shortPath(resumable))}`);
       }
-      if (exitCode !== undefined)
-        invocation().exitCode = isInterrupted && !keepsExitCode ? exitCodes.interrupted : exitCode;
+      if (exitCode === undefined) return;
+      invocation().exitCode = isInterrupted && !keepsExitCode ? exitCodes.interrupted : exitCode;
+      invocation().onVerdict?.();
     } catch (error) {
       // The signal may also have ended a process of the harness.
       const isFailure = error instanceof HarnessFailure && !(error instanceof Undecided);

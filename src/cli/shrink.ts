@@ -1,7 +1,7 @@
 /** `dissent shrink`: makes a repro smaller, and measures how reliably it catches its bug. */
 
 import { setMaxListeners } from 'node:events';
-import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { BadInput, exitCodes } from '#packages/core/errors';
@@ -21,6 +21,7 @@ import { requireIntegers } from '../batch/require-integers.ts';
 import { shrinkReal } from '../batch/shrink/real.ts';
 import { ReproFile } from '../batch/shrink/repro-file.ts';
 import { shrinkSimulated } from '../batch/shrink/simulated.ts';
+import { replaceFile } from '../run/folder/whole-files.ts';
 import { newCommand } from './command.ts';
 import { number, seconds } from './options.ts';
 import { type RunFlags, runOptions, withRunOptions } from './shared-options.ts';
@@ -96,7 +97,7 @@ async function run(shell: Shell, path: string, flags: Flags): Promise<Outcome> {
   shell.line(strengthLine(repro));
   const page = pageOf(path);
   if (repro.traceHash !== before.traceHash && existsSync(page) && !shell.signal.aborted) {
-    writeFileSync(page, (await failurePage(repro, replayCommand(path))).page.html);
+    replaceFile(page, (await failurePage(repro, replayCommand(path))).page.html);
     shell.line(`report: ${page}`);
   }
   const isMeasured = again !== undefined || (calibration?.failed ?? 0) >= failuresMeasured;

@@ -1,13 +1,16 @@
 /** Writes a file that the user has named. */
 
-import { writeFile } from 'node:fs/promises';
+import { lstatSync, writeFileSync } from 'node:fs';
 import { BadInput } from '#packages/core/errors';
+import { replaceFile } from '../run/folder/whole-files.ts';
 
-/** Rejects with BadInput when the file cannot be written. */
-export async function writeUserFile(file: string, text: string): Promise<void> {
+/** Throws BadInput when the file cannot be written. */
+export function writeUserFile(file: string, text: string): void {
   try {
-    await writeFile(file, text);
+    // A link, a pipe or a device such as /dev/stdout must stay what it is.
+    const isPlain = lstatSync(file, { throwIfNoEntry: false })?.isFile() ?? true;
+    (isPlain ? replaceFile : writeFileSync)(file, text);
   } catch (error) {
-    throw new BadInput(`cannot write ${file}: ${String(error)}`);
+    throw new BadInput(`cannot write ${file}: ${String(error)}`, { cause: error });
   }
 }

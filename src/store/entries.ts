@@ -3,7 +3,7 @@
  * files are read, so that thousands of runs take a second or two.
  */
 
-import { closeSync, lstatSync, openSync, readFileSync, readSync } from 'node:fs';
+import { lstatSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { exitCodes } from '#packages/core/errors';
 import type { IsolationTable } from '#reports/isolation/types';
@@ -12,6 +12,7 @@ import { exitCodeOf } from '../batch/chaos/outcome.ts';
 import { campaignFile, isolationFile, resultsFile } from '../batch/file-names.ts';
 import { readCampaign } from '../batch/formats/merge-campaigns.ts';
 import { pageOf } from '../batch/hunt/repro/repro-page.ts';
+import { beginningOf } from '../run/folder/beginning.ts';
 import { runFiles } from '../run/folder/run-files.ts';
 import { resultKinds } from './kinds.ts';
 import {
@@ -179,23 +180,6 @@ function isolationVerdict(file: string): StoredVerdict {
 function textField(text: string, name: string): string | undefined {
   const value = new RegExp(`^ +"${name}": ("(?:[^"\\\\]|\\\\.)*")`, 'm').exec(text)?.[1];
   return value === undefined ? undefined : String(JSON.parse(value));
-}
-
-const beginningBytes = 64 * 1024;
-
-/** Empty for a file that is gone. */
-function beginningOf(file: string): string {
-  const buffer = Buffer.allocUnsafe(beginningBytes);
-  try {
-    const fd = openSync(file, 'r');
-    try {
-      return buffer.toString('utf8', 0, readSync(fd, buffer, 0, beginningBytes, 0));
-    } finally {
-      closeSync(fd);
-    }
-  } catch {
-    return '';
-  }
 }
 
 /** Paths that belong to an entry: a repro file has a page beside it. */

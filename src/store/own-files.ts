@@ -3,11 +3,12 @@
  * that the adapter names.
  */
 
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { filesNamedBy } from '../run/program-files/adapter-files.ts';
+import { withImports } from '../run/program-files/imports.ts';
 import { isCommandFault } from '../run/spec/command-fault.ts';
 import type { TestSpec } from '../run/spec/spec.ts';
-import { filesNamedBy } from './adapter-files.ts';
 
 /** The folder in a packed run that has them. */
 export const ownFolder = 'own';
@@ -29,25 +30,6 @@ export interface OwnFiles {
   readonly omitted: Readonly<Record<string, string>>;
 }
 
-const imported = /\b(?:from|import|require)\s*\(?\s*(['"])(\.{1,2}\/[^'"]+)\1/g;
-
-const importedInPython = /^\s*(?:from|import)\s+\.?([\w.]+)/gm;
-
-function importsOf(path: string): readonly string[] {
-  const all = (pattern: RegExp) => [...readFileSync(path, 'utf8').matchAll(pattern)];
-  if (/\.[cm]?[jt]s$/.test(path)) return all(imported).map(([, , specifier = '']) => specifier);
-  if (!path.endsWith('.py')) return [];
-  return all(importedInPython)
-    .map(([, module = '']) => module.replaceAll('.', '/'))
-    .flatMap((stem) => [`${stem}.py`, `${stem}/__init__.py`]);
-}
-
-function withImports(path: string, found: Set<string>): void {
-  if (found.has(path) || !existsSync(path) || !statSync(path).isFile()) return;
-  found.add(path);
-  for (const specifier of importsOf(path)) withImports(join(dirname(path), specifier), found);
-}
-
 /** The deepest folder that has all of them. */
 function commonFolder(paths: readonly string[]): string {
   let folder = dirname(paths[0] ?? '.');
@@ -64,10 +46,9 @@ export function ownFilesOf(spec: TestSpec): OwnFiles {
     ...faultFiles.filter((one) => !isCommandFault(one)),
   ].filter((path) => path !== undefined);
   const missing = named.filter((path) => !existsSync(path));
-  const found = new Set<string>();
   const { found: programs = [], omitted = {} } =
     systemFile !== undefined && existsSync(systemFile) ? filesNamedBy(systemFile) : {};
-  for (const path of [...named, ...programs]) withImports(resolve(path), found);
+  const { files: found } = withImports([...named, ...programs].map((path) => resolve(path)));
   if (found.size === 0) return { files: [], spec, missing, omitted };
   const root = commonFolder([...found]);
   const targetOf = (path: string): string =>

@@ -1,5 +1,12 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -16,6 +23,26 @@ describe('the results of a batch', () => {
 
   const open = (asked: Record<string, unknown> = { seed: 1 }, onTrouble?: (text: string) => void) =>
     ResultsFile.open({ folder, asked, command: ['hunt', 'raft'], schema: z.number(), onTrouble });
+
+  it('have no recorded end while the batch is resumed', async () => {
+    await open();
+    const ends = ['results.json', 'report.html', 'junit.xml'].map((name) => join(folder, name));
+    for (const file of ends) writeFileSync(file, '');
+    await assert.rejects(open({ seed: 2 }), /another batch/);
+    assert.ok(ends.every(existsSync));
+    await open();
+    assert.ok(!ends.some(existsSync));
+  });
+
+  it('of an earlier release resume with a warning, and get no version', async () => {
+    await open();
+    const troubles = [];
+    const onTrouble = (text) => troubles.push(text);
+    const asked = { seed: 1 };
+    const resumed = await ResultsFile.open({ folder, asked, programDigest: 'a', onTrouble });
+    assert.equal(resumed.programDigest, undefined);
+    assert.match(troubles.join(), /may be of other code/);
+  });
 
   /**
    * Runs or resumes a batch that squares 1 to 6, stopping after `stopsAfter` jobs. Returns the jobs

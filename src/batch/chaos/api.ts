@@ -5,6 +5,7 @@ import { maskOptions, maskText } from '#packages/core/credentials';
 import { BadInput } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
 import type { CampaignReportData } from '#reports/campaign/types';
+import { writeVerdict } from '../../run/folder/whole-files.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import { refuseNetworkInSimulation } from '../../run/spec/network-of.ts';
 import { adapterOf } from '../../systems/index.ts';
@@ -44,7 +45,7 @@ export async function chaos(
 ): Promise<BatchResult<CampaignReportData>> {
   const { folder, campaign } = await campaignOf(input, options);
   const result = summaryIn(folder, campaign);
-  renderCampaign(folder, campaign, result);
+  writeVerdict(result.valid, () => renderCampaign(folder, campaign, result));
   return { folder, result, exitCode: result.exitCode };
 }
 

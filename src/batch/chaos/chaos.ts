@@ -13,6 +13,7 @@ import { runLine } from '#reports/campaign/text';
 import { entriesOf } from '#reports/hunt/entries';
 import { plural } from '#reports/kit/text';
 import { createRunFolder, writeWhole } from '../../run/folder/folder.ts';
+import { programDigestOf } from '../../run/program-files/digest.ts';
 import { fittedToAll } from '../../run/spec/abilities.ts';
 import {
   type Campaign,
@@ -107,16 +108,12 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
   const results = await ResultsFile.open({
     folder,
     asked: { systems, worlds, groups, ...test, minutes, seed, shard },
+    programDigest: programDigestOf({ systems, ...test }),
     command: commandLine,
     schema: partSchema,
     onTrouble: options.onLine,
   });
-  await using chaos = new Chaos(
-    { ...options, asked, knownFailures },
-    plan,
-    folder,
-    results.startedAt,
-  );
+  await using chaos = new Chaos({ ...options, asked, knownFailures }, plan, folder, results);
   // So that the folder is recognized even if the first run is killed.
   if (options.folder === undefined) chaos.save();
   const failure = await runBatch(chaos, { workers: 1, signal, results, watch: chaos.watch });
@@ -127,11 +124,13 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
 /** `asked`: the test of the real runs, with a workload that all systems support. */
 type ChaosOptions = CampaignOptions & Required<Pick<RealOptions, 'asked' | 'knownFailures'>>;
 
+type Start = Pick<ResultsFile<Part>, 'startedAt' | 'programDigest'>;
+
 class Chaos implements Batch<Job, Part>, AsyncDisposable {
   readonly watch = new Stopwatch();
   readonly #options: ChaosOptions;
   readonly #folder: string;
-  readonly #startedAt: string;
+  readonly #start: Start;
   readonly #plan: Plan;
   /** Shared by all hunts, because a new thread takes seconds to load and optimize its code. */
   readonly #workers: Workers;
@@ -142,11 +141,11 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
   /** The real runs since this process started, and their durations. */
   readonly #measured = { runs: 0, seconds: 0, workloadSeconds: 0 };
 
-  constructor(options: ChaosOptions, plan: Plan, folder: string, startedAt: string) {
+  constructor(options: ChaosOptions, plan: Plan, folder: string, start: Start) {
     this.#options = options;
     this.#plan = plan;
     this.#folder = folder;
-    this.#startedAt = startedAt;
+    this.#start = start;
     this.#workers = new Workers(options.workers, options.signal);
   }
 
@@ -183,7 +182,7 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
     for (const store of ['real', 'shrunk', '.']) {
       rmSync(join(this.#folder, store, 'latest'), { force: true });
     }
-    return this.save();
+    return this.save(this.#options.signal?.aborted === true);
   }
 
   *#allJobs(): Generator<Job, undefined> {
@@ -350,24 +349,26 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
     return `[${this.#runs.length}, ${Math.floor(left / 60)} min ${left % 60} s left]`;
   }
 
-  /** Writes the current campaign.json. */
-  save(): Campaign {
-    const { systems, minutes, seed, shard, groups, commands, signal } = this.#options;
+  /** Writes the current campaign.json. Only `end` can say that it was not interrupted. */
+  save(interrupted = true): Campaign {
+    const { systems, minutes, seed, shard, groups, commands } = this.#options;
+    const { startedAt, programDigest } = this.#start;
     const notRun = this.#notRun();
     const enoughMinutes = Math.max(this.#plan.neededMinutes, Math.ceil(1.5 * minutes));
     const campaign: Campaign = {
       kind: 'dissent-campaign',
       version: 1,
       systems: [...systems],
-      startedAt: this.#startedAt,
+      startedAt,
       minutes,
       seconds: this.watch.seconds,
       seed,
       shards: [{ seed, ...shard, ...(groups === undefined ? {} : { groups: [...groups] }) }],
       merged: false,
-      interrupted: signal?.aborted === true,
+      interrupted,
       command: commands.campaign(minutes),
       testDigest: testDigestOf(this.#options),
+      ...(programDigest && { programDigest }),
       notRun,
       ...(notRun.length > 0 && { longerCommand: commands.campaign(enoughMinutes) }),
       runs: this.#runs,

@@ -1,7 +1,7 @@
 /** One real run of a campaign, and the summary of it that the campaign stores. */
 
 import { rmSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { assertionsReached } from '#checkers/assertions';
 import { gapsOfRun } from '#packages/core/claim';
 import { exitCodes, Interrupted, messageOf } from '#packages/core/errors';
@@ -16,6 +16,7 @@ import { findings } from '../../run/analyze/findings.ts';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
 import { evidenceWithCauses, readRecorded } from '../../run/folder/recorded.ts';
+import { writeVerdict } from '../../run/folder/whole-files.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import { runUnbypassed } from '../../run/run-unbypassed.ts';
 import { buildSpec } from '../../run/spec/build-spec.ts';
@@ -116,7 +117,8 @@ export async function runReal(
       spec.outageThresholdMs === undefined &&
       downtimeByThreshold(evidence.history, evidence.milestones);
     const isKept = keep === 'all' || results.exitCode !== exitCodes.valid;
-    if (!isKept) rmSync(made.folder, { recursive: true, force: true });
+    // Each test has a folder of its own above that of its run.
+    if (!isKept) rmSync(dirname(made.folder), { recursive: true, force: true });
     return {
       ...about,
       ...(isKept ? { folder: relative(folder, made.folder) } : {}),
@@ -162,7 +164,7 @@ function keepFailure({ spec, outcome }: Run<RealOutcome>, seed: number, campaign
   const { verdict, folder, results } = outcome;
   const repro = reproOfRun(outcome);
   if (repro === undefined || verdict.kind !== 'failed') return {};
-  writeWhole(folder, reproFile, serializeRepro(repro));
+  writeVerdict(false, () => writeWhole(folder, reproFile, serializeRepro(repro)));
   const kinds = results.faults.filter(hadEffect).map(({ kind }) => kind);
   const signatures = signaturesOf([seed], symptomsIn(verdict), kinds);
   if (newSymptoms(verdict).length === 0) {

@@ -56,6 +56,7 @@ import {
   workloadOf,
 } from '../../run/folder/recorded.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
+import { writeVerdict } from '../../run/folder/whole-files.ts';
 import {
   isLeaderless,
   nodeNames,
@@ -322,14 +323,6 @@ export async function conclude(given: Finished): Promise<Compared> {
   const overview = overviewOf(finished);
   const valid = worst([...runs.map((run) => run.results.valid), interrupted ? 'unknown' : true]);
   const report = join(folder, runFiles.report);
-  writeWhole(folder, 'schedules.json', `${JSON.stringify(schedulesOf(runs), null, 2)}\n`);
-  const data = reportDataOf(finished, overview, valid);
-  if (data !== undefined) {
-    const shown = labelledReport(data);
-    writeWhole(folder, runFiles.report, renderCompareHtml(shown));
-    writeWhole(folder, runFiles.junit, compareJunit(data));
-    writeWhole(folder, runFiles.summary, compareMarkdown(shown));
-  }
   const notValid = notValidIn(runs);
   const comparison = {
     valid,
@@ -341,8 +334,18 @@ export async function conclude(given: Finished): Promise<Compared> {
     report: shortPath(report),
     ...(harnessFailure === undefined ? {} : { harnessFailure }),
   };
-  writeWhole(folder, runFiles.results, documentText(comparison));
-  writeWhole(folder, csvFile, comparisonCsv(overview));
+  writeVerdict(valid, () => {
+    writeWhole(folder, 'schedules.json', `${JSON.stringify(schedulesOf(runs), null, 2)}\n`);
+    const data = reportDataOf(finished, overview, valid);
+    if (data !== undefined) {
+      const shown = labelledReport(data);
+      writeWhole(folder, runFiles.report, renderCompareHtml(shown));
+      writeWhole(folder, runFiles.junit, compareJunit(data));
+      writeWhole(folder, runFiles.summary, compareMarkdown(shown));
+    }
+    writeWhole(folder, runFiles.results, documentText(comparison));
+    writeWhole(folder, csvFile, comparisonCsv(overview));
+  });
   const codes = runs.map(({ results }) => results.exitCode);
   return {
     folder,

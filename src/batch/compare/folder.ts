@@ -16,6 +16,7 @@ import type { CheckedPart, Outcome } from '#reports/curves/types';
 import { worstExitCode } from '../../run/analyze/verdict.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
+import { writeVerdict } from '../../run/folder/whole-files.ts';
 import { subjectOf } from '../../run/spec/subjects.ts';
 import { systems as known } from '../../systems/index.ts';
 import type { BatchResult } from '../batch-folder.ts';
@@ -106,15 +107,17 @@ export function writeResults<Result extends Outcome>(
     parts,
   }: { readonly sheet: Sheet; readonly csv: string; readonly parts: readonly CheckedPart[] },
 ): BatchResult<Result> {
-  const charts = join(folder, 'charts');
-  mkdirSync(charts, { recursive: true });
-  for (const chart of sheet.sections.flatMap((section) => section.charts ?? [])) {
-    writeWhole(charts, `${chart.name}.svg`, chartFile(chart));
-  }
-  writeWhole(folder, csvFile, csv);
-  writeWhole(folder, runFiles.report, sheetHtml({ sheet, csv }));
-  writeWhole(folder, runFiles.summary, sheetMarkdown(sheet));
-  writeWhole(folder, runFiles.junit, partsJunit(result, parts));
-  writeWhole(folder, runFiles.results, documentText(result));
+  writeVerdict(result.valid, () => {
+    const charts = join(folder, 'charts');
+    mkdirSync(charts, { recursive: true });
+    for (const chart of sheet.sections.flatMap((section) => section.charts ?? [])) {
+      writeWhole(charts, `${chart.name}.svg`, chartFile(chart));
+    }
+    writeWhole(folder, csvFile, csv);
+    writeWhole(folder, runFiles.report, sheetHtml({ sheet, csv }));
+    writeWhole(folder, runFiles.summary, sheetMarkdown(sheet));
+    writeWhole(folder, runFiles.junit, partsJunit(result, parts));
+    writeWhole(folder, runFiles.results, documentText(result));
+  });
   return { folder, result, exitCode: result.exitCode };
 }

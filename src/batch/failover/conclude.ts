@@ -14,6 +14,7 @@ import { duration, plural } from '#reports/kit/text';
 import { validityOf, worstExitCode } from '../../run/analyze/verdict.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
+import { writeVerdict } from '../../run/folder/whole-files.ts';
 import { subjectOf } from '../../run/spec/subjects.ts';
 import type { BatchResult } from '../batch-folder.ts';
 import { commandFor, toxiproxyFlag } from '../command-for.ts';
@@ -88,8 +89,10 @@ export function concludeFailover(finished: Finished): BatchResult<FailoverResult
     warnings: warningsOf(finished, rows),
     report: shortPath(join(folder, runFiles.report)),
   };
-  writeWhole(folder, failoverFile, documentText(result));
-  renderFailover(folder, result);
+  writeVerdict(result.valid, () => {
+    writeWhole(folder, failoverFile, documentText(result));
+    renderFailover(folder, result);
+  });
   return { folder, result, exitCode };
 }
 

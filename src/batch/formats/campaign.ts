@@ -145,10 +145,13 @@ export const campaignSchema = z.strictObject({
    * The groups of faults that a merged campaign must contain; omitted: those that its shards name.
    */
   expectedGroups: z.array(z.string()).optional(),
+  /** True until its end is recorded, so also while it runs and after it was killed. */
   interrupted: z.boolean(),
   command: z.string(),
   /** Identifies the options of its tests. Omitted by older versions, and if its shards differ. */
   testDigest: z.string().optional(),
+  /** Identifies the code under test. Omitted for built-in algorithms, and by earlier releases. */
+  programDigest: z.string().optional(),
   /** The cells that got no time, such as `real raft clocks`. */
   notRun: z.array(z.string()),
   /** If there are any: the same campaign with more time. */

@@ -15,6 +15,7 @@ import { simplestFirst } from '#reports/hunt/entries';
 import { exitCodeOf, exitCodeOfFailures, validityOf } from '../../run/analyze/verdict.ts';
 import { bugOf, familiesOf, isVague } from '../hunt/grouping.ts';
 import type { HuntSubject } from '../hunt/subject.ts';
+import { commonDigest } from './common-digest.ts';
 import { coverageFields, type HuntCoverage, sumOfCoverage } from './hunt-coverage.ts';
 
 export const failureSchema = z.strictObject({
@@ -144,6 +145,8 @@ export const huntResultSchema = z.strictObject({
   ...formatFields,
   valid: z.union([z.boolean(), z.literal('unknown')]),
   ...identityFields,
+  /** Identifies the code under test. Omitted for built-in algorithms, and by earlier releases. */
+  programDigest: z.string().optional(),
   /** The hunt was interrupted before its limit. */
   interrupted: z.literal(true).optional(),
   /** The harness failure that ended the hunt early. */
@@ -257,7 +260,7 @@ export const verdictOf = ({
 export function resultOf(
   { world, ...identity }: HuntIdentity,
   counts: HuntCounts,
-  { seconds, interrupted, isWhole = true }: HuntEnd,
+  { seconds, interrupted, programDigest, isWhole = true }: HuntEnd,
 ): HuntResult {
   const stopped = interrupted ? ({ interrupted: true } as const) : {};
   const valid = verdictOf({ ...counts, ...stopped });
@@ -265,6 +268,7 @@ export function resultOf(
     valid: isWhole || valid === false ? valid : 'unknown',
     ...worldField(world),
     ...identity,
+    ...(programDigest && { programDigest }),
     ...stopped,
     ...counts,
     failures: counts.failures.toSorted((a, b) => Number(a.open ?? 0) - Number(b.open ?? 0)),
@@ -284,6 +288,7 @@ export function huntExitCode({ valid, failures, signatures, harnessErrors }: Hun
 export interface HuntEnd {
   readonly seconds: number;
   readonly interrupted: boolean;
+  readonly programDigest?: string | undefined;
   readonly isWhole?: boolean;
 }
 
@@ -298,7 +303,8 @@ export const identityOf = ({ world, system, seed, shard, asked }: HuntResult): H
 /**
  * Merges the results of the shards of one hunt. The time is that of the slowest shard.
  *
- * Throws BadInput if they differ in system, first seed or options, or if a shard appears twice.
+ * Throws BadInput if they differ in system, first seed, options or version, or if a shard appears
+ * twice.
  */
 export function merge(parts: readonly { readonly file: string; readonly result: HuntResult }[]) {
   const [first, ...others] = parts;
@@ -327,6 +333,7 @@ export function merge(parts: readonly { readonly file: string; readonly result: 
     {
       seconds: Math.max(...results.map(({ seconds }) => seconds)),
       interrupted: results.some(({ interrupted }) => interrupted),
+      programDigest: commonDigest(parts.map(({ file, result }) => ({ ...result, name: file }))),
       isWhole: missing === 0,
     },
   );

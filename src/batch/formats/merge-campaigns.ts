@@ -11,6 +11,7 @@ import {
   campaignSchema,
 } from './campaign.ts';
 import { type CampaignShard, shardName, sharesTests } from './campaign-shards.ts';
+import { commonDigest } from './common-digest.ts';
 import { type HuntResult, identityOf, resultOf, sumOf } from './hunt-result.ts';
 
 /** Reads the campaign.json of a folder, or the file itself. Throws BadInput. */
@@ -67,6 +68,7 @@ const sum = (a: HuntResult, b: HuntResult): HuntResult => ({
   ...resultOf({ ...identityOf(a), shard: { index: 1, of: 1 } }, sumOf(a, b), {
     seconds: a.seconds + b.seconds,
     interrupted: a.interrupted === true || b.interrupted === true,
+    programDigest: a.programDigest === b.programDigest ? a.programDigest : undefined,
   }),
   ...(a.harnessFailure === undefined ? {} : { harnessFailure: a.harnessFailure }),
 });
@@ -93,6 +95,19 @@ function refuseOthers(shards: readonly CampaignShard[]): void {
       );
     }
   }
+}
+
+/** Throws BadInput if parts that have the same systems and options differ in their version. */
+function programDigestIn(parts: readonly Campaign[]): string | undefined {
+  const named = parts.map((part) => ({
+    ...part,
+    name: `shard ${part.shards.map(shardName).join(', ')} of ${part.startedAt}`,
+  }));
+  const bySubject = Map.groupBy(named, ({ systems, testDigest }) =>
+    [...systems.toSorted(), testDigest].join(),
+  );
+  const digests = [...bySubject.values()].map(commonDigest);
+  return digests.length === 1 ? digests[0] : undefined;
 }
 
 /** Several parts may have replayed one repro, and a failure in any of them counts. */
@@ -126,6 +141,7 @@ export function mergeCampaigns(
   const expectedGroups = union([groups, ...parts.map((part) => part.expectedGroups ?? [])]);
   const replayed = joinedReplays(parts.flatMap((part) => part.replayed ?? []));
   const { testDigest } = first;
+  const programDigest = programDigestIn(parts);
   const total = (of: (part: Campaign) => number): number =>
     parts.reduce((all, part) => all + of(part), 0);
   return {
@@ -142,6 +158,7 @@ export function mergeCampaigns(
     interrupted: parts.some(({ interrupted }) => interrupted),
     command,
     ...(testDigest && parts.every((part) => part.testDigest === testDigest) && { testDigest }),
+    ...(programDigest && { programDigest }),
     // What one shard had no time for may have been run by another.
     notRun: union(parts.map(({ notRun }) => notRun)).filter((cell) => !ran.has(cell)),
     runs: parts.flatMap(({ runs }) => runs),

@@ -16,7 +16,8 @@ import { readHead, storedResults } from '../results-file.ts';
  * results of a hunt.
  */
 export async function unfinishedHunt(folder: string): Promise<HuntResult> {
-  const identity = huntIdentitySchema.safeParse((await readHead(folder)).asked);
+  const { asked, programDigest } = await readHead(folder);
+  const identity = huntIdentitySchema.safeParse(asked);
   if (!identity.success) {
     throw new BadInput(
       `${folder} has no results of a hunt.\nnext: \`dissent chaos merge\` takes the folders of campaigns`,
@@ -27,5 +28,5 @@ export async function unfinishedHunt(folder: string): Promise<HuntResult> {
     counts = sumOf(counts, line.result);
     seconds = line.seconds;
   }
-  return resultOf(identity.data, counts, { seconds, interrupted: true });
+  return resultOf(identity.data, counts, { seconds, interrupted: true, programDigest });
 }

@@ -14,6 +14,7 @@ import type { Results } from '#reports/run/results';
 import { createRunFolder, writeWhole } from '../../run/folder/folder.ts';
 import { readRecorded } from '../../run/folder/recorded.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
+import { writeVerdict } from '../../run/folder/whole-files.ts';
 import { type RunOptions, runTest } from '../../run/run-test.ts';
 import { buildSpec, type TestRequest } from '../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -143,7 +144,9 @@ export async function measureIsolation(
     seed,
     levels: levelsOf(runs, folder),
   };
-  writeWhole(folder, isolationFile, documentText(table));
-  writeWhole(folder, runFiles.report, renderIsolation(table));
+  writeVerdict(worst(table.levels.map(({ valid }) => valid)), () => {
+    writeWhole(folder, isolationFile, documentText(table));
+    writeWhole(folder, runFiles.report, renderIsolation(table));
+  });
   return { table, report: join(folder, runFiles.report) };
 }

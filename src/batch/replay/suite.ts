@@ -11,6 +11,7 @@ import type { ReplayedRepro, SuiteResult } from '#reports/replay/types';
 import { BuildFailure } from '../../adapter/build.ts';
 import { validityOf, worstExitCode } from '../../run/analyze/verdict.ts';
 import { createRunFolder, pointLatest, writeWhole } from '../../run/folder/folder.ts';
+import { writeVerdict } from '../../run/folder/whole-files.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { worldKindOf } from '../../run/spec/worlds.ts';
 import type { BatchResult } from '../batch-folder.ts';
@@ -147,6 +148,8 @@ export async function replaySuite(
     repros: rows,
   };
   const written = { [replayFile]: documentText(result), ...suiteFiles(result) };
-  for (const [name, text] of Object.entries(written)) writeWhole(folder, name, text);
+  writeVerdict(result.valid, () => {
+    for (const [name, text] of Object.entries(written)) writeWhole(folder, name, text);
+  });
   return { folder, result, exitCode };
 }

@@ -23,6 +23,7 @@ import type { SweepPoint, SweepResult } from '#reports/sweep/types';
 import { validityOf, worstExitCode } from '../../run/analyze/verdict.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
+import { writeVerdict } from '../../run/folder/whole-files.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import { buildSpec, nodeNames } from '../../run/spec/build-spec.ts';
 import { parseSpec, type TestSpec } from '../../run/spec/spec.ts';
@@ -156,8 +157,10 @@ export async function sweep(
     ],
     report: shortPath(join(folder, runFiles.report)),
   };
-  writeWhole(folder, sweepFile, documentText(result));
-  writeWhole(folder, runFiles.report, renderSweepHtml(result));
+  writeVerdict(result.valid, () => {
+    writeWhole(folder, sweepFile, documentText(result));
+    writeWhole(folder, runFiles.report, renderSweepHtml(result));
+  });
   return { folder, result, exitCode };
 }
 

@@ -28,6 +28,7 @@ import { nativeWorkloadOf } from '../folder/recorded.ts';
 import { watchDirectories } from '../folder/removed-directories.ts';
 import { runFiles } from '../folder/run-files.ts';
 import { RealTimeline } from '../interpreter/real-timeline.ts';
+import { programDigestField } from '../program-files/digest.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { revealed } from '../spec/credentials.ts';
 import { known } from '../spec/known.ts';
@@ -170,9 +171,11 @@ function environmentOf(
     watch: clients.watch,
     async open({ spec, history }) {
       if (sparesSetUp(spec.schedule)) await system.world.disks.settle?.();
+      // Hashing a server must not delay the test once its clock runs.
+      const digest = programDigestField(spec);
       const timeline = opened.use(new RealTimeline());
       const nowNs = (): number => timeline.nowNs();
-      circumstances = circumstancesOf(spec, system, timeline);
+      circumstances = { ...circumstancesOf(spec, system, timeline), ...digest };
       writeTest(folder, { spec, circumstances });
       opened.adopt(watchLag(nowNs), (stop) => {
         circumstances &&= { ...circumstances, ...stop() };

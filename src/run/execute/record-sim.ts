@@ -12,6 +12,7 @@ import { writeRemoved } from '../folder/removed-directories.ts';
 import { runFiles } from '../folder/run-files.ts';
 import { trafficOfLog, writeTraffic } from '../folder/traffic-file.ts';
 import { append, BufferedFiles, writeHistory } from '../folder/write-files.ts';
+import { programDigestField } from '../program-files/digest.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { warnOnce } from '../warn-once.ts';
 import { clusterInWords, progressOn, type RunInFolder } from './run-in-folder.ts';
@@ -23,7 +24,7 @@ export async function recordSimulated(run: RunInFolder, isVerified = true): Prom
   const { folder, status, core, signal, inspectPort } = run;
   const startedAt = new Date().toISOString();
   // Virtual time starts at 0, in histories as in traces.
-  const begun = { startedAt, originNs: 0, ...(core && { core }) };
+  const begun = { startedAt, originNs: 0, ...(core && { core }), ...programDigestField(run.spec) };
   writeTest(folder, { spec: run.spec, circumstances: begun });
   status.phase(`simulating ${clusterInWords(run.spec)}`);
   const simulated = await simulate(run.spec, {

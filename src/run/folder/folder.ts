@@ -9,7 +9,6 @@ import {
   renameSync,
   rmSync,
   symlinkSync,
-  writeFileSync,
 } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
@@ -22,6 +21,7 @@ import type { Results } from '#reports/run/results';
 import { describeIssues, parseSpec, type TestSpec } from '../spec/spec.ts';
 import { parseJson, readDocument, validated } from './document.ts';
 import { runFiles } from './run-files.ts';
+import { replaceFile } from './whole-files.ts';
 
 /** The command that runs the test of a run folder again. */
 export const replayCommand = (folder: string): string =>
@@ -98,16 +98,21 @@ export function pointLatest(store: string, folder: string | undefined): void {
   }
 }
 
-/** Writes atomically, through a temporary file and a rename. Throws HarnessFailure. */
-export function writeWhole(folder: string, file: string, content: string): void {
-  const fresh = join(folder, `.${file}-${process.pid}.new`);
+/**
+ * Writes a file of a result atomically. Throws HarnessFailure, which advises `command` to write the
+ * file later.
+ */
+export function writeWhole(
+  folder: string,
+  file: string,
+  content: string,
+  command: 'analyze' | 'resume' | 'report' = 'analyze',
+): void {
   try {
-    writeFileSync(fresh, content);
-    renameSync(fresh, join(folder, file));
+    replaceFile(join(folder, file), content);
   } catch (error) {
-    rmSync(fresh, { force: true });
     throw new HarnessFailure(
-      `cannot write ${join(folder, file)}: ${(error as Error).message}. Make room there or make it writable, then \`dissent analyze ${shellWord(folder)}\``,
+      `cannot write ${join(folder, file)}: ${(error as Error).message}. Make room there or make it writable, then \`dissent ${command} ${shellWord(folder)}\``,
       { cause: error },
     );
   }
@@ -135,6 +140,8 @@ const circumstancesSchema = z.strictObject({
     .optional(),
   /** The version of the installed server. */
   version: z.string().optional(),
+  /** Identifies the code under test. Omitted for built-in algorithms, and by earlier releases. */
+  programDigest: z.string().optional(),
   /** The initial members of each node group. */
   groups: z.record(z.string(), z.array(z.string()).readonly()).optional(),
   /** The nodes that are known to have written nothing to their disks. */

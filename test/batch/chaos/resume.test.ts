@@ -6,8 +6,10 @@ import { stamped } from '#packages/core/format';
 import { commandsOf } from '#src/batch/chaos/api';
 import { runCampaign } from '#src/batch/chaos/chaos';
 import type { CampaignOptions } from '#src/batch/chaos/options';
-import { readCampaign } from '#src/batch/formats/merge-campaigns';
+import { exitCodeOf } from '#src/batch/chaos/outcome';
+import { mergeCampaigns, readCampaign } from '#src/batch/formats/merge-campaigns';
 import { useWarmWorker } from '#test/support/warm-worker';
+import { campaign, huntOf } from './support.ts';
 
 describe('a campaign that was stopped', () => {
   useWarmWorker();
@@ -33,6 +35,28 @@ describe('a campaign that was stopped', () => {
     const more = folder === undefined ? {} : { folder };
     return runCampaign({ ...options, ...more, signal: stop.signal, onHunt: () => stop.abort() });
   };
+
+  it('is interrupted at every moment before its end, also when merged', async () => {
+    const stored = [];
+    const stop = new AbortController();
+    const onHunt = () => {
+      stored.push(readCampaign(join(store, 'latest')).campaign);
+      stop.abort();
+    };
+    await runCampaign({ ...options, signal: stop.signal, onHunt });
+    // Only its end is missing.
+    const killed = { ...stored[0], notRun: [], hunts: [huntOf({})] };
+    assert.deepEqual([killed, mergeCampaigns([killed], '')].map(exitCodeOf), [130, 130]);
+  });
+
+  it('is not merged with a shard of another version', () => {
+    const shards = (...digests) =>
+      digests.map((programDigest, at) =>
+        campaign({ programDigest, shards: [{ seed: 1, index: at + 1, of: digests.length }] }),
+      );
+    assert.equal(mergeCampaigns(shards('a', 'a'), '').programDigest, 'a');
+    assert.throws(() => mergeCampaigns(shards('a', undefined, 'b'), ''), /3\/3 .* another version/);
+  });
 
   it('resumes in the middle of its hunt', async () => {
     const first = await stoppedInItsHunt();

@@ -4,7 +4,6 @@
  */
 
 import { join } from 'node:path';
-import { HarnessFailure } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
 import { shortPath } from '#packages/core/short-path';
 import { renderCampaignHtml } from '#reports/campaign/html';
@@ -13,6 +12,7 @@ import { campaignConsole } from '#reports/campaign/text';
 import type { CampaignReportData } from '#reports/campaign/types';
 import { writeWhole } from '../../../run/folder/folder.ts';
 import { runFiles } from '../../../run/folder/run-files.ts';
+import { writeVerdict } from '../../../run/folder/whole-files.ts';
 import type { Campaign } from '../../formats/campaign.ts';
 import { earlierCampaigns } from '../../formats/earlier-campaigns.ts';
 import { summaryOf } from './summary.ts';
@@ -48,14 +48,11 @@ export function concludeCampaign(
   const data = summaryIn(folder, campaign);
   const { exitCode } = data;
   for (const line of campaignConsole(data)) print(line);
-  try {
-    const { report, summary } = renderCampaign(folder, campaign, data);
-    print(report);
-    return { result: { ...data, report, summary }, exitCode };
-  } catch (error) {
-    // A violation must be reported even if its report cannot be written.
-    if (!(error instanceof HarnessFailure) || data.valid !== false) throw error;
-    print(error.message);
-    return { result: data, exitCode };
-  }
+  let files = {};
+  writeVerdict(data.valid, () => {
+    const written = renderCampaign(folder, campaign, data);
+    print(written.report);
+    files = written;
+  });
+  return { result: { ...data, ...files }, exitCode };
 }

@@ -3,10 +3,11 @@
  * back to a temporary one.
  */
 
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { HarnessFailure, messageOf } from '#packages/core/errors';
+import { createFile, replaceFile } from '../../../run/folder/whole-files.ts';
 import { type Repro, serializeRepro } from './repro.ts';
 
 /** Where a repro was saved. */
@@ -49,15 +50,7 @@ export function keepRepro(folder: string, stem: string, repro: Repro): Kept {
 function writeNew(folder: string, stem: string, text: string): string {
   for (let number = 1; ; number += 1) {
     const path = join(folder, nameOf(stem, number));
-    try {
-      writeFileSync(path, text, { flag: 'wx' });
-      return path;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'EEXIST') continue;
-      // A full disk may have left a partial file.
-      removeIfPossible(path);
-      throw error;
-    }
+    if (createFile(path, text)) return path;
   }
 }
 
@@ -66,12 +59,9 @@ function writeNew(folder: string, stem: string, text: string): string {
  * HarnessFailure.
  */
 export function overwrite(path: string, text: string): void {
-  const fresh = `${path}.${process.pid}.new`;
   try {
-    writeFileSync(fresh, text);
-    renameSync(fresh, path);
+    replaceFile(path, text);
   } catch (error) {
-    removeIfPossible(fresh);
     throw new HarnessFailure(`cannot write ${path}: ${messageOf(error)}`, { cause: error });
   }
 }
@@ -103,13 +93,5 @@ function readIfThere(path: string): string | undefined {
     return readFileSync(path, 'utf8');
   } catch {
     return undefined;
-  }
-}
-
-function removeIfPossible(path: string): void {
-  try {
-    rmSync(path, { force: true });
-  } catch {
-    // The original error is the one to report.
   }
 }

@@ -1,7 +1,8 @@
 /** Loads a repro file with its custom parts, and writes its page. */
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { renderHtml } from '#reports/kit/html';
+import { replaceFile } from '../../../run/folder/whole-files.ts';
 import { withDefaults } from '../../../run/spec/build-spec.ts';
 import { loadParts } from '../../../run/spec/parts.ts';
 import { explain } from './explain.ts';
@@ -25,6 +26,6 @@ export async function renderRepro(path: string): Promise<string | undefined> {
   const data = await explain(await withCustomParts(repro, path), replayCommand(path));
   // Once the code has changed, the existing page is the only record of the failure.
   const isKept = data.test.warning !== undefined && existsSync(pageOf(path));
-  if (!isKept) writeFileSync(pageOf(path), renderHtml(data));
+  if (!isKept) replaceFile(pageOf(path), renderHtml(data));
   return pageOf(path);
 }

@@ -3,9 +3,10 @@
  * explains it.
  */
 
-import { rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { HarnessFailure, messageOf, Undecided } from '#packages/core/errors';
+import { replaceFile } from '../../../run/folder/whole-files.ts';
 import type { HuntFailure } from '../../formats/hunt-result.ts';
 import type { FailurePage } from './explain.ts';
 import { type Kept, keepRepro, overwrite, replaceRepro } from './keep-repro.ts';
@@ -159,7 +160,7 @@ async function writePage(
     if (page === undefined) return {};
     const { html, ...summary } = page;
     brief = summary;
-    writeFileSync(pageOf(path), html);
+    replaceFile(pageOf(path), html);
     return { page: pageOf(path), ...summary };
   } catch (error) {
     if (!(error instanceof HarnessFailure || 'syscall' in Object(error))) throw error;

@@ -25,12 +25,13 @@ export interface NamedFiles {
   readonly omitted: Readonly<Record<string, string>>;
 }
 
-function namesIn(text: string): readonly string[] {
+/** The words and the quoted strings of a text, any of which may be a path. */
+export function namesIn(text: string): readonly string[] {
   const strings = [...text.matchAll(quoted)].map(([, double, single]) => double ?? single ?? '');
   return [...new Set([...(text.match(word) ?? []), ...strings])];
 }
 
-function statOf(path: string) {
+export function statOf(path: string) {
   try {
     return statSync(path);
   } catch {
@@ -40,7 +41,9 @@ function statOf(path: string) {
 }
 
 /** The names with the contents of the folders among them that the adapter lists in `files`. */
-function candidatesIn(text: string, folder: string): readonly string[] {
+function candidatesIn(adapter: string): readonly string[] {
+  const folder = dirname(resolve(adapter));
+  const text = readFileSync(adapter, 'utf8').replace(comment, '');
   const listed = namesIn(/\bfiles:\s*(\[[^\]]*\]|(?:\s*- .*)+)/.exec(text)?.[1] ?? '');
   return namesIn(text).flatMap((name) => {
     const path = resolve(folder, name);
@@ -51,12 +54,16 @@ function candidatesIn(text: string, folder: string): readonly string[] {
   });
 }
 
+/** Every word of the adapter as an absolute path. Most of them do not exist. */
+export const pathsNamedBy = (adapter: string): string[] =>
+  candidatesIn(adapter).map((name) => resolve(dirname(adapter), name));
+
+/** The files that may be packed. */
 export function filesNamedBy(adapter: string): NamedFiles {
   const folder = dirname(resolve(adapter));
-  const text = readFileSync(adapter, 'utf8').replace(comment, '');
   const found: string[] = [];
   const omitted: Record<string, string> = {};
-  for (const name of candidatesIn(text, folder)) {
+  for (const name of candidatesIn(adapter)) {
     const path = resolve(folder, name);
     const stat = statOf(path);
     if (!stat?.isFile()) {
