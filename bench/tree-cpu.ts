@@ -108,3 +108,18 @@ function treeTicks(pid: number): number {
  */
 export const descendantsCpuSeconds = (): number =>
   (treeTicks(process.pid) - ticksOf('self').own) / ticksPerSecond;
+
+/**
+ * The resident memory of a process and its descendants. They share the pages of Node's executable,
+ * so only the first process counts the pages of files.
+ */
+export function residentBytesOf(pid: number, field = 'VmRSS'): number {
+  try {
+    const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+    const own = 1024 * Number(new RegExp(`${field}:\\s*(\\d+)`).exec(status)?.[1] ?? 0);
+    return childrenOf(pid).reduce((sum, child) => sum + residentBytesOf(child, 'RssAnon'), own);
+  } catch {
+    // It has just exited.
+    return 0;
+  }
+}

@@ -60,12 +60,20 @@ export function mutantNamed(name: string): Mutant {
   return mutant;
 }
 
+interface Sample {
+  readonly seed: number;
+  readonly count: number;
+  /** The one program to mutate; by default all. */
+  readonly only?: string;
+}
+
 /**
  * The programs take turns, so that the largest does not dominate. A greater count extends the same
  * sample, up to all mutants.
  */
-export function generateMutants({ seed, count }: { seed: number; count: number }): Mutant[] {
+export function generateMutants({ seed, count, only }: Sample): Mutant[] {
   return [...Map.groupBy(allMutants(), ({ program }) => program)]
+    .filter(([program]) => program === (only ?? program))
     .flatMap(([program, own]) => [...shuffle(independentStream(seed, program), own).entries()])
     .toSorted(([a], [b]) => a - b)
     .slice(0, count)
