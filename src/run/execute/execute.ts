@@ -33,6 +33,8 @@ export interface Environment {
    * The file to which the history is written as it grows. If omitted, it is kept in memory only.
    */
   readonly historyFile?: string;
+  /** Whether the test has failed already, which explains a failed set-up. */
+  hasFailed?(): boolean;
   /**
    * Called after the workload's set-up, right before the history starts. `history` grows during the
    * run.
@@ -63,7 +65,9 @@ export async function execute(
   let spec = fittedTest(given, system);
   const plain = workloadOf({ spec });
   const workload = environment.watch?.(plain) ?? plain;
-  await setUp(plain, spec, system, control.signal);
+  await setUp(plain, spec, system, control.signal).catch((error: unknown) => {
+    if (!environment.hasFailed?.()) throw error;
+  });
   const sentinel = Sentinel.of(spec, plain, system);
   if (sentinel) await sentinel.writeFirst(system, control.signal);
   if (spec.regions)

@@ -23,6 +23,7 @@ import { RunControl } from '../execute/control.ts';
 import { type Executed, execute } from '../execute/execute.ts';
 import { LatestEvents, limitMsOf, timelineFrom } from '../execute/program-run.ts';
 import type { OnProgress } from '../execute/running-test.ts';
+import { violationStop, violationWatch } from '../execute/violation-watch.ts';
 import { ProgramFeatures } from '../programs/features.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { eventSummary } from '../programs/protocol-events.ts';
@@ -69,6 +70,7 @@ export class LoopTest {
   readonly #capture: MessageCapture | undefined;
   readonly #points: PointObserver | undefined;
   readonly #features: ProgramFeatures | undefined;
+  readonly #isViolated: (event: LogEvent) => boolean;
   readonly #cluster: LoopCluster;
   #history: History | undefined;
   #originNs = 0;
@@ -84,6 +86,7 @@ export class LoopTest {
     this.#job = job;
     this.#host = host;
     this.#control = new RunControl(host.signal);
+    this.#isViolated = violationWatch(spec);
     this.#capture = job.files || job.captures ? new MessageCapture() : undefined;
     this.#points = points || undefined;
     const isUp = (node: string): boolean => !this.#cluster.down().includes(node);
@@ -181,7 +184,12 @@ export class LoopTest {
     const { system } = this.#cluster;
     return execute(
       spec,
-      { system, control: this.#control, open: ({ history }) => this.#open(history) },
+      {
+        system,
+        control: this.#control,
+        hasFailed: () => this.#stopReason !== undefined,
+        open: ({ history }) => this.#open(history),
+      },
       {
         log: files && ((line) => log.push(`${line}\n`)),
         onSamples: files && ((lines) => samples.push(lines)),
@@ -248,11 +256,10 @@ export class LoopTest {
   }
 
   #onEvent(event: LogEvent): void {
-    const { node, ev, violation, isSecondary } = event;
+    const { node, ev, isSecondary } = event;
     if (!isSecondary) this.#onNodeEvent({ node, source: 'event', text: ev });
     this.#features?.state.event(event);
-    if (violation && !this.#job.spec.sim?.continuesPast?.includes(violation.rule))
-      this.#stop('an invariant was violated');
+    if (this.#isViolated(event)) this.#stop(violationStop);
   }
 
   #onEnd(end: NodeEnd): void {

@@ -23,12 +23,13 @@ import type { EventOffer } from '../../system-kind/protocol.ts';
 import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import type { ProgramSimulator } from '../../system-kind/simulator.ts';
 import type { Stage } from '../../system-kind/stage.ts';
-import { systems } from '../../systems/index.ts';
+import { programSimulatorOf, systems } from '../../systems/index.ts';
 import { remarkUnexplained } from '../analyze/unexplained-response.ts';
 import { RunControl } from '../execute/control.ts';
 import { type Environment, type Executed, execute } from '../execute/execute.ts';
 import { timelineFrom } from '../execute/program-run.ts';
 import type { OnProgress } from '../execute/running-test.ts';
+import { violationStop, violationWatch } from '../execute/violation-watch.ts';
 import { nativeWorkloadOf } from '../folder/recorded.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { known } from '../spec/known.ts';
@@ -46,7 +47,6 @@ import { DiskCalls } from './disk-calls.ts';
 import { ProgramFeatures } from './features.ts';
 import { type ProgramJob, type ProgramRun, startCrashRemark } from './jobs.ts';
 import { withLeaderPolls } from './leader-polls.ts';
-import { violationWatch } from './protocol-events.ts';
 import { largestShares } from './shares.ts';
 import { type SlowTest, slowTestMs } from './slow-tests.ts';
 import { startProgress } from './start-progress.ts';
@@ -88,9 +88,10 @@ export class ProgramTest {
   readonly #simulation: Simulation;
   readonly #control = new RunControl();
   readonly #offer: EventOffer | undefined;
-  /** They wait for the test's faults, which a branch at the end of the start may change. */
+  /** They are checked again if a branch at the end of the start changes the test's faults. */
   readonly #startEvents: LogEvent[] = [];
-  #isViolated: ((event: LogEvent) => boolean) | undefined;
+  #isViolated: (event: LogEvent) => boolean;
+  #hasViolation = false;
   readonly #ends: NodeEnd[] = [];
   readonly #removals = new Map<string, ReturnType<typeof watchRemovals>>();
   readonly #triggers = programEvents((run) => this.#simulation.harness.at(0, run));
@@ -118,6 +119,7 @@ export class ProgramTest {
         stop: (reason) => this.#cutOff(new Undecided(reason)),
       },
     );
+    this.#isViolated = violationWatch(job.spec);
     this.#watchRealTime();
     // Stalls are faults: the cluster forms without them, and must recover once they have ended.
     simulation.stallsUntilNs = 0;
@@ -194,6 +196,7 @@ export class ProgramTest {
     const environment: Environment = {
       system,
       control: this.#control,
+      hasFailed: () => this.#hasViolation,
       open: ({ spec, history }) => {
         this.#anomalies = new AnomalyWatch(spec, history, this.#electionTimeoutMs);
         return this.#open(system, history);
@@ -213,8 +216,8 @@ export class ProgramTest {
   #endStart(): void {
     const { seed, startSeed, sim = defaultSimOptions } = this.#job.spec;
     this.startSteps = this.#simulation.work.steps;
-    this.#isViolated = sim.followsEvents ? violationWatch(this.#job.spec) : undefined;
-    for (const event of this.#startEvents.splice(0)) this.#isViolated?.(event);
+    this.#isViolated = violationWatch(this.#job.spec);
+    this.#hasViolation = this.#startEvents.splice(0).filter(this.#isViolated).length > 0;
     if (startSeed !== undefined) this.#simulation.reseed(seed, sim);
   }
 
@@ -318,6 +321,7 @@ export class ProgramTest {
       );
     }
     this.#stopAfterCrash();
+    if (this.#hasViolation) this.#stopAtViolation();
     const timeline = timelineFrom(this.#simulation.timeline, this.originNs);
     for (const { id, disk } of system.nodes) {
       this.#removals.set(id, watchRemovals(disk, timeline.nowNs));
@@ -399,16 +403,29 @@ export class ProgramTest {
   #onProtocolEvent(event: LogEvent): void {
     if (this.startSteps === undefined) this.#startEvents.push(event);
     if (event.ev === roleEvents.candidate) this.#countCandidacy(event);
-    const isViolated = this.#isViolated?.(event);
+    this.#check(event);
     const step = { node: event.node, source: 'event', text: event.ev } as const;
-    const isRecording = this.#control.phase === 'recording';
-    if (isRecording && !event.isSecondary) {
+    if (this.#control.phase === 'recording' && !event.isSecondary) {
       if (this.#offer?.names.includes(event.ev)) this.#onNodeEvent(step);
       else this.#triggers.emit(step);
     }
     this.features?.state.event(event);
-    if (isRecording && isViolated)
-      this.#simulation.harness.at(0, () => this.#control.stop('an invariant was violated'));
+  }
+
+  #check(event: LogEvent): void {
+    if (this.#hasViolation || !this.#isViolated(event)) return;
+    this.#hasViolation = true;
+    if (this.#history) return this.#stopAtViolation();
+    // A server must finish its start before its run can be checked. Stepped nodes need not.
+    const { spec, values } = this.#job;
+    if (programSimulatorOf(spec.system)?.loop && !values) this.#simulation.freeze();
+  }
+
+  /** The nodes are frozen, because in a message storm even the run's wind-down would take long. */
+  #stopAtViolation(): void {
+    this.#simulation.harness.at(0, () => {
+      if (this.#control.phase === 'recording') this.#cutOff(new Interrupted(violationStop));
+    });
   }
 
   /** A node's log and its messages may both report one. */

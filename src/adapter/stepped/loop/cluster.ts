@@ -174,12 +174,11 @@ export class StepLoopCluster implements LoopCluster {
     this.#startSteps();
     const waited = (): number => timeline.nowNs() / 1e6 / this.#electionTimeoutMs;
     const isReady = (): boolean =>
-      this.#roundTrips.output.hasResponded &&
-      (!this.#hasLeader ||
-        this.#steps.hasStorm ||
-        awaitsRequest(this.#recorder, waited(), this.#options) ||
-        electionEvents.some((ev) => this.#recorder.matches.has(ev)) ||
-        this.#nodes.some(({ end }) => end));
+      this.#context.isStopped() ||
+      (this.#roundTrips.output.hasResponded &&
+        (!this.#hasLeader ||
+          awaitsRequest(this.#recorder, waited(), this.#options) ||
+          electionEvents.some((ev) => this.#recorder.matches.has(ev))));
     await new Promise<void>((resolve, reject) => {
       const poll = (): void => {
         if (isReady()) resolve();

@@ -22,8 +22,6 @@ export interface StepParts {
 
 /** Runs the steps of the loop, each of which exchanges the queued inputs for effects. */
 export class Steps {
-  /** A message storm has stopped the loop. */
-  hasStorm = false;
   readonly #parts: StepParts;
   readonly #storms: StormWatch;
   #growth: GrowthWatch | undefined;
@@ -38,10 +36,10 @@ export class Steps {
   fire(): void {
     const { context, nodes, roundTrips, traffic } = this.#parts;
     const { timeline } = context;
-    // 1. Stop if the program has broken the contract, or has caused a message storm.
+    // 1. Stop if the test has failed, or the program has broken the contract or caused a storm.
     roundTrips.throwIfFailed();
+    if (context.isStopped()) return;
     const storm = this.#storms.step(timeline.nowNs(), traffic.messages) ?? this.#runawayTraffic();
-    this.hasStorm = storm !== undefined;
     if (storm) return context.onStall(storm);
     // 2. Queue the ticks and timers that are due.
     for (const node of nodes) node.tick();

@@ -56,7 +56,8 @@ function worldOf(system: System, stepped: SteppedCluster, context: SimulatedCont
 }
 
 /**
- * Waits for the first leader, a crash, or nodes that await a request. Else rejects with BadInput.
+ * Waits for the first leader, a crash, a violation, or nodes that await a request. Else rejects
+ * with BadInput.
  */
 async function untilLeading(
   { system, file }: SteppedSystem,
@@ -67,6 +68,7 @@ async function untilLeading(
   while (program.exchange.responses === 0) await delay(pollMs);
   for (let waited = 0; waited < firstElectionTimeout; waited += poll) {
     if (isLeaderless(system) || cluster.ends.length + events.recorder.leaders().length > 0) return;
+    if (simulation.isFrozen) return;
     if (awaitsRequest(events.recorder, waited, simulation.environment as SimOptions)) return;
     await delay(pollMs);
   }
