@@ -127,7 +127,7 @@ async function proposedMappings(
   if (file === undefined || simulation?.runs !== 'in-worker') return { checks: [] };
   const format = await formatOf(name);
   const first = proposalFor(run.captured?.writes ?? [], format);
-  const { best, last } = await refinedProposal(first, format, deposing);
+  const { best, last } = await refinedProposal(kind, first, format, deposing);
   const found = last ? await earlyEndFindings(kind, last) : { checks: [] };
   const checks = [...found.checks, ...proposalChecks(best)];
   const conflictsIn = ({ captured }: SimulatedRun): string[] =>

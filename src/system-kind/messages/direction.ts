@@ -8,7 +8,10 @@ import { stepsOf, valueAt } from './values.ts';
 const responseVariant = /(repl(y|ies)|resp(onses?)?|answers?)::/i;
 
 export class Directions {
-  /** By the mapping of a request without a condition: those of its responses that may share its type. */
+  /**
+   * By the mapping of a request without a condition: those of its responses that may share its
+   * type.
+   */
   readonly #responses = new Map<Mapped, readonly Mapped[]>();
 
   constructor(all: readonly Mapped[]) {

@@ -133,6 +133,13 @@ export interface TrafficSettings {
   readonly batch?: string | undefined;
 }
 
+/** Returns the stateless types of both settings, each once, or undefined if there are none. */
+export function joinedStateless(...all: readonly TrafficSettings[]): TrafficSettings['stateless'] {
+  const types = all.flatMap(({ stateless = [] }) => stateless);
+  const byText = new Map(types.map((one) => [JSON.stringify(one), one]));
+  return byText.size > 0 ? [...byText.values()] : undefined;
+}
+
 export interface Mapped {
   readonly kind: MessageKey;
   /** Its place below `events`. */

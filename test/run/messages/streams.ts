@@ -9,14 +9,12 @@ import { eventProblems } from '#src/system-kind/events/schema';
 
 export type Sent = readonly [from: string, to: string, body: object];
 
-export function checksOf(messages: readonly Sent[]) {
-  const writes = messages.map(([from, to, body]) => ({
-    from,
-    to,
-    bytes: Buffer.from(JSON.stringify(body)),
-  }));
-  return proposalChecks(proposalFor(writes, {}));
-}
+export const writesOf = (messages: readonly Sent[]) =>
+  messages.map(([from, to, body]) => ({ from, to, bytes: Buffer.from(JSON.stringify(body)) }));
+
+export const proposalOf = (messages: readonly Sent[]) => proposalFor(writesOf(messages), {});
+
+export const checksOf = (messages: readonly Sent[]) => proposalChecks(proposalOf(messages));
 
 /** As `--save-mapping` would save it. */
 export function propose(messages: readonly Sent[]) {

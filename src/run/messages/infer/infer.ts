@@ -81,7 +81,7 @@ async function infer(request: TestRequest, trial: Captured | undefined): Promise
   const kind = systems.get(request.system) as SystemKind;
   const [run, format] = [runnerOf(kind, request), await formatOf(request.system)];
   const calm = (trial ?? (await run(calmOf)).captured)?.writes ?? [];
-  const { best } = await refinedProposal(proposalFor(calm, format), format, run);
+  const { best } = await refinedProposal(kind, proposalFor(calm, format), format, run);
   const { mappings: messages, traffic, assumesTieOrder } = best;
   if (Object.keys(messages).length === 0) return { obstacle: obstacleOf(best) };
   const contradicted = conflictsUnder(best, calm, format);

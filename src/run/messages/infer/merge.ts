@@ -3,7 +3,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { withoutUndefined } from '#packages/core/fields';
 import type { Inferred } from '../../../system-kind/messages/inferred.ts';
-import type { MessageKey, MessageMapping } from '../../../system-kind/messages/mapping.ts';
+import {
+  joinedStateless,
+  type MessageKey,
+  type MessageMapping,
+} from '../../../system-kind/messages/mapping.ts';
 import { messageProblems } from '../../../system-kind/messages/schema.ts';
 import { descending } from '../../../system-kind/messages/values.ts';
 import type { Proposal } from '../propose/propose.ts';
@@ -36,11 +40,12 @@ const listOf = ({ messages = {} }: Inferred, kind: string): MessageMapping[] =>
  */
 export const disagree = (a: Inferred, b: Inferred): boolean =>
   Object.keys(a.messages ?? {}).some((kind) =>
-    listOf(a, kind).some((one) =>
-      listOf(b, kind).some(
-        (other) => one.type === other.type && (!agree(one, other) || !one.group !== !other.group),
-      ),
-    ),
+    listOf(a, kind).some((one) => {
+      const others = listOf(b, kind).filter(({ type }) => type === one.type);
+      const isSame = (other: MessageMapping): boolean =>
+        agree(one, other) && !one.group === !other.group;
+      return others.length > 0 && !others.some(isSame);
+    }),
   );
 
 function mergedFields(
@@ -73,17 +78,15 @@ export function extended(known: Inferred, later: Later): Inferred | undefined {
       const same = own[at];
       if (same && !agree(same, one)) return undefined;
       if (same) own[at] = mergedFields(same, one, learnsTie);
+      else if (known.stateless?.includes(one.type ?? '')) return undefined;
       else own.push(one);
     }
     messages[kind] = own.length === 1 ? own[0] : own;
   }
-  const stateless = [...(known.stateless ?? []), ...(later.traffic.stateless ?? [])].filter(
-    (one, i, list) => list.findIndex((other) => isDeepStrictEqual(one, other)) === i,
-  );
   const result = withoutUndefined({
     ...known,
     messages,
-    stateless: stateless.length > 0 ? stateless : undefined,
+    stateless: joinedStateless(known, later.traffic),
     assumesTieOrder: learnsTie ? undefined : known.assumesTieOrder,
   });
   const isUsable =

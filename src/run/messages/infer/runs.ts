@@ -10,12 +10,14 @@ import { buildSpec, type TestRequest } from '../../spec/build-spec.ts';
 import { isExcluded } from '../../spec/possible-faults.ts';
 import type { TestSpec } from '../../spec/spec.ts';
 import type { LiveFormat } from '../live.ts';
-import { type Proposal, proposalFor, sizeOf } from '../propose/propose.ts';
+import { type Proposal, proposalFor, proposalForBoth, sizeOf } from '../propose/propose.ts';
 
 interface Plan {
   /** In seconds. */
   readonly time: number;
   readonly schedule: NonNullable<TestRequest['schedule']>;
+  /** The options that differ from the adapter's. */
+  readonly systemOptions?: Options | undefined;
 }
 
 export type PlanOf = (kind: SystemKind, options: unknown, nodes: number) => Plan;
@@ -44,13 +46,19 @@ function failoversOf(kind: SystemKind, options: unknown, nodes: number): Plan {
   return { time: 1 + Math.ceil(((nodes + 0.25) * forMs) / 1000), schedule };
 }
 
+/** The failovers of a cluster in which every node runs the build that `upgrade` names. */
+const upgradedOf: PlanOf = (kind, options, nodes) => ({
+  ...failoversOf(kind, options, nodes),
+  systemOptions: adapterOf(kind.name)?.upgrade,
+});
+
 const duels = 4;
 
 /**
  * After the failovers, repeatedly delays all messages beyond the election timeout. Several nodes
  * then campaign in one round, and the acceptors show which of them wins a tie.
  */
-export function duelsOf(kind: SystemKind, options: unknown, nodes: number): Plan {
+function duelsOf(kind: SystemKind, options: unknown, nodes: number): Plan {
   const { time, schedule } = failoversOf(kind, options, nodes);
   const timeoutMs = Math.ceil(kind.electionTimeoutMs(options));
   const fault = {
@@ -79,20 +87,20 @@ export function failoverSpec(
   const sim = { ...Object(base.sim), shortFinalPhase: true };
   const adapter = adapterOf(kind.name);
   const lowered = adapter && earlySnapshots(huntSpaceOf(adapter, options), options);
-  const systemOptions = { ...lowered, ...Object(base.systemOptions) };
-  return buildSpec({ ...base, sim, systemOptions, ...planOf(kind, options, base.nodes) }, 1);
+  const plan = planOf(kind, options, base.nodes);
+  const systemOptions = { ...lowered, ...Object(base.systemOptions), ...plan.systemOptions };
+  return buildSpec({ ...base, ...plan, sim, systemOptions }, 1);
 }
 
-/**
- * Improves the proposal of a first run, unless it is empty. Only the further runs are sure to have
- * an election, and one in which the logs are not empty. `last` is the last of them.
- */
-export async function refinedProposal<Run extends Pick<SimulatedRun, 'captured' | 'ends'>>(
+type Trial = Pick<SimulatedRun, 'captured' | 'ends'>;
+
+const hasCrashed = ({ ends }: Trial): boolean => ends.some(({ cause }) => cause === 'system');
+
+async function proposalOfFirstBuild<Run extends Trial>(
   first: Proposal,
   format: LiveFormat,
   run: (planOf: PlanOf) => Promise<Run>,
-): Promise<{ readonly best: Proposal; readonly last?: Run }> {
-  if (sizeOf(first) === 0) return { best: first };
+): Promise<{ readonly best: Proposal; readonly last: Run }> {
   const better = (earlier: Proposal, { captured }: Run): Proposal => {
     const later = proposalFor(captured?.writes ?? [], format);
     return sizeOf(later) >= sizeOf(earlier) ? later : earlier;
@@ -100,8 +108,25 @@ export async function refinedProposal<Run extends Pick<SimulatedRun, 'captured' 
   const failovers = await run(failoversOf);
   const second = better(first, failovers);
   // The duels begin with the same failovers, and would end in the same crash.
-  const hasCrashed = failovers.ends.some(({ cause }) => cause === 'system');
-  if (!second.assumesTieOrder || hasCrashed) return { best: second, last: failovers };
+  if (!second.assumesTieOrder || hasCrashed(failovers)) return { best: second, last: failovers };
   const dueling = await run(duelsOf);
   return { best: better(second, dueling), last: dueling };
+}
+
+/**
+ * Improves the proposal of a first run, unless it is empty. Only the further runs are sure to have
+ * an election, and one in which the logs are not empty. `last` is the last of them that has the
+ * adapter's own options.
+ */
+export async function refinedProposal<Run extends Trial>(
+  kind: SystemKind,
+  first: Proposal,
+  format: LiveFormat,
+  run: (planOf: PlanOf) => Promise<Run>,
+): Promise<{ readonly best: Proposal; readonly last?: Run }> {
+  if (sizeOf(first) === 0) return { best: first };
+  const { best, last } = await proposalOfFirstBuild(first, format, run);
+  if (adapterOf(kind.name)?.upgrade === undefined || hasCrashed(last)) return { best, last };
+  const upgraded = proposalFor((await run(upgradedOf)).captured?.writes ?? [], format);
+  return { best: sizeOf(upgraded) > 0 ? proposalForBoth(best, upgraded) : best, last };
 }

@@ -2,7 +2,9 @@
 
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { meets } from '../../../system-kind/messages/values.ts';
+import { fractionOf } from './columns.ts';
 import { matchesOf } from './matches.ts';
+import { latestRequests } from './polls.ts';
 import {
   fieldNamed,
   isBoolean,
@@ -14,6 +16,7 @@ import {
   samplesOf,
   sole,
 } from './samples.ts';
+import { statusesAt } from './statuses.ts';
 
 type When = MessageMapping['when'];
 
@@ -28,14 +31,15 @@ function namedPreVoteIsFalse({ fields }: MessageType): When {
   return flag === undefined ? undefined : { [flag]: false };
 }
 
-/**
- * Returns the Boolean field and value that satisfy `fits`, or undefined unless exactly one does.
- */
-function soleFlagCondition({ fields }: MessageType, fits: (when: When) => boolean): When {
-  const conditions = pathsIn(fields, isBoolean).flatMap((path) =>
+/** Returns the conditions on each field that is a flag, or that has one of two words. */
+function flagConditions({ fields, samples }: MessageType): NonNullable<When>[] {
+  const words = pathsIn(fields, (value) => typeof value === 'string' && !/\d/.test(value))
+    .map((path) => statusesAt(samples, path))
+    .filter(({ length }) => length === 2);
+  const flags = pathsIn(fields, isBoolean).map((path) =>
     [false, true].map((value) => ({ [marked(fields, path) ?? path]: value })),
   );
-  return sole(conditions.filter(fits));
+  return [...flags, ...words].flat();
 }
 
 /**
@@ -55,35 +59,43 @@ export function realRequestIn(campaign: MessageType, firstAppends: readonly Samp
         meets(own.at(-1)?.message.fields, when) &&
         own.some((one) => !meets(one.message.fields, when)),
     );
-  return namedPreVoteIsFalse(campaign) ?? soleFlagCondition(campaign, fits);
+  return namedPreVoteIsFalse(campaign) ?? sole(flagConditions(campaign).filter(fits));
 }
 
 /**
- * Returns the condition that selects the real votes, given that of the real requests. Undefined if
- * none is needed. Null if the type also responds to pre-votes and no field tells them apart, so
- * that it must not be mapped.
+ * Returns the condition that selects the real votes, given that of the real requests and the
+ * pre-votes that have a type of their own. Undefined if none is needed. Null if the type also
+ * responds to pre-votes and no field tells them apart, so that it must not be mapped.
  */
-export function realVoteIn(votes: MessageType, campaign: MessageType, real: When): When | null {
+export function realVoteIn(
+  votes: MessageType,
+  campaign: MessageType,
+  real: When,
+  ownPolls: readonly Sample[],
+): When | null {
   const named = namedPreVoteIsFalse(votes);
-  if (named !== undefined || real === undefined) return named;
-  const [path = ''] = Object.keys(real);
-  const [echoedFlag] = pathsIn(
-    votes.fields,
-    (value, own) => isBoolean(value) && own === path.replace(/\?$/, ''),
-  );
-  if (echoedFlag !== undefined)
-    return { [marked(votes.fields, echoedFlag) ?? echoedFlag]: real[path] as boolean };
-  const isUnpairedPreVoteResponse = ({
-    message: { from, to, request },
-    order,
-  }: Sample): boolean => {
-    const asked = campaign.samples.findLast(
-      (one) =>
-        one.message.from === to && one.message.to === from && one.order < order && !one.isLost,
-    );
-    return !request && asked !== undefined && !meets(asked.message.fields, real);
-  };
-  return votes.samples.some(isUnpairedPreVoteResponse) ? null : undefined;
+  if (named !== undefined) return named;
+  const conditions = flagConditions(votes);
+  const textOf = (when: When): string => JSON.stringify(when ?? {}).replace('?', '');
+  const echoed = conditions.find((when) => textOf(when) === textOf(real));
+  if (echoed !== undefined) return echoed;
+  const [requests, polls] = [true, false].map((isReal) =>
+    campaign.samples.filter(({ message }) => meets(message.fields, real) === isReal),
+  ) as [Sample[], Sample[]];
+  const isPoll = new Set<Sample | undefined>([...polls, ...ownPolls]);
+  const unpaired = votes.samples.filter(({ message }) => !message.request);
+  const latest = latestRequests(unpaired, [...campaign.samples, ...ownPolls]);
+  const suspects = unpaired.filter((one) => isPoll.has(latest.get(one)));
+  // A vote may be sent after the next pre-vote, but never before the first real request.
+  const asked = latestRequests(suspects, requests);
+  const certain = suspects.filter((one) => asked.get(one) === undefined);
+  if ((real ? suspects : certain).length === 0) return undefined;
+  const others = unpaired.filter((one) => !isPoll.has(latest.get(one)));
+  const fits = (when: When): boolean =>
+    certain.length > 0 &&
+    !certain.some(({ message }) => meets(message.fields, when)) &&
+    fractionOf(others, ({ message }) => meets(message.fields, when)) > 0.5;
+  return sole(conditions.filter(fits)) ?? null;
 }
 
 /** Returns the field whose presence selects a variant of a `oneof`, with its dot, if any. */
@@ -101,10 +113,17 @@ function retyped(real: MessageMapping, { selector }: MessageType): MessageMappin
   return { ...selector, group: moved(real.group), term, lastIndex, lastTerm };
 }
 
-/** Returns the mapping of the real request with its flag reversed, if it has one. */
-function reversed(real: MessageMapping): MessageMapping[] {
-  const flag = Object.entries(real.when ?? {}).findLast(([, value]) => isBoolean(value));
-  return flag ? [{ ...real, when: { ...real.when, [flag[0]]: !flag[1] } }] : [];
+/** Returns the mapping of the real request with the other value of its flag, if it has one. */
+function reversed(real: MessageMapping, types: readonly MessageType[]): MessageMapping[] {
+  const [path, value] = Object.entries(real.when ?? {}).at(-1) ?? [];
+  if (path === undefined) return [];
+  const others = isBoolean(value)
+    ? [{ [path]: !value }]
+    : types
+        .filter(({ selector }) => selector.type === real.type && !selector.when?.[path])
+        .flatMap(flagConditions)
+        .filter((when) => path in when && when[path] !== value);
+  return others.map((when) => ({ ...real, when: { ...real.when, ...when } }));
 }
 
 /**
@@ -122,5 +141,7 @@ export function preVoteMapping(
       ({ content: { lastIndex = 0, lastTerm = 0 } }) => lastIndex > 0 && lastTerm > 0,
     );
   const named = types.filter(({ name }) => preVoteName.test(name) && !responseWord.test(name));
-  return sole([...named.map((type) => retyped(real, type)), ...reversed(real)].filter(statesLog));
+  return sole(
+    [...named.map((type) => retyped(real, type)), ...reversed(real, types)].filter(statesLog),
+  );
 }

@@ -3,6 +3,7 @@
 import type { MessageSummary } from '#checkers/invariants/log-event';
 import { LogInvariants } from '#checkers/invariants/log-invariants';
 import {
+  joinedStateless,
   type MessageMappings,
   mappedIn,
   messageKinds,
@@ -15,19 +16,19 @@ import { messageProblems } from '../../../system-kind/messages/schema.ts';
 import { stepsOf } from '../../../system-kind/messages/values.ts';
 import type { LiveFormat } from '../live.ts';
 import { typedListsIn, withoutBatches } from './batches.ts';
+import { combinedMappings } from './builds.ts';
 import { withDirections } from './directions.ts';
-import { forwardedTypes } from './forwarded.ts';
 import type { Contradiction, NoteField } from './matches.ts';
 import { lacksTie } from './paxos/ballot-order.ts';
 import { withAcceptAsResponse, withPaxosNames } from './paxos/flow.ts';
 import { paxosMappings } from './paxos/paxos.ts';
 import type { PaxosMappings } from './paxos/single-decree.ts';
 import { unprovenRules } from './proof.ts';
-import { raftMappings } from './raft.ts';
-import { withTerms } from './raft-terms.ts';
+import { raftMappings, withRaftNames } from './raft.ts';
 import { type Recorded, type Recording, recordingOf, replay, type Write } from './recording.ts';
 import { inferredPairing } from './request-ids.ts';
 import { type MessageType, type Sample, sampleOf, samplesOf, typesOf } from './samples.ts';
+import { statelessTypes } from './stateless.ts';
 
 /** Why a field is not proposed, or how the run contradicts it. */
 export interface FieldNote {
@@ -47,11 +48,15 @@ export interface Proposal {
   readonly notes: ReadonlyMap<string, FieldNote>;
   /** The run did not show which proposer wins a tie, so the higher one is assumed to. */
   readonly assumesTieOrder: boolean;
+  /** The traffic that it was guessed from. */
+  readonly recording: Recording;
+  /** The messages of that traffic, out of their batches and paired. */
+  readonly samples: readonly Sample[];
   /** By rule, why it did not fire on an edited copy of the traffic. */
   unproven(): ReadonlyMap<string, string>;
 }
 
-type Guess = Pick<Proposal, 'mappings' | 'traffic' | 'notes' | 'assumesTieOrder'>;
+type Guess = Pick<Proposal, 'mappings' | 'traffic' | 'notes' | 'assumesTieOrder' | 'samples'>;
 
 function read({ mappings, traffic }: Guess, recording: Recording) {
   const invariants = new LogInvariants([]);
@@ -83,7 +88,7 @@ function tried(guess: Guess, recording: Recording): Proposal {
   if (failed === undefined) {
     const conflict = conflicts[0]?.explanation;
     const unproven = () => unprovenRules(mapped, recording.messages);
-    return { ...guess, summary, conflict, unproven };
+    return { ...guess, recording, summary, conflict, unproven };
   }
   const { [failed.kind]: _, ...others } = mappings;
   return tried({ ...guess, mappings: others }, recording);
@@ -106,34 +111,40 @@ function samplesIn(messages: readonly Recorded[]): Sample[] {
   return [...samples.values()];
 }
 
-/** Tries the usual names of each protocol, and then the behaviour of the messages. */
-const strategies: readonly ((types: readonly MessageType[], note: NoteField) => MessageMappings)[] =
-  [
-    (types, note) => paxosMappings(withAcceptAsResponse(types), note),
-    (types, note) => raftMappings(withTerms(types), note),
-    (types, note) => paxosMappings(withPaxosNames(types), note),
-  ];
+type Types = readonly MessageType[];
 
-function recognized(types: readonly MessageType[]): Pick<Guess, 'mappings' | 'notes'> {
-  for (const strategy of strategies) {
-    const notes = new Map<string, FieldNote>();
-    const found = strategy(
+/** Tries the usual names of each protocol, and then the behaviour of the messages. */
+const strategies: readonly (readonly [
+  renamed: (types: Types) => Types,
+  mappingsOf: (types: Types, note: NoteField) => MessageMappings,
+])[] = [
+  [withAcceptAsResponse, paxosMappings],
+  [withRaftNames, raftMappings],
+  [withPaxosNames, paxosMappings],
+];
+
+/** Also returns the types, with the names under which they were recognized. */
+function recognized(all: Types): Pick<Guess, 'mappings' | 'notes'> & { readonly types: Types } {
+  for (const [renamed, mappingsOf] of strategies) {
+    const [types, notes] = [renamed(all), new Map<string, FieldNote>()];
+    const found = mappingsOf(
       types,
       (field, cause, contradiction) => void notes.set(field, { cause, contradiction }),
     );
     // The round trip removes the fields that were not found.
     const mappings: MessageMappings = JSON.parse(JSON.stringify(found));
-    if (Object.keys(mappings).length > 0) return { mappings, notes };
+    if (Object.keys(mappings).length > 0) return { mappings, notes, types };
   }
-  return { mappings: {}, notes: new Map() };
+  return { mappings: {}, notes: new Map(), types: all };
 }
 
-function guessFor(types: readonly MessageType[], pairing?: TrafficSettings['pairing']): Guess {
-  const { mappings, notes } = recognized(types);
-  const stateless = forwardedTypes(types, mappedIn({ messages: mappings }));
+function guessFor(all: Types, pairing?: TrafficSettings['pairing']): Guess {
+  const { mappings, notes, types } = recognized(all);
+  const stateless = statelessTypes(types, mappedIn({ messages: mappings }));
   const traffic = { ...(pairing && { pairing }), ...(stateless.length > 0 && { stateless }) };
-  const assumesTieOrder = lacksTie(mappings as PaxosMappings, samplesOf(types));
-  return { mappings, traffic, notes, assumesTieOrder };
+  const samples = samplesOf(all);
+  const assumesTieOrder = lacksTie(mappings as PaxosMappings, samples);
+  return { mappings, traffic, notes, assumesTieOrder, samples };
 }
 
 /** Undefined if no field is an ID. One that also has a role, as a slot does, is none. */
@@ -174,4 +185,20 @@ export function proposalFor(writes: readonly Write[], format: LiveFormat): Propo
     .filter((path) => !lists.includes(path))
     .map((path) => proposalWith(recording, path));
   return batched.find((one) => sizeOf(one) >= Math.max(2, sizeOf(plain))) ?? plain;
+}
+
+/** Returns one proposal for the two builds of an upgrade, from that of each. */
+export function proposalForBoth(first: Proposal, second: Proposal): Proposal {
+  const mappings = combinedMappings(first, second);
+  const stateless = joinedStateless(first.traffic, second.traffic);
+  const traffic = { ...second.traffic, ...first.traffic, ...(stateless && { stateless }) };
+  const guess = { ...first, mappings, traffic, notes: new Map([...second.notes, ...first.notes]) };
+  const { messages, undecoded } = first.recording;
+  // The two runs contradict each other, so their sum only shows which mappings match.
+  const both = { messages: [...messages, ...second.recording.messages], undecoded };
+  return {
+    ...tried(guess, both),
+    conflict: first.conflict ?? second.conflict,
+    unproven: () => first.unproven(),
+  };
 }

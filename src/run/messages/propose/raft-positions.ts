@@ -110,6 +110,21 @@ function matchIndexOf(
   return offset === undefined ? undefined : shifted(paths.join(' + '), offset);
 }
 
+/** Returns the fields, and the sums of two, that behave like a match index. */
+function matchIndexesIn(
+  responses: readonly Matched[],
+  mapping: MessageMapping,
+  exchanges: readonly Exchange[],
+): [singles: string[], sums: string[]] {
+  const paths = numbersIn(responses, mapping);
+  const singles = paths.map((one) => matchIndexOf([one], exchanges));
+  const addends = paths.filter((_, i) => singles[i] === undefined);
+  const sums = addends.flatMap((one, i) =>
+    addends.slice(i + 1).flatMap((other) => matchIndexOf([one, other], exchanges) ?? []),
+  );
+  return [singles.filter((one) => one !== undefined), sums];
+}
+
 /** The only index that has a term of its own, such as `base.index` with `base.term`. */
 function positionIn(all: readonly Fields[], { term }: MessageMapping): string[] {
   const paths = pathsIn(all, isNumeric).filter((path) => path !== term);
@@ -227,13 +242,13 @@ export class Positions {
     if (!isSuccess && !excludesRejections) return {};
     const exchanges = this.#exchanges(responses);
     const named = index && matchIndexOf([index], exchanges);
+    // Under a name such as `lastIndex`, the field may rightly be the end of the follower's log.
+    const isMatch = index === fieldNamed(fieldsOf(responses), [names.match]);
     // A paired response needs no index, so a guess is not worth its risk.
-    const paths = named || isPaired ? [] : numbersIn(responses, mapping);
-    const sums = paths.flatMap((one, i) => paths.slice(i + 1).map((other) => [one, other]));
-    const [single, sum] = [paths.map((one) => [one]), sums].map((all) =>
-      sole(all.flatMap((one) => matchIndexOf(one, exchanges) ?? [])),
-    );
-    const found = named ?? single ?? sum;
+    const [singles, sums] =
+      (named && isMatch) || isPaired ? [[], []] : matchIndexesIn(responses, mapping, exchanges);
+    // The end of a log is one field. A sum repeats the append, which only a match index does.
+    const found = (named && isMatch ? named : sole(sums)) ?? named ?? sole(singles);
     if (found !== undefined) return { index: found };
     if (index === undefined) return {};
     const excessOf = ({ response, append }: Exchange): number =>
@@ -241,8 +256,6 @@ export class Positions {
     const wrong =
       exchanges.find((one) => numberIn(one.response.fields, index) > one.highest) ??
       exchanges.find((one) => isPaired && excessOf(one) !== 0);
-    // Under a name such as `lastIndex`, the field may rightly be the end of the follower's log.
-    const isMatch = index === fieldNamed(fieldsOf(responses), [names.match]);
     const isMapped = isMatch && fractionOf(exchanges, (one) => excessOf(one) === 0) > 0.5;
     this.#note(
       'appended.index',

@@ -3,10 +3,11 @@
 import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
 import { respondsTo, usualFlagIn } from './behaviour.ts';
 import type { NoteField } from './matches.ts';
+import { withPreVoteNames } from './polls.ts';
 import { preVoteMapping, preVoteName, realRequestIn, realVoteIn } from './pre-votes.ts';
 import { logIn, prevIndexName } from './raft-log.ts';
 import { Positions } from './raft-positions.ts';
-import { termIn } from './raft-terms.ts';
+import { termIn, withTerms } from './raft-terms.ts';
 import {
   consentIn,
   fieldNamed,
@@ -17,6 +18,7 @@ import {
   refusalWord,
   responseWord,
   type Sample,
+  samplesOf,
   selected,
   sole,
   valueIn,
@@ -132,11 +134,12 @@ function electionMappings(
   campaign: MessageType,
   append: MessageType | undefined,
   types: readonly MessageType[],
+  polls: readonly Sample[],
   note: NoteField,
 ): MessageMappings {
   const real = realRequestIn(campaign, append ? firstOfEachLeader(append) : []);
   const conditionsOf = (votes: MessageType): MessageMapping['when'] | null => {
-    const isReal = realVoteIn(votes, campaign, real);
+    const isReal = realVoteIn(votes, campaign, real, polls);
     if (isReal === null) {
       note('vote', `${votes.name} also responds to pre-votes, and no field tells which`);
       return null;
@@ -241,18 +244,35 @@ function withPositions(
   };
 }
 
+/** Gives the usual names to etcd's numeric types, and to the types that behave like pre-votes. */
+export function withRaftNames(all: readonly MessageType[]): MessageType[] {
+  const types = withTerms(all).map(withEtcdName);
+  const {
+    requests,
+    appends: [append],
+    campaigns,
+  } = requestsIn(types, () => undefined);
+  if (append === undefined) return types;
+  return withPreVoteNames(types, requests, campaigns, firstOfEachLeader(append.type));
+}
+
 /** Guesses which message types and fields are those of Raft. */
-export function raftMappings(all: readonly MessageType[], note: NoteField): MessageMappings {
-  const types = all.map(withEtcdName);
+export function raftMappings(types: readonly MessageType[], note: NoteField): MessageMappings {
+  const polls = types.filter((one) => preVoteName.test(one.name) && !isResponse(one));
   const { requestVote, vote, ...others } = mappingsWithoutPreVotes(
     types.filter(({ name }) => !preVoteName.test(name)),
+    samplesOf(polls),
     note,
   );
   const [real] = [requestVote].flat();
   return { requestVote, vote, preVote: real && preVoteMapping(real, types), ...others };
 }
 
-function mappingsWithoutPreVotes(types: readonly MessageType[], note: NoteField): MessageMappings {
+/**
+ * Returns the appends, and the other requests with a term. Of those, `named` has the name of a
+ * request for votes, and `campaigns` behave like one.
+ */
+function requestsIn(types: readonly MessageType[], note: NoteField) {
   const requests = types.filter((one) => termIn(one) !== undefined && !isResponse(one));
   const has = ({ fields }: MessageType, patterns: readonly RegExp[]): boolean =>
     fieldNamed(fields, patterns, Boolean) !== undefined;
@@ -276,13 +296,21 @@ function mappingsWithoutPreVotes(types: readonly MessageType[], note: NoteField)
         hasOneSenderPerTerm(first?.mapping.entries ? [first.type, type] : [type]),
     );
   const [append] = appends;
-  const isCampaign = (one: MessageType): boolean =>
-    append !== undefined &&
-    !appends.some(({ type }) => type === one) &&
-    precedesLeading(one, append.type);
-  const campaign = named ?? sole(requests.filter(isCampaign));
+  const rest = requests.filter((one) => !appends.some(({ type }) => type === one));
+  const campaigns = rest.filter((one) => append !== undefined && precedesLeading(one, append.type));
+  return { appends, requests: rest, named, campaigns };
+}
+
+function mappingsWithoutPreVotes(
+  types: readonly MessageType[],
+  polls: readonly Sample[],
+  note: NoteField,
+): MessageMappings {
+  const { appends, named, campaigns } = requestsIn(types, note);
+  const [append] = appends;
+  const campaign = named ?? sole(campaigns);
   const mappings = {
-    ...(campaign && electionMappings(campaign, append?.type, types, note)),
+    ...(campaign && electionMappings(campaign, append?.type, types, polls, note)),
     ...(append && {
       appendEntries: appends.length > 1 ? appends.map(({ mapping }) => mapping) : append.mapping,
       appended: responseTo(

@@ -1,9 +1,12 @@
-/** Finds the types that only pass a client's request on, for `events.stateless`. */
+/**
+ * Finds the pre-votes, and the types that only pass a client's request on, for `events.stateless`.
+ */
 
 import type { Mapped, Selector } from '../../../system-kind/messages/mapping.ts';
 import { isStatelessType } from '../../../system-kind/messages/unmapped.ts';
 import { fractionOf, textAt } from './columns.ts';
 import { matchesOf } from './matches.ts';
+import { preVoteName } from './pre-votes.ts';
 import {
   entriesIn,
   isNumeric,
@@ -58,8 +61,11 @@ function introducesCommands(
   return undefined;
 }
 
-/** Returns the unmapped message types that seem to forward clients' requests. */
-export function forwardedTypes(
+/**
+ * Returns the unmapped message types that belong to pre-votes, or seem to forward clients'
+ * requests.
+ */
+export function statelessTypes(
   types: readonly MessageType[],
   mapped: readonly Mapped[],
 ): (string | Selector)[] {
@@ -70,13 +76,14 @@ export function forwardedTypes(
       .flatMap(({ kind, mapping }) => matchesOf(kind, mapping, samples))
       .map(({ sample }) => sample),
   );
-  const isForwarded = (type: MessageType): boolean =>
+  const isStateless = (type: MessageType): boolean =>
     type.samples.every((one) => !one.message.request && !matched.has(one)) &&
-    (introducesCommands(type, proposed) ?? hasOnlyClientFields(type));
+    (preVoteName.test(type.name) ||
+      (introducesCommands(type, proposed) ?? hasOnlyClientFields(type)));
   const byLabel = Map.groupBy(types, ({ selector }) => selector.type ?? '');
   return [...byLabel].flatMap(([label, own]): (string | Selector)[] => {
-    const forwarded = isStatelessType(label) ? [] : own.filter(isForwarded);
-    if (forwarded.length === own.length) return [label];
-    return forwarded.map(({ selector }) => selector).filter(({ when }) => when);
+    const stateless = isStatelessType(label) ? [] : own.filter(isStateless);
+    if (stateless.length === own.length) return [label];
+    return stateless.map(({ selector }) => selector).filter(({ when }) => when);
   });
 }
