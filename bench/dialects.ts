@@ -30,11 +30,12 @@ const folder = join(checkout, 'test/fixtures/dialects');
 const all = globSync('*.yaml', { cwd: folder }).map((file) => basename(file, '.yaml'));
 const names = values.only ? selected(values.only, all) : all.toSorted();
 
-/** Returns the hunt's summary without its lists of what was tested, or else all that it printed. */
+/** Returns why a hunt did not pass, or else whether it has checked the protocol rules. */
 function reasonIn(out: string, outcome: Outcome): string[] {
   const read = (file: string): string => readFileSync(join(out, file), 'utf8');
   if (outcome === 'error') return read('hunt.log').trim().split('\n');
   const lines = huntSummary(JSON.parse(read('hunt.json')));
+  if (outcome === 'passed') return lines.filter((line) => /^inferred:|NOT checked/.test(line));
   const lists = lines.findIndex((line) => /^(not )?tested/.test(line));
   return lists < 0 ? lines : lines.slice(0, lists);
 }
@@ -56,7 +57,7 @@ for (const name of names) {
   const verdict = outcome === 'passed' ? 'pass' : outcome === 'inconclusive' ? outcome : 'fail';
   totals[verdict] += 1;
   console.log(`${name}: ${verdict}, ${tests} tests in ${totalCpuSeconds.toFixed(0)} CPU s`);
-  if (verdict !== 'pass') for (const line of reasonIn(out, outcome)) console.log(`    ${line}`);
+  for (const line of reasonIn(out, outcome)) console.log(`    ${line.trim()}`);
 }
 console.log(`pass: ${totals.pass}, inconclusive: ${totals.inconclusive}, fail: ${totals.fail}`);
 process.exitCode = totals.fail > 0 || totals.pass < 0.7 * names.length ? 1 : 0;
