@@ -1,12 +1,18 @@
 /** `dissent check`: reads a history file, validates it and checks it against a model. */
 
+import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { earlyReads, unrecordedReads, withoutUnrecordedReads } from 'porcupine-ts/history';
+import { SeparateRuns, unrecordedReads, withoutUnrecordedReads } from 'porcupine-ts/history';
 import { refuseUnwritable, writePage } from 'porcupine-ts/page-file';
-import type { Anomaly, CheckContext, Checker, CheckResult } from '#checkers/checker';
+import {
+  type Anomaly,
+  type CheckContext,
+  type Checker,
+  type CheckResult,
+  worst,
+} from '#checkers/checker';
 import { type LateEffects, lateEffects } from '#checkers/late-effects';
 import type { LinearizableEvidence } from '#checkers/linearizable/linearizable';
-import { withCause } from '#checkers/recorded-as-failed';
 import { withReduction } from '#checkers/reduce';
 import { BadInput } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
@@ -15,8 +21,6 @@ import {
   type History,
   type HistoryFormat,
   historyFormat,
-  missingInit,
-  numberOrText,
   type ReadHistory,
   readToCheck,
   validateHistory,
@@ -24,17 +28,27 @@ import {
 import { invocationCounts } from '#packages/core/history/long';
 import { checkSuccesses } from '../run/rules/min-successes.ts';
 import { fittingModels } from './fitting-models.ts';
+import { withInitialValues, withNumberOrText } from './hints.ts';
 import { withIncrementResults } from './increments.ts';
 import { withLostWrites } from './lost-writes.ts';
-import { type CheckModelOptions, checkerFor, checkModels, type ModelOptions } from './models.ts';
+import { type CheckModelOptions, checkerFor, type ModelOptions } from './models.ts';
 import { checkAllOrders } from './orders.ts';
 import { sessionOptions } from './sessions.ts';
 import { checkWarnings } from './warnings.ts';
 
+export const fileModes = ['merged', 'separate'] as const;
+
+export const defaultTimeLimitMs = 60_000;
+
 /** The file, how to read it, and the model with its options. */
 export interface CheckFileOptions extends ModelOptions {
-  /** Several files, such as one for each client, are merged by their times. */
+  /** One history, the files of one run's clients, or the histories of separate runs. */
   readonly file: string | readonly string[];
+  /**
+   * Whether several files are `merged` by their times, or checked as `separate` runs. Default:
+   * detected, and refused if it is in doubt.
+   */
+  readonly files?: (typeof fileModes)[number];
   /** A name of `checkModels`. */
   readonly model: string;
   /** A name of `formats`. Default: detected from the content and the extension. */
@@ -51,8 +65,11 @@ export interface CheckFileOptions extends ModelOptions {
   readonly independent?: boolean;
   /** With fewer successful operations, a history without anomalies is `unknown`. */
   readonly minSuccesses?: number;
-  /** Time limit of the check, excluding reading; past it the verdict is `unknown`. */
-  readonly timeLimitMs: number;
+  /**
+   * Time limit of the check, excluding reading; past it the verdict is `unknown`. Default: 60 s for
+   * each run.
+   */
+  readonly timeLimitMs?: number;
   /**
    * The path of an HTML visualization of operations, linearizations and states. Default: none is
    * written.
@@ -63,8 +80,13 @@ export interface CheckFileOptions extends ModelOptions {
 /** What `check --json` prints. */
 export interface CheckFileResult extends CheckResult {
   readonly model: string;
-  /** The file that was checked, if a folder was given; or the names of merged files. */
+  /**
+   * The file that was checked, if a folder was given; the names of merged files; or the run with
+   * the worst verdict, which the other fields describe.
+   */
   readonly historyFile?: string;
+  /** The result of each file, if they are separate runs. */
+  readonly runs?: readonly CheckFileResult[];
   readonly format: HistoryFormat;
   /** Invocations of clients in the file. */
   readonly operations: number;
@@ -82,7 +104,12 @@ export interface CheckFileResult extends CheckResult {
   readonly warnings: readonly string[];
 }
 
-function refuseBadLimits({ timeLimitMs, minSuccesses = 1 }: CheckFileOptions): void {
+type Options = CheckFileOptions & { readonly timeLimitMs: number };
+
+function refuseBadOptions({ timeLimitMs, minSuccesses = 1, files }: Options): void {
+  if (files !== undefined && !fileModes.includes(files)) {
+    throw new BadInput(`--files ${files}: allowed are ${fileModes.join(', ')}`);
+  }
   if (!(timeLimitMs > 0)) {
     throw new BadInput(`time limit ${timeLimitMs}. Allowed: milliseconds above 0.`);
   }
@@ -102,18 +129,66 @@ function unlessTooFew(
 }
 
 /**
- * Reads a history file and checks it against a model.
+ * Reads a history file and checks it against a model. Of separate runs, the worst verdict counts.
  *
  * Throws BadInput for a file that cannot be read, is empty or malformed, for an unknown format or
  * model, for a visualization that cannot be written, and for operations or an initial value that
  * the model does not have.
  */
 export async function checkFile(options: CheckFileOptions): Promise<CheckFileResult> {
-  // The other options belong to the model, which refuses those that it lacks.
-  const { file, model, format, map, independent, timeLimitMs, visualize, minSuccesses, ...given } =
-    options;
-  refuseBadLimits(options);
+  const { visualize, timeLimitMs = defaultTimeLimitMs } = options;
+  refuseBadOptions({ ...options, timeLimitMs });
   if (visualize !== undefined) refuseUnwritable(visualize);
+  const { result, visualization } = await checkFiles({ ...options, timeLimitMs });
+  if (visualize === undefined) return result;
+  const unwritten = await draw(visualize, visualization);
+  return unwritten === undefined
+    ? { ...result, page: visualize }
+    : { ...result, warnings: [...result.warnings, unwritten] };
+}
+
+interface Checked {
+  readonly result: CheckFileResult;
+  readonly visualization: Visualization;
+}
+
+async function checkFiles(options: Options): Promise<Checked> {
+  const names = [options.file].flat();
+  if (options.files === 'separate' && names.length > 1) return checkSeparately(names, options);
+  try {
+    return await checkHistory(options);
+  } catch (error) {
+    const areSeparate = error instanceof SeparateRuns && error.isCertain;
+    if (!areSeparate || !names.every(canReadAgain)) throw error;
+    return checkSeparately(names, options);
+  }
+}
+
+/** Standard input and pipes can be read only once. */
+function canReadAgain(name: string): boolean {
+  const stats = statSync(name, { throwIfNoEntry: false });
+  return stats !== undefined && (stats.isFile() || stats.isDirectory());
+}
+
+/** The first run with the worst verdict stands for all. */
+async function checkSeparately(names: readonly string[], options: Options): Promise<Checked> {
+  const runs: CheckFileResult[] = [];
+  let shown: Checked | undefined;
+  for (const file of names) {
+    const checked = await checkHistory({ ...options, file });
+    const result = { ...checked.result, historyFile: checked.result.historyFile ?? file };
+    runs.push(result);
+    if (shown?.result.valid !== worst(runs.map(({ valid }) => valid)))
+      shown = { ...checked, result };
+  }
+  const { result, visualization } = shown as Checked;
+  const warnings = runs.flatMap((run) => run.warnings);
+  return { result: { ...result, runs, warnings }, visualization };
+}
+
+async function checkHistory({ timeLimitMs, minSuccesses, ...options }: Options): Promise<Checked> {
+  // The other options belong to the model, which refuses those that it lacks.
+  const { file, files, model, format, map, independent, visualize, ...given } = options;
   let evidence: LinearizableEvidence | undefined;
   const onChecked = (found: LinearizableEvidence): void => {
     // The first is about the whole history; explanations check parts of it again.
@@ -123,7 +198,7 @@ export async function checkFile(options: CheckFileOptions): Promise<CheckFileRes
   const hooks = visualize === undefined ? {} : { onChecked };
   // Bad options are refused before a long file is read.
   checkerFor({ ...given, model });
-  const read = await readValid(file, format, { model, map, independent });
+  const read = await readValid(file, format, files, { model, map, independent });
   const name = typeof file === 'string' ? file : read.file;
   const { options: modelOptions, warnings } =
     read.lacksRealTime === true ? sessionOptions(read, given) : { options: given, warnings: [] };
@@ -142,13 +217,9 @@ export async function checkFile(options: CheckFileOptions): Promise<CheckFileRes
   const hinted = await withInitialValues(all, { ...read, history }, settings, timeLimitMs);
   const explained = unlessTooFew(withNumberOrText(hinted, history), history, minSuccesses);
   const { valid, ...details } = explained;
-  const unwritten =
-    visualize === undefined
-      ? undefined
-      : await draw(visualize, { file: name, model, history, result: explained, evidence });
   const operations = invocationsIn(history);
   const late = valid === true ? lateEffects(checker, history) : undefined;
-  return {
+  const reported = {
     valid,
     model,
     ...(read.file === file ? {} : { historyFile: read.file }),
@@ -158,14 +229,14 @@ export async function checkFile(options: CheckFileOptions): Promise<CheckFileRes
     anomalies: [],
     ...(late === undefined ? {} : { lateEffects: late }),
     ...details,
-    ...(visualize === undefined || unwritten !== undefined ? {} : { page: visualize }),
     warnings: [
       ...read.warnings.map(({ message }) => message),
       ...warnings,
       ...checkWarnings(history, explained, model).map((warning) => `${name}: ${warning}`),
-      ...(unwritten === undefined ? [] : [unwritten]),
     ],
   };
+  const visualization = { file: name, model, history, result: explained, evidence };
+  return { result: reported, visualization };
 }
 
 async function unlessUnrecorded(
@@ -184,10 +255,16 @@ async function unlessUnrecorded(
 async function readValid(
   file: CheckFileOptions['file'],
   format: string | undefined,
-  options: { model: string; map: FieldMap | undefined; independent: boolean | undefined },
+  files: CheckFileOptions['files'],
+  options: {
+    model: string;
+    map: FieldMap | undefined;
+    independent: boolean | undefined;
+  },
 ): Promise<ReadHistory> {
   const read = await readToCheck(file, {
     ...withoutUndefined(options),
+    ...(files === 'merged' && { files }),
     ...(format === undefined ? {} : { format: historyFormat(format) }),
   });
   if (read.history.length === 0 && read.format !== 'jepsen-log') {
@@ -221,61 +298,6 @@ async function checkOrRefuse(
         : `\nnext: choose one that has its operations: ${fitting.join(', ')}`;
     throw new BadInput(`${file}: ${error.message}${hint}`, { cause: error });
   }
-}
-
-/** The time limit of checking again with an inferred initial value. */
-const recheckLimitMs = 5000;
-
-/** A hint, if some `--init` would make the history valid. */
-async function initHint(
-  history: History,
-  settings: CheckModelOptions,
-  timeLimitMs: number,
-): Promise<string | undefined> {
-  const option = checkModels.get(settings.model)?.options['init'];
-  const hasInit = settings.init !== undefined || settings.initFromFirstRead === true;
-  if (option === undefined || hasInit) return undefined;
-  const context = { history, timeLimitMs: Math.min(recheckLimitMs, timeLimitMs) };
-  return missingInit(settings.model, history, async (init) => {
-    if (!option.accepts(init)) return false;
-    try {
-      return (await checkerFor({ ...settings, init }).check(context)).valid === true;
-    } catch (error) {
-      // Models of transactions refuse an initial value that is also written.
-      if (error instanceof BadInput) return false;
-      throw error;
-    }
-  });
-}
-
-/** Explains reads that precede every write of their value, and suggests an initial value. */
-async function withInitialValues(
-  result: CheckResult,
-  { history, lacksRealTime }: ReadHistory,
-  settings: CheckModelOptions,
-  timeLimitMs: number,
-): Promise<CheckResult> {
-  const { anomalies = [] } = result;
-  if (result.valid !== false || anomalies.length === 0 || lacksRealTime === true) return result;
-  const witnesses = anomalies.map(({ operations }) => operations);
-  const early = earlyReads(settings, history, witnesses);
-  const hint = await initHint(history, settings, timeLimitMs);
-  return {
-    ...result,
-    anomalies: anomalies.map((anomaly, i) => {
-      const sentences = [early[i], i === 0 ? hint : undefined].filter((one) => one !== undefined);
-      return sentences.length === 0 ? anomaly : withCause(anomaly, sentences.join(' '));
-    }),
-  };
-}
-
-/** Adds a hint to the first anomaly if a number was read back as a string. */
-function withNumberOrText(result: CheckResult, history: History): CheckResult {
-  const [first, ...others] = result.anomalies ?? [];
-  if (result.valid !== false || first === undefined) return result;
-  const sentence = numberOrText(history, first.operations);
-  if (sentence === undefined) return result;
-  return { ...result, anomalies: [withCause(first, sentence), ...others] };
 }
 
 interface Visualization {

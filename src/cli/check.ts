@@ -8,7 +8,12 @@ import { type FieldMap, formats, parseFieldMap } from '#packages/core/history/in
 import { invocation } from '#packages/core/invocation';
 import { shellWord } from '#packages/core/shell-word';
 import { plain } from '#reports/kit/text';
-import { type CheckFileOptions, type CheckFileResult, checkFile } from '../check/check-file.ts';
+import {
+  type CheckFileOptions,
+  type CheckFileResult,
+  checkFile,
+  defaultTimeLimitMs,
+} from '../check/check-file.ts';
 import { checkModels, type ModelOptions, modelOptions } from '../check/models.ts';
 import { folderKind } from '../store/places.ts';
 import { newCommand } from './command.ts';
@@ -16,7 +21,15 @@ import { jsonOrText, milliseconds } from './options.ts';
 import { jsonOption, minSuccessesOption } from './shared-options.ts';
 import { exitCodeOfValid, inShell, type Outcome, type Shell } from './shell.ts';
 
-const passedOn = ['minSuccesses', 'model', 'format', 'map', 'independent', 'visualize'] as const;
+const passedOn = [
+  'minSuccesses',
+  'model',
+  'format',
+  'map',
+  'files',
+  'independent',
+  'visualize',
+] as const;
 
 interface Flags extends Pick<CheckFileOptions, (typeof passedOn)[number]> {
   readonly timeLimit: number;
@@ -44,15 +57,13 @@ async function run(
   });
   for (const warning of result.warnings ?? [])
     invocation().stderr.write(`warning: ${plain(warning)}\n`);
-  shell.line(
-    `${result.historyFile ?? file}: ${verdictInWords(result.valid)} (${result.operations} operations, ${flags.model})`,
-  );
-  for (const anomaly of result.anomalies) shell.line(`\n${anomaly.name}: ${anomaly.explanation}`);
-  const isLost = result.anomalies.some(({ name }) => name === 'lost-write');
-  if (typeof result['advice'] === 'string' && !isLost) shell.line(result['advice']);
-  if (result.lateEffects !== undefined) shell.line(result.lateEffects.inWords);
-  for (const sentence of modelsInWords(result)) shell.line(sentence);
-  if (result.valid === 'unknown' && result.reason !== undefined) shell.line(result.reason);
+  for (const run of result.runs ?? [result]) printResult(shell, run, run.historyFile ?? file);
+  if (result.runs !== undefined) {
+    const count = result.runs.filter(({ valid }) => valid === result.valid).length;
+    shell.line(
+      `\n${verdictInWords(result.valid)}: ${count} of ${result.runs.length} separate runs`,
+    );
+  }
   if (result.historyFile !== undefined && folderKind(file) === 'comparison') {
     shell.line(
       `That is one run of the comparison. For all: npx dissent analyze ${shellWord(file)}`,
@@ -60,6 +71,18 @@ async function run(
   }
   if (result.page !== undefined) shell.line(`report: ${result.page}`);
   return { result, exitCode: exitCodeOfValid(result.valid) };
+}
+
+function printResult(shell: Shell, result: CheckFileResult, name: string): void {
+  shell.line(
+    `${name}: ${verdictInWords(result.valid)} (${result.operations} operations, ${result.model})`,
+  );
+  for (const anomaly of result.anomalies) shell.line(`\n${anomaly.name}: ${anomaly.explanation}`);
+  const isLost = result.anomalies.some(({ name }) => name === 'lost-write');
+  if (typeof result['advice'] === 'string' && !isLost) shell.line(result['advice']);
+  if (result.lateEffects !== undefined) shell.line(result.lateEffects.inWords);
+  for (const sentence of modelsInWords(result)) shell.line(sentence);
+  if (result.valid === 'unknown' && result.reason !== undefined) shell.line(result.reason);
 }
 
 /** For transactions: the consistency models that are ruled out, and those that remain possible. */
@@ -120,7 +143,7 @@ export const checkCommand = (): Command =>
     newCommand('check', 'dissent check history.edn --model cas-register --init 0')
       .argument(
         '<history...>',
-        'a history file (plain, gzip or zstd), - for stdin, or a run folder; the files of several clients are merged by time',
+        "a history file (plain, gzip or zstd), - for stdin, or a run folder; the files of one run's clients are merged by time, and separate runs are checked separately",
       )
       .requiredOption(
         '--model <model>',
@@ -136,6 +159,10 @@ export const checkCommand = (): Command =>
       "what a recorder's fields and codes mean, as FIELD=MEANING or FIELD:CODE=MEANING: observed=result,status:2=info (repeatable)",
       (text: string, before?: FieldMap) => ({ ...before, ...parseFieldMap(text) }),
     )
+    .option(
+      '--files <how>',
+      'several files are `merged` as one run, or `separate` runs (default: detected, and refused if in doubt)',
+    )
     .option('--independent', 'values are [key value] pairs, and each key is checked independently')
     .option(
       '--no-independent',
@@ -145,7 +172,7 @@ export const checkCommand = (): Command =>
       '--time-limit <ms>',
       'time limit of the check, excluding parsing; beyond it the verdict is inconclusive',
       milliseconds,
-      60_000,
+      defaultTimeLimitMs,
     )
     .option(
       '--visualize <file>',

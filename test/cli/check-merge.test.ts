@@ -1,9 +1,11 @@
 /** `dissent check` with one file per client. */
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { checkFile } from 'dissent';
+import { readHistory } from 'porcupine-ts/history';
 import { dissentInProcess } from '#test/support/command';
 
 const jsonl = (records) => records.map((one) => `${JSON.stringify(one)}\n`).join('');
@@ -12,8 +14,8 @@ const edn = (records) => jsonl(records).replace(/"(\w+)":?/g, ':$1 ');
 
 const operation = (f, value, start, end) => [{ client: 0, f, key: 'k', value, start, end }];
 const events = (f, value, start, end) => [
-  { index: 0, process: 0, type: 'invoke', f, key: 'k', value, time: start },
-  { index: 1, process: 0, type: 'ok', f, key: 'k', value, time: end },
+  { process: 0, type: 'invoke', f, key: 'k', value, time: start },
+  { process: 0, type: 'ok', f, key: 'k', value, time: end },
 ];
 const date = (ns) => `2026-02-03T10:00:00.0000000${ns}Z`;
 const stamped = (...args) =>
@@ -147,6 +149,120 @@ describe('check with one file per client', () => {
   it('warns of shared processes and of clocks that each begin at 0', async () => {
     const text = await check(0, [jsonl(events('put', 1, 0, 9)), edn(events('get', 1, 0, 5))]);
     assert.match(text, /every file begins at time 0.*several files have the process 0/s);
+  });
+
+  describe('separate runs', () => {
+    /** Each step is a process, a function, a value and a time. */
+    const run = (steps, { from = 0, origin = 0, ids = 0 } = {}) =>
+      steps
+        .flatMap(([process, f, value, time]) =>
+          events(f, value, origin + time, origin + time + 4).map((one) => ({
+            ...one,
+            process: ids + process,
+          })),
+        )
+        .map((one, at) => ({ index: from + at, ...one }));
+    const unindexed = (records) => records.map((one) => ({ ...one, index: undefined }));
+    // Tuesday's write would explain Monday's stale read, and Wednesday's would make Tuesday's
+    // stale.
+    const monday = [
+      [0, 'put', 1, 100],
+      [0, 'put', 2, 200],
+      [1, 'get', 1, 400],
+    ];
+    const tuesday = [
+      [0, 'put', 1, 290],
+      [1, 'get', 1, 500],
+    ];
+    const wednesday = [
+      [0, 'put', 4, 320],
+      [1, 'get', 4, 600],
+    ];
+    const epoch = 1_800_000_000_000;
+
+    for (const format of [edn, jsonl, csv]) {
+      it(`in ${format.name} are checked separately, and the worst verdict counts`, async () => {
+        const [mon, tue, wed] = [monday, tuesday, wednesday].map((steps) => format(run(steps)));
+        assert.match(
+          await check(1, [tue, mon, wed]),
+          /c1: valid.*c2: VIOLATION.*c3: valid.*1 of 3 separate runs/s,
+        );
+        await check(0, [tue, wed]);
+        await check(0, [mon, tue], '--files', 'merged');
+      });
+    }
+
+    it('may be days apart, or be folders', async () => {
+      const later = run(tuesday, { origin: epoch + 86_400_000 });
+      await check(1, [jsonl(run(monday, { origin: epoch })), jsonl(later)]);
+      const file = [monday, tuesday].map((steps, at) => {
+        mkdirSync(join(cwd, `run${at}`));
+        writeFileSync(join(cwd, `run${at}/history.jsonl`), jsonl(run(steps)));
+        return join(cwd, `run${at}`);
+      });
+      assert.equal((await checkFile({ file, model: 'register' })).valid, false);
+    });
+
+    it('have one result each in the library, and the page of the worst', async () => {
+      await check(
+        1,
+        [tuesday, monday, wednesday].map((steps) => edn(run(steps))),
+      );
+      const file = ['c1', 'c2', 'c3'].map((name) => join(cwd, name));
+      const visualize = join(cwd, 'page.html');
+      const { valid, historyFile, runs, anomalies } = await checkFile({
+        file,
+        model: 'register',
+        visualize,
+      });
+      assert.deepEqual([valid, historyFile, anomalies.length], [false, file[1], 1]);
+      assert.deepEqual(
+        runs.map((one) => one.valid),
+        [true, false, true],
+      );
+      assert.match(readFileSync(visualize, 'utf8'), /<title>c2/);
+      await assert.rejects(readHistory(file), /are separate runs: .* an index 0 and a process 0/);
+    });
+
+    const alone = (steps) => steps.map(([, ...rest]) => [0, ...rest]);
+    for (const [title, first, second, why] of [
+      ['of one client each', run(alone(monday)), run(alone(tuesday)), /an index 0 and a process 0/],
+      ['without their first events', run(monday), run(tuesday, { from: 2 }), /a process 0/],
+      ['without an index', unindexed(run(monday)), unindexed(run(tuesday)), /a process 0/],
+      [
+        'at the same wall-clock time',
+        run(monday, { origin: epoch }),
+        run(tuesday, { origin: epoch }),
+        /an index 0/,
+      ],
+      [
+        'with other processes',
+        run(monday),
+        run(tuesday, { origin: 1000, ids: 2 }),
+        /do not overlap/,
+      ],
+    ] as const) {
+      it(`${title} are refused until the user says what they are`, async () => {
+        const texts = [first, second].map(jsonl);
+        const refusal = await check(254, texts);
+        assert.match(refusal, /may be separate runs or one: .*next: pass --files separate/s);
+        assert.match(refusal, why);
+        await check(1, texts, '--files', 'separate');
+      });
+    }
+
+    it('are not the parts of a rotated log, or machines with processes of their own', async () => {
+      const write = [
+        [0, 'put', 1, 100],
+        [1, 'get', 1, 500],
+      ];
+      const read = [
+        [0, 'get', 1, 300],
+        [1, 'get', 1, 400],
+      ];
+      await check(0, [jsonl(run(write)), jsonl(run(read, { from: 4, origin: 1000 }))]);
+      await check(0, [jsonl(run(write)), jsonl(run(read, { ids: 2 }))]);
+    });
   });
 
   it('says why files cannot be merged, and where', async () => {

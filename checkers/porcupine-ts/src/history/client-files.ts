@@ -3,18 +3,17 @@
 import { BadInput } from '../errors.ts';
 import { type RawOperation, typeOf, type Warning } from './collector.ts';
 import { clientOf, isNemesis } from './processes.ts';
+import {
+  type Client,
+  type FileOutline,
+  type Indices,
+  minEpochTime,
+  refuseSeparateRuns,
+  type Time,
+} from './separate-runs.ts';
 import { badLine, type Files, show } from './source.ts';
 import { stampNameIn } from './stamps.ts';
 import { isTimeless, timeOf } from './times.ts';
-
-type Time = number | bigint;
-type Client = string | number;
-
-interface Period {
-  readonly file: string;
-  first: Time;
-  last: Time;
-}
 
 /** Each file has its own range of line numbers, so that one number locates a record. */
 const linesPerFile = 2 ** 32;
@@ -22,8 +21,6 @@ const linesPerFile = 2 ** 32;
 /** Tells the files of a merged history apart. It is 0 for a single file. */
 export const fileNumberOf = (line: number): number => Math.floor(line / linesPerFile);
 
-/** Milliseconds since 1970 are above this, and so are all finer units. */
-const minEpochTime = 1e12;
 /** Units of time differ by a factor of at least 1000. */
 const minUnitRatio = 900;
 
@@ -32,7 +29,9 @@ export const oneClock = 'files in which every operation has a time from one cloc
 export class ClientFiles implements Files {
   readonly name: string;
   readonly #files: readonly string[];
-  readonly #periods = new Map<string, Period>();
+  readonly #outlines = new Map<string, FileOutline>();
+  /** By file. The nemesis has indices too. */
+  readonly #indices = new Map<string, Indices>();
   /** The first file in which each client appeared. */
   readonly #homes = new Map<Client, string>();
   readonly #latest = new Map<Client, Time>();
@@ -72,6 +71,7 @@ export class ClientFiles implements Files {
     if (!typeOf(raw.type) || (typeof client !== 'string' && typeof client !== 'number'))
       return event;
     this.#expect('events', line);
+    this.#noteIndex(raw.index, line);
     if (isNemesis(String(client))) return event;
     if (isTimeless(given)) throw this.untimed(line);
     const [process, time] = [this.#unique(client, line), timeOf(given)];
@@ -81,14 +81,14 @@ export class ClientFiles implements Files {
       throw badLine(this, line, { problem, allowed: `${oneClock} that never goes back` });
     }
     this.#latest.set(process, time);
-    this.#extendPeriod(line, time, time);
+    this.#extendOutline(client, line, time, time);
     return { ...event, process };
   }
 
   /** Notes a record of a whole operation, and returns its unique client. */
   operation(client: Client, line: number, call: Time, returned = call): Client {
     this.#expect('whole operations', line);
-    this.#extendPeriod(line, call, returned);
+    this.#extendOutline(client, line, call, returned);
     return this.#unique(client, line);
   }
 
@@ -96,18 +96,22 @@ export class ClientFiles implements Files {
     return badLine(this, line, {
       problem: 'an event without a time, so the files cannot be merged',
       allowed: oneClock,
-      next: 'In JSON or CSV, name the field with --map FIELD=time. Otherwise record all clients in one file',
+      next: 'In JSON or CSV, name the field with --map FIELD=time. If each file is a run of its own, pass --files separate. Otherwise record all clients in one file',
     });
   }
 
-  /** What the merge assumed. Throws BadInput if the times cannot be those of one clock. */
-  finish(): readonly Warning[] {
+  /**
+   * What the merge assumed. Throws BadInput if the times cannot be those of one clock, or if the
+   * files may be separate runs.
+   */
+  finish(isOneRun: boolean): readonly Warning[] {
+    if (!isOneRun) refuseSeparateRuns(this.name, [...this.#outlines.values()]);
     const shared = this.#sharedClient;
     return [
       `${this.name}: merged by time, as one run on one clock; skew between clocks can cause or hide a violation`,
       ...this.#clockDoubts(),
       ...this.#files
-        .filter((file) => !this.#periods.has(file))
+        .filter((file) => !this.#outlines.has(file))
         .map((file) => `${file}: there is no operation of a client in it`),
       ...(shared === undefined
         ? []
@@ -116,7 +120,7 @@ export class ClientFiles implements Files {
   }
 
   #clockDoubts(): readonly string[] {
-    const periods = [...this.#periods.values()];
+    const periods = [...this.#outlines.values()];
     if (periods.length < 2) return [];
     const early = periods.reduce((a, b) => (b.last < a.last ? b : a));
     const late = periods.reduce((a, b) => (b.first > a.first ? b : a));
@@ -147,12 +151,27 @@ export class ClientFiles implements Files {
     return `${client} (${file})`;
   }
 
-  #extendPeriod(line: number, first: Time, last: Time): void {
+  #noteIndex(index: unknown, line: number): void {
+    if (typeof index !== 'number') return;
     const file = this.#fileAt(line);
-    const period = this.#periods.get(file) ?? { file, first, last };
-    if (first < period.first) period.first = first;
-    if (last > period.last) period.last = last;
-    this.#periods.set(file, period);
+    const indices = this.#indices.get(file);
+    if (indices === undefined) this.#indices.set(file, [index, index]);
+    else indices[1] = index;
+  }
+
+  #extendOutline(client: Client, line: number, first: Time, last: Time): void {
+    const file = this.#fileAt(line);
+    const outline = this.#outlines.get(file) ?? {
+      file,
+      clients: new Set(),
+      first,
+      last,
+      indices: this.#indices.get(file),
+    };
+    outline.clients.add(clientOf(client));
+    if (first < outline.first) outline.first = first;
+    if (last > outline.last) outline.last = last;
+    this.#outlines.set(file, outline);
   }
 
   #expect(kind: 'events' | 'whole operations', line: number): void {

@@ -51,6 +51,7 @@ export { detectFormat, historyFormat, parseHistory, readHistory } from './read.t
 export { formats, type HistoryFormat, type ReadHistory, type ReadOptions } from './reader.ts';
 export { type JudgePart, recordedAsFailed } from './recorded-as-failed.ts';
 export { inRecordedOrder, ordersDisagree } from './recorded-order.ts';
+export { SeparateRuns } from './separate-runs.ts';
 export { describeOperation, placeOf, processOf, type Source, show } from './source.ts';
 export { type CoarseTick, loosenings } from './ticks.ts';
 export { readToCheck } from './to-check.ts';

@@ -22,6 +22,7 @@ import {
   type ReadOptions,
 } from './reader.ts';
 import { type RecordSink, Records } from './records.ts';
+import { SeparateRuns } from './separate-runs.ts';
 import { dbcopReader, plumeReader } from './sessions.ts';
 import { fenceAt, type Source, show } from './source.ts';
 import { tableReader } from './table.ts';
@@ -49,7 +50,7 @@ function readerFor(
 ): FormatReader {
   if (sink !== undefined && ['jepsen-log', 'dbcop', 'plume'].includes(format)) {
     throw new BadInput(
-      `${file}: the format ${format} has no times, so the files cannot be merged. Allowed: ${oneClock}.`,
+      `${file}: the format ${format} has no times, so the files cannot be merged. Allowed: ${oneClock}. If each file is a run of its own, pass --files separate.`,
     );
   }
   if (mapping.isEmpty || ['json', 'jsonl', 'csv'].includes(format))
@@ -147,8 +148,8 @@ class SniffingReader {
 
 /**
  * Reads a history in any supported format, in one streaming pass: a file, a pipe, `-` for stdin, or
- * the newest run of a folder. Several files are merged by their times. `validateHistory` checks it
- * as a whole.
+ * the newest run of a folder. The files of one run's clients are merged by their times.
+ * `validateHistory` checks it as a whole.
  *
  * Throws BadInput when it cannot be read, when its format is not known, and for every operation
  * that makes no sense by itself.
@@ -198,6 +199,9 @@ async function readAll(
   return reading.finish();
 }
 
+const isFolder = (name: string): boolean =>
+  statSync(name, { throwIfNoEntry: false })?.isDirectory() === true;
+
 function refuseUnmergeable(names: readonly string[]): void {
   const seen = new Set<string>();
   for (const name of names) {
@@ -216,8 +220,10 @@ function refuseUnmergeable(names: readonly string[]): void {
  * others: "done" is a value only if some client has written it. Outcomes are each file's own.
  */
 async function readMerged(names: readonly string[], options: ReadOptions): Promise<ReadHistory> {
-  refuseUnmergeable(names);
   const files = new ClientFiles(names);
+  if (names.every(isFolder) && options.files !== 'merged')
+    throw new SeparateRuns(files.name, 'each is a folder', true);
+  refuseUnmergeable(names);
   const records = new Records(files, new Mapping(options.map));
   const parts = [];
   for (const name of names) {
@@ -238,7 +244,7 @@ async function readMerged(names: readonly string[], options: ReadOptions): Promi
   }
   const collected = records.finish();
   const warnings = [
-    ...files.finish(),
+    ...files.finish(options.files === 'merged'),
     ...parts.flatMap((part) => part.warnings),
     ...collected.warnings.filter(({ kind }) => kind !== 'sorted-by-time'),
   ];

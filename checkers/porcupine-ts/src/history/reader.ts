@@ -44,6 +44,11 @@ export interface ReadOptions {
    */
   readonly map?: FieldMap;
   /**
+   * `merged` says that several files are the clients of one run. By default, they are refused if
+   * they may be separate runs.
+   */
+  readonly files?: 'merged';
+  /**
    * Whether the long history of a run may be stored in columns, with operations created on access.
    * Default true.
    */
