@@ -523,8 +523,8 @@ export interface System extends NodeSetup, ClientSide {
    */
   readonly excludeFaults?: readonly string[] | ((options: Options) => readonly string[]);
   /**
-   * The outages that the system must serve through: `minority`, `backups`, `none` or a number of
-   * nodes.
+   * The outages that the system must serve through: `minority` (the default), `backups`, `none` or
+   * a number of nodes.
    */
   readonly tolerates?: Tolerance;
   /** Declares that no node leads, so that a comparison may let any node stand in for the leader. */

@@ -5,6 +5,7 @@ import { findings } from '#src/run/analyze/findings';
 import { evidenceIn, rules } from '#src/run/rules/all';
 import { probeSchema } from '#src/run/rules/probes';
 import { buildSpec } from '#src/run/spec/build-spec';
+import { loadSystemFile } from '#src/run/spec/system-files';
 
 const nodes = ['n1', 'n2', 'n3'];
 const spec = buildSpec({ system: 'raft', nodes: 3, clients: 3, schedule: [] }, 1);
@@ -420,18 +421,22 @@ describe('the rules', () => {
 });
 
 describe('the advice to declare `tolerates`', () => {
-  const reasonWith = (tolerance) => {
+  const reasonWith = (tolerance, system = 'kv') => {
     const run = runOf({
       declared: { tolerance },
       probes: [down('n1'), request('outage', 'failed')],
     });
-    const evidence = evidenceIn({ ...run, spec: { ...spec, system: 'kv', systemFile: 'kv.yaml' } });
+    const evidence = evidenceIn({ ...run, spec: { ...spec, system, systemFile: 'kv.yaml' } });
     return JSON.stringify(rules.find(({ name }) => name === 'majority-serves').check(evidence));
   };
 
-  it('is not given to a system that holds elections, which is told of the inference', () => {
-    assert.match(reasonWith(undefined), /declare `tolerates`/);
-    const inferred = reasonWith({ value: 'minority', isDeclared: false });
+  it('is not given to a system that holds elections, which is told of the inference', async () => {
+    const byDefault = { value: 'minority', isDeclared: false };
+    assert.match(reasonWith(byDefault), /declare `tolerates`/);
+    const inferred = reasonWith(
+      byDefault,
+      await loadSystemFile('test/protocol/fixtures/elect.yaml'),
+    );
     assert.match(inferred, /`tolerates: minority` is inferred/);
     assert.doesNotMatch(inferred, /declare/);
     assert.doesNotMatch(reasonWith({ value: 'minority', isDeclared: true }), /tolerates/);

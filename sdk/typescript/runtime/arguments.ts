@@ -1,6 +1,6 @@
 /**
- * A virtual function must reject the arguments that Node rejects, or it would hide a crash. So Node's
- * own function gets them, and throws its error.
+ * A virtual function must reject the arguments that Node rejects, or it would hide a crash. So
+ * Node's own function gets them, and throws its error.
  */
 
 /** Node's own timer functions accept any delay, but `AbortSignal.timeout` needs a whole number. */
@@ -17,7 +17,9 @@ export function isWait(ms: unknown, options: unknown = {}): boolean {
   );
 }
 
-/** Calls one of Node's random functions without its callback, only for the errors that it throws. */
+/**
+ * Calls one of Node's random functions without its callback, only for the errors that it throws.
+ */
 export function validate(owner: object, real: unknown, args: readonly unknown[]): void {
   const own = typeof args.at(-1) === 'function' ? args.slice(0, -1) : args;
   Reflect.apply(real as () => unknown, owner, own);

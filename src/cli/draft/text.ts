@@ -116,7 +116,7 @@ const optionalFields = [
   'listen: [127.0.0.1:8001, 127.0.0.1:8002, 127.0.0.1:8003]     # if its addresses are fixed',
   "ready: { run: 'true' }     # if it listens only on UDP",
   'excludeFaults: [kill]     # if it keeps its state only in memory',
-  'tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down',
+  'tolerates: backups     # without failover; by default it must serve while any minority of its nodes is down',
 ];
 
 export function projectLines(project: Project, given: Choices): readonly string[] {

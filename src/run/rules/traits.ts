@@ -56,22 +56,23 @@ function allNodesServed(
 /** Only a consensus protocol has these events. */
 const electionEvents = ['candidate', 'vote', 'promise', 'messages.vote', 'messages.promise'];
 
-/**
- * Returns which node failures the system tolerates: as declared, or a minority if it is built in or
- * holds elections. Undefined if it is unknown.
- */
-export function toleranceOf({
-  system,
-  systemOptions,
-  world,
-}: TestSpec): DeclaredTraits['tolerance'] {
-  const kind = systems.get(system);
-  const value = kind?.algorithm === undefined ? kind?.tolerates?.(systemOptions) : 'minority';
-  if (value !== undefined) return { value, isDeclared: true };
-  const holdsElections = kind
+const holdsElections = ({ system, systemOptions, world }: TestSpec): boolean =>
+  systems
+    .get(system)
     ?.events?.(systemOptions, world)
-    .declared.some(({ key, isPreset }) => isPreset || electionEvents.includes(key));
-  return holdsElections ? { value: 'minority', isDeclared: false } : undefined;
+    .declared.some(({ key, isPreset }) => isPreset || electionEvents.includes(key)) === true;
+
+/**
+ * Returns which node failures the system tolerates. A user's system must survive those of a
+ * minority unless it declares otherwise. The result is undefined for a shipped system without
+ * elections, whose tolerance depends on its options.
+ */
+export function toleranceOf(spec: TestSpec): DeclaredTraits['tolerance'] {
+  const kind = systems.get(spec.system);
+  const value = kind?.algorithm === undefined ? kind?.tolerates?.(spec.systemOptions) : 'minority';
+  if (value !== undefined) return { value, isDeclared: true };
+  const isUsers = spec.systemFile !== undefined || spec.system === 'maelstrom';
+  return isUsers || holdsElections(spec) ? { value: 'minority', isDeclared: false } : undefined;
 }
 
 /** One node, another, and the first again. */
@@ -108,8 +109,12 @@ export class Traits {
   get toleranceAdvice(): string {
     const { spec } = this.#records;
     const tolerance = this.tolerance ?? toleranceOf(spec);
-    if (spec.systemFile === undefined || tolerance?.isDeclared) return '';
-    return tolerance
+    if (tolerance?.isDeclared) return '';
+    if (spec.systemFile === undefined)
+      return spec.system === 'maelstrom'
+        ? '; if the nodes are not designed for that, set the system option `tolerates`'
+        : '';
+    return holdsElections(spec)
       ? '; `tolerates: minority` is inferred, because the adapter has the events of an election'
       : '; if it is not designed for that, declare `tolerates` in the adapter';
   }

@@ -62,7 +62,7 @@ const ways = {
   'a leaderless algorithm': [named('caspaxos'), 'sim', ['survivors', 'idle', ...ofOperations]],
   'a shipped server': [named('etcd'), 'real', []],
   'a server': [fullServer, 'sim real', []],
-  'a server that declares nothing': [server({}), 'sim', finalChecks],
+  'a server that declares nothing': [server({}), 'sim', ['idle', ...ofOperations]],
   'a Maelstrom node': [maelstrom, 'sim real', ofOperations],
   'stepped nodes': [stepped(), 'sim real', []],
   'stepped nodes without episodes': [stepped({}, { consistencyModels: ['sequential'] }), 'sim', []],

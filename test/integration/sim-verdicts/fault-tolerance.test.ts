@@ -273,7 +273,7 @@ describe('fault tolerance', () => {
     assert.match(reasons.join(), /could spare no node.*no membership changes/);
   });
 
-  it('is tested within any seven seeds, if it is declared or follows from the events', async () => {
+  it('is tested within any seven seeds, unless the adapter gives it up', async () => {
     const checksOf = async (line, nemesis) => {
       const subject = { system: await systemWith(line), ...workload, nemesis };
       const seeds = Array.from({ length: 40 }, (_, i) => 2 ** 31 + i);
@@ -283,15 +283,16 @@ describe('fault tolerance', () => {
     };
     assert.doesNotMatch(await checksOf(), /\.{7}/);
     assert.doesNotMatch(await checksOf('events: { preset: raft-rs }'), /\.{7}/);
-    assert.doesNotMatch(await checksOf(''), /x/);
+    assert.doesNotMatch(await checksOf(''), /\.{7}/);
+    assert.doesNotMatch(await checksOf('tolerates: none'), /x/);
     assert.doesNotMatch(await checksOf(undefined, ['partition']), /x/);
   });
 
-  it('is required by a hunt, or else the summary names the missing line', async () => {
-    const hunted = async (line) =>
+  it('is required by a default hunt, whose failure names the line that gives it up', async () => {
+    const hunted = async (line, defect = 'needs-n3') =>
       hunt({
         system: await systemWith(line),
-        systemOptions: { defect: 'needs-n3' },
+        systemOptions: { defect },
         ...workload,
         nemesis: ['kill'],
         time: 3,
@@ -304,8 +305,12 @@ describe('fault tolerance', () => {
         out: store(),
       });
     assert.equal(huntExitCode(await hunted()), 3);
-    const unknown = await hunted('');
-    assert.equal(huntExitCode(unknown), 0);
-    assert.match(huntReportText(unknown), /failover was not required.*`tolerates: minority`/);
+    for (const defect of ['needs-n3', 'needs-n1']) {
+      const undeclared = await hunted('', defect);
+      assert.equal(huntExitCode(undeclared), 3);
+      assert.match(huntReportText(undeclared), /declare `tolerates`/);
+    }
+    assert.equal(huntExitCode(await hunted('', 'none')), 0);
+    assert.equal(huntExitCode(await hunted('tolerates: none')), 0);
   });
 });
