@@ -11,6 +11,7 @@ import { missed } from '#packages/core/observation';
 import { stableText } from '#packages/core/stable-text';
 import { isStallLine } from '#packages/core/stall-marks';
 import type { CheckContext, CheckResult, NodeLog, ShippedChecker } from './checker.ts';
+import { causesIn } from './logs/consequences.ts';
 import { excusesIn } from './logs/excuses.ts';
 import { type Report, ReportReader } from './logs/reports.ts';
 import { counted } from './observe.ts';
@@ -110,14 +111,16 @@ async function search(context: CheckContext, pattern?: RegExp): Promise<LogPatte
   let excuses: Excuse[] = [];
   let done = 0;
   for (const [node, log] of logs) {
+    const causeOf = causesIn(context.history, node);
     const reader = new ReportReader(pattern ? [pattern, ...fatal] : fatal, !pattern, (report) => {
-      const isIgnored = report.lines.some((line) => ignore.some((one) => one.test(line)));
-      if (isIgnored) return;
-      const name = isExcused(node, report)
+      const cause = causeOf(report);
+      const lines = cause === report ? report.lines : [...cause.lines, ...report.lines];
+      if (lines.some((line) => ignore.some((one) => one.test(line)))) return;
+      const name = isExcused(node, cause)
         ? 'disk-fault'
-        : (report.mayBeCleanup && 'crash-cleanup') || (report.mayBeHandler && 'disconnected-task');
+        : (cause.mayBeCleanup && 'crash-cleanup') || (cause.mayBeHandler && 'disconnected-task');
       if (name) excuses = sumOfExcuses([...excuses, excuse(name, node)]);
-      else keep(matchOf(node, report), found);
+      else if (cause === report) keep(matchOf(node, report), found);
     });
     try {
       await searchFile(log, reader, deadline, found);

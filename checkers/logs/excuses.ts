@@ -1,6 +1,6 @@
 /** Which fatal log lines the faults of a run explain. */
 
-import { mayBeDeliberate } from '#packages/core/fatal-lines';
+import { isThreadPanic, mayBeDeliberate } from '#packages/core/fatal-lines';
 import { remarksIn } from '#packages/core/history/long';
 import type { History, Operation } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
@@ -26,7 +26,8 @@ export function excusesIn(history: History): (node: string, report: Report) => b
   let withDiskFault: readonly string[] | undefined;
   return (node, report) => {
     if (exits.some((exit) => exit.node === node && covers(exit, report))) return true;
-    if (!mayBeDeliberate(report.kind) || !diskError.test(report.lines.join('\n'))) return false;
+    const hasGivenUp = mayBeDeliberate(report.kind) || isThreadPanic(report.text);
+    if (!hasGivenUp || !diskError.test(report.lines.join('\n'))) return false;
     withDiskFault ??= faultWindowsOf(history).flatMap(({ kind, resolved, parameters }) =>
       kind === 'disk' && Object(parameters).mode !== 'slow' ? resolved : [],
     );

@@ -140,6 +140,24 @@ export function fatalKindOf(line: string): FatalKind | undefined {
   return isFatal && level === undefined ? 'level' : undefined;
 }
 
+/** These errors only pass on the failure of another thread, task or worker of their process. */
+const passedOnFailure =
+  /\bPoisonError\b|\b(?:[lL]ock|[mM]utex|previously been) poisoned\b|\bJoinError::Panic\b|`Err` value: Any \{|\ba scoped thread panicked|\bBroken(?:Process|Thread)Pool\b/;
+
+/** These errors say that the other end of a channel has gone, which has other causes too. */
+const closedChannel =
+  /\b(?:Send|Recv)Error\b|`Err` value: (?:Disconnected|Closed)\b|\bon (?:a )?closed channel\b|\bio: read\/write on closed pipe|\bBrokenBarrierError\b|\bEvent loop is closed|\bcannot schedule new futures after|\bERR_(?:STREAM_DESTROYED|IPC_CHANNEL_CLOSED|WORKER_NOT_RUNNING)\b|\bRejectedExecutionException\b/;
+
+/** Returns how surely a report follows from an earlier failure in its process, if it may. */
+export function consequenceIn(report: string): 'certain' | 'possible' | undefined {
+  if (passedOnFailure.test(report)) return 'certain';
+  return closedChannel.test(report) ? 'possible' : undefined;
+}
+
+/** Whether a report's first line says that a panic has ended a thread or a request's handler. */
+export const isThreadPanic = (line: string): boolean =>
+  /\bpanicked at |\bpanic serving |\bUnhandledPromiseRejectionWarning: /.test(line);
+
 /** How correct programs, too, give up when they are stopped or their disk fails. */
 export const mayBeDeliberate = (kind: FatalKind | undefined): boolean =>
   kind === 'thread' || kind === 'level';

@@ -190,18 +190,71 @@ describe('log-pattern', () => {
     });
   });
 
+  function faultAtN1(parameters, index = 0) {
+    const value = { index, target: 'n1', parameters };
+    const fault = { process: 'nemesis', f: parameters.kind, time: 1 };
+    const installed = { ...value, resolved: ['n1'], outcome: { kind: 'installed' } };
+    return [
+      { ...fault, index: 2 * index, type: 'invoke', value },
+      { ...fault, index: 2 * index + 1, type: 'info', value: installed },
+    ];
+  }
+
+  const diskError = faultAtN1({ kind: 'disk', mode: 'error' });
+  const checkAfter = (history) => logPattern().check({ history, folder, timeLimitMs: 60_000 });
+  const unwrapped = (line, error) =>
+    `\nthread '<unnamed>' panicked at src/lib.rs:${line}:9:\ncalled \`Result::unwrap()\` on an \`Err\` value: ${error}\n`;
+  const rustEio = unwrapped(10, 'Os { code: 5, message: "Input/output error" }');
+  const pythonEnd = (error) =>
+    `Exception in thread Thread-1:\nTraceback (most recent call last):\n  File "a.py", line 1, in run\n${error}\n`;
+
+  for (const [what, first, later] of [
+    ['a poisoned lock in Rust', rustEio, unwrapped(20, 'PoisonError { .. }')],
+    ['a closed channel in Rust', rustEio, unwrapped(20, 'SendError { .. }')],
+    [
+      'a closed channel in Go',
+      'http: panic serving 127.0.0.1:1: write wal: input/output error\n',
+      'http: panic serving 127.0.0.1:2: send on closed channel\n',
+    ],
+    [
+      'a closed event loop in Python',
+      pythonEnd('OSError: [Errno 5] Input/output error'),
+      pythonEnd('RuntimeError: Event loop is closed'),
+    ],
+    [
+      'a destroyed stream in Node',
+      'UnhandledPromiseRejectionWarning: Error: EIO: i/o error, write\n',
+      'UnhandledPromiseRejectionWarning: Error [ERR_STREAM_DESTROYED]: Cannot call write\n',
+    ],
+  ] as const) {
+    it(`counts ${what} as the failure before it, excused or not`, async () => {
+      log('n1', `${first}serving\n${later}${later}`);
+      assert.partialDeepStrictEqual(await checkAfter(diskError), {
+        valid: true,
+        observation: { excuses: [{ name: 'disk-fault' }] },
+      });
+      const { matches } = await checkAfter([]);
+      assert.deepEqual(
+        matches.map(({ text }) => text),
+        [first.trim().split('\n')[0]],
+      );
+      log('n1', later);
+      assert.equal((await checkAfter(diskError)).valid, false);
+    });
+  }
+
+  it('excuses neither another panic after a disk error, nor a closed channel after a restart', async () => {
+    log('n1', rustEio + unwrapped(20, 'ParseIntError'));
+    assert.equal((await checkAfter(diskError)).matchCount, 1);
+    log('n1', rustEio + unwrapped(20, 'RecvError'));
+    assert.equal(
+      (await checkAfter([...diskError, ...faultAtN1({ kind: 'kill' }, 1)])).matchCount,
+      1,
+    );
+  });
+
   it('exempts a disk error only on a node where one was injected', async () => {
-    const value = { index: 0, target: 'n1', parameters: { kind: 'disk', mode: 'error' } };
-    const fault = { process: 'nemesis', f: 'disk', time: 1 } as const;
-    const history = [
-      { ...fault, index: 0, type: 'invoke', value },
-      {
-        ...fault,
-        index: 1,
-        type: 'info',
-        value: { ...value, resolved: ['n1'], outcome: { kind: 'installed' } },
-      },
-    ] as const;
+    const history = diskError;
     log('n1', 'CRITICAL write: Input/output error\nCRITICAL gap\n');
     log('n2', 'CRITICAL write: Input/output error\n');
     assert.partialDeepStrictEqual(

@@ -87,6 +87,22 @@ describe('the headline of a crash', () => {
   });
 });
 
+describe('an exit at a poisoned lock', () => {
+  it('belongs to the panic that poisoned it', async () => {
+    const poisoned = 'called `Result::unwrap()` on an `Err` value: PoisonError { .. }';
+    const log = `${fixture('rust-thread')}thread 'main' panicked at b.rs:9:1:\n${poisoned}\n`;
+    const exit = { index: 0, time: 0, type: 'info', process: 'nemesis', f: 'node-exit' };
+    const history = [{ ...exit, node: 'n1', error: `it ended with exit code 101; ${poisoned}` }];
+    const logs = logsInMemory(new Map([['n1', log]]));
+    const checked = await logPattern().check({ history, logs, timeLimitMs: 60_000 });
+    const crashes = await crashesIn({ history, logs }, { checkers: { 'log-pattern': checked } });
+    assert.deepEqual(
+      crashes.map(({ signature }) => signature),
+      ['crash: called `Option::unwrap()` on a `None` value (a.rs:3)'],
+    );
+  });
+});
+
 describe('the signature of a crash in Node', () => {
   const source = 'errorOf (file:///d/src/sim/runtime/kernel/system-error.ts:9:17)';
   const packed = 'errorOf (file:///d/dist/shared/chunk-AB12CD34.js:700:17)';

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { type LogMatch, type LogPatternResult, logsInFolder } from '#checkers/log-pattern';
 import { crashIdentity, type FailureIdentity } from '#packages/core/failure-identity';
-import { fatalKindOf } from '#packages/core/fatal-lines';
+import { consequenceIn, fatalKindOf } from '#packages/core/fatal-lines';
 import { remarksIn } from '#packages/core/history/long';
 import type { Operation } from '#packages/core/history/operation';
 import { exitMarks } from '#packages/core/log-marks';
@@ -208,7 +208,8 @@ export async function crashesIn(
   for (const exit of exits) {
     const own = byNode.get(exit.node ?? '') ?? [];
     const ofExit = await exited(run, exit);
-    const cause = own.findLast((match) => explains(exit, match));
+    const isConsequence = consequenceIn(ofExit.crash.message) !== undefined;
+    const cause = own.findLast((match) => isConsequence || explains(exit, match));
     const at = all.findLastIndex(
       ({ crash: { node, lines } }) =>
         node === exit.node && cause && lines && lines[0] <= cause.line,
