@@ -29,8 +29,8 @@ function proposal(n: number, { activeKeys, proposalsPerKey }: Options): Invocati
   return { f: 'decide', key: `d${group * activeKeys + (n % activeKeys)}`, value: n + 1 };
 }
 
-/** No client proposes it during the workload. */
-const lateValue = -1;
+/** No client proposes this value during the workload. It fits every type of 32 bits. */
+const lateValue = 1_000_000_000;
 
 /** Reads a decided key. */
 export const lateProposal = (key: Key): Invocation => ({ f: 'decide', key, value: lateValue });
@@ -38,8 +38,8 @@ export const lateProposal = (key: Key): Invocation => ({ f: 'decide', key, value
 const call = ({ key, value }: Invocation): Call => ({ f: 'decide', key: keyName(key), value });
 
 /**
- * Late proposals for decided keys, which must still return the decided value. They are negative, so
- * they were never proposed before.
+ * Late proposals for decided keys, which must still return the decided value. No client has
+ * proposed their values before.
  */
 function finalOperations(history: History, count: number): readonly Invocation[] {
   const keys = new Set<Key>();
@@ -47,7 +47,7 @@ function finalOperations(history: History, count: number): readonly Invocation[]
     const op = history[i];
     if (op?.type === 'ok' && op.key !== undefined) keys.add(op.key);
   }
-  return [...keys].map((key, i) => ({ f: 'decide', key, value: -1 - i }));
+  return [...keys].map((key, i) => ({ f: 'decide', key, value: lateValue + i }));
 }
 
 /** A request for a key that no test reaches. It has the form of the workload's own keys. */

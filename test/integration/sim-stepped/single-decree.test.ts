@@ -47,7 +47,7 @@ describe('a single-decree Paxos', () => {
     edit('paxos.ts', 'this.io.write(state);', '');
     edit('paxos.ts', 'reported && ', 'false && ');
     const output = await dissent(`${failover} --clients 1`, 1);
-    assert.match(output, /returned -1 for d\d/);
+    assert.match(output, /returned 1000000000 for d\d/);
     const advice = /restarted before this failure, and never stored anything.*excludeFaults/;
     assert.match(output, advice);
     assert.match(latest(cwd, 'summary.md'), advice);

@@ -1,5 +1,6 @@
 /** The operations of an episode's clients. Each update of a key has a value of its own. */
 
+import { lateProposal } from '#workloads/consensus';
 import type { ClientOperation } from './clients.ts';
 import type { Dice } from './dice.ts';
 import { episodeWorkloads } from './workloads.ts';
@@ -54,9 +55,7 @@ export function spareUpdate(world: World, n: number): Op {
 
 /** A decided key is read by proposing a value that no other request has. */
 export const readOf = ({ setup }: World, key: string): Op =>
-  setup.workload === 'consensus'
-    ? { f: 'decide', key, value: -1 }
-    : { f: 'read', key, value: null };
+  setup.workload === 'consensus' ? { ...lateProposal(key), key } : { f: 'read', key, value: null };
 
 export class Requests {
   /** Updates that clients send beside their usual rate. */
