@@ -96,6 +96,6 @@ describe('the report of a traced node', () => {
       'command: env -u DISSENT_TRACE python3 node.py',
     );
     for (const text of [printed, await page.innerText('#evidence')])
-      assert.match(text, /No source lines: .*`dissent init` updates old glue/);
+      assert.match(text, /No source lines: the program reported no trace; docs/);
   });
 });

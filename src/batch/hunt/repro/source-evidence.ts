@@ -44,7 +44,7 @@ async function trace(
     !steps.some(({ records }) => records.some(({ changes, stack }) => changes || stack.length > 0))
   )
     return unavailable(
-      'the program reported no trace. `dissent init` updates old glue; for your own, see docs/source-lines.md',
+      'the program reported no trace; docs/source-lines.md says what its language needs',
     );
   // Outside the step loop, the hash also covers the program's output, and so the trace itself.
   const isSame = repro.spec.sim?.stepLoop
