@@ -27,6 +27,7 @@ import { createRunFolder, writeWhole } from './folder/folder.ts';
 import { dropLargeData } from './folder/node-data.ts';
 import { runFiles } from './folder/run-files.ts';
 import { withAllowance } from './load/node-cpu.ts';
+import { refuseRealMistake } from './loop/glue-mistake.ts';
 import { requireRealLeader } from './loop/missing-leader.ts';
 import { refuseUnknownGroups, targetableNodes } from './spec/build-spec.ts';
 import { concealed, revealed } from './spec/credentials.ts';
@@ -84,7 +85,9 @@ export async function runTest(given: TestSpec, options: CheckedRunOptions): Prom
   options.onFolder?.(folder);
   await record(spec, folder, options);
   const checked = await finishTest(folder, options);
-  if (spec.world === 'real' && !options.signal?.aborted) requireRealLeader(spec, checked.results);
+  if (spec.world !== 'real' || options.signal?.aborted) return checked;
+  requireRealLeader(spec, checked.results);
+  await refuseRealMistake(spec, checked);
   return checked;
 }
 

@@ -134,12 +134,12 @@ describe('the effects of a program with its own clients', () => {
   it('may name a client only then', () => {
     const reply = { type: 'send', node: 'n1', to: 'c12', body: 1 };
     assert.equal(read(reply).length, 1);
-    assert.throws(() => read(reply, false), /the recipient is unknown/);
+    assert.match(read(reply, false)[0].text, /the recipient is unknown/);
   });
 
   it('differ between nodes and clients', () => {
-    assert.throws(() => read({ type: 'write', node: 'c1', record: 1 }), /only a node has/);
-    assert.throws(() => read({ type: 'indeterminate', node: 'n1', id: 1 }), /only a client has/);
-    assert.throws(() => read({ type: 'send', node: 'c1', to: 'c2', body: 1 }), /only to nodes/);
+    assert.match(read({ type: 'write', node: 'c1', record: 1 })[0].text, /only a node has/);
+    assert.match(read({ type: 'indeterminate', node: 'n1', id: 1 })[0].text, /only a client has/);
+    assert.match(read({ type: 'send', node: 'c1', to: 'c2', body: 1 })[0].text, /only to nodes/);
   });
 });

@@ -119,11 +119,8 @@ describe('a stepped node', () => {
     ['[{"type":\n', /malformed line/],
     ['null\n', /no JSON array/],
     ['[null]\n', /`type` must be one of send, write/],
-    ['[{"type":"send","node":"n1","to":2,"body":1}]\n', /the recipient is unknown/],
     ['[{"type":"log","node":"n2","text":""}]\n', /`node` never started/],
-    ['[{"type":"role","node":"n1","role":"Leader","term":1}]\n', /`role` must be leader, /],
-    ['[{"type":"write","node":"n1","record":[-Infinity]}]\n', /-Infinity, which JSON cannot/],
-    ['[{"type":"send","node":"n1","to":"n2","body":{"t": NaN}}]\n', /NaN, which JSON cannot/],
+    ['[{"type":"role","node":"n9","role":"Leader","term":1}]\n', /`role` must be leader, /],
     ['x'.repeat(maxLineLength + 1), /more than 64 MiB/],
   ]) {
     it(`names the cause ${cause} for ${output.length} characters`, () => {
@@ -132,6 +129,39 @@ describe('a stepped node', () => {
       assert.throws(() => exchange.read(output), cause);
     });
   }
+
+  /** Returns the effects that n1 gets for a line, after these requests. */
+  function effectsOf(line, ...requests) {
+    const effects = [];
+    const exchange = new Exchange({ nodes: ['n1', 'n2'], schedule() {}, write() {} });
+    exchange.attach('n1', { receive: (effect) => effects.push(effect), wake() {} });
+    for (const body of requests) exchange.submit({ type: 'request', node: 'n1', now: 0, body });
+    exchange.flush();
+    exchange.read(`[{"node":"n1",${line}}]\n`);
+    return effects;
+  }
+
+  for (const [line, cause, f = 'read'] of [
+    ['"type":"send","to":"","body":1', /the recipient is unknown.*, and is ""$/],
+    ['"type":"role","role":"Leader","term":1', /`role` must be leader, /],
+    ['"type":"write","record":["NaN",-Infinity]', /`write` effect with -Infinity/],
+    ['"type":"send","to":"n2","body":{"t": NaN}', /`send` effect with NaN/],
+    ['"type":"respond","id":1,"value":true', /to `read`, the node responded with true/],
+    ['"type":"respond","id":1,"value":"7"', /to `cas`.*true or false/, 'cas'],
+    ['"type":"respond","id":1', /to `add`.*a number/, 'add'],
+  ] as const) {
+    it(`crashes at a breach of the contract: ${line}`, () => {
+      const [{ type, text }] = effectsOf(line, { id: 1, client: 1, f });
+      assert.equal(type, 'panic');
+      assert.match(text, /^breach of the node contract: /);
+      assert.match(text, cause);
+    });
+  }
+
+  it('may respond with anything to a request that its client has given up', () => {
+    const requests = [1, 2].map((id) => ({ id, client: 1, f: 'cas' }));
+    assert.equal(effectsOf('"type":"respond","id":1', ...requests)[0].type, 'respond');
+  });
 
   it('accepts CRLF, a line in chunks, and long digits within a string', () => {
     const { exchange, done } = scripted();
@@ -229,7 +259,9 @@ describe('the bodies and records of a stepped node', () => {
   ] as const) {
     it(`name what JSON would change in a module: ${cause.source}`, async () => {
       const handle = lineHandlerOf({ default: () => [{ type: 'send', body: { votes: value } }] });
-      await assert.rejects(handle('[]'), cause);
+      const [{ type, text }] = JSON.parse(await handle('[]'));
+      assert.equal(type, 'panic');
+      assert.match(text, cause);
     });
   }
 

@@ -5,7 +5,7 @@ import { isRecord, parseJson } from '#reports/trace/message-text';
 import type { Goroutines } from '../../sim/options.ts';
 import type { ClientNetwork } from '../../system-kind/step-loop.ts';
 import { isClientName, misplaced } from './clients/contract.ts';
-import { ContractError, problemField } from './contract-error.ts';
+import { breachOf, ContractError, problemField } from './contract-error.ts';
 import type { StackCounts } from './go/stacks.ts';
 import { Payload, payloadTexts, textOf } from './payload.ts';
 import { areChanges, arePlaces, type TraceEffect } from './trace/effects.ts';
@@ -160,7 +160,8 @@ function problemOf(
   for (const [name, [what, holds]] of fields) {
     if (holds(effect[name], nodes)) continue;
     if (hasClients && (name === 'to' || name === 'node') && isClientName(effect[name])) continue;
-    return `${name === 'to' ? 'the recipient is unknown: ' : ''}\`${name}\` must be ${what}`;
+    const given = effect[name] === undefined ? 'missing' : show(effect[name]);
+    return `${name === 'to' ? 'the recipient is unknown: ' : ''}\`${name}\` must be ${what}, and is ${given}`;
   }
   return hasClients || effect['type'] === 'indeterminate' ? misplaced(effect) : undefined;
 }
@@ -172,20 +173,30 @@ export const strayOutput = (line: string): ContractError =>
     'stdout is only for effects; print to stderr, or return a `log` effect',
   );
 
-function malformed(line: string): ContractError {
-  if (!/^\s*(\[\s*\{|\{|null\s*$)/.test(line)) return strayOutput(line);
-  const [, word] = /[:,[]\s*(-?Infinity|NaN|[+-]?[Ii]nf)\s*[,\]}]/.exec(line) ?? [];
-  return word === undefined
+const malformed = (line: string): ContractError =>
+  /^\s*(\[\s*\{|\{|null\s*$)/.test(line)
     ? new ContractError(`returned a malformed line, which is no JSON array: ${show(line)}`)
-    : new ContractError(
-        `returned ${word}, which JSON cannot encode: ${show(line)}`,
-        'use a finite number or null instead',
-      );
+    : strayOutput(line);
+
+/** Python and C print these words for numbers that JSON lacks. */
+const stringOrNonFinite = /"[^"\\]*(?:\\.[^"\\]*)*"|(-?Infinity|NaN|[+-]?[Ii]nf)/g;
+
+/** Returns the breach of a line that is malformed only because of a number that is not finite. */
+function nonFiniteIn(line: string): Effect | undefined {
+  const marked = parseJson(
+    line.replace(stringOrNonFinite, (token, word) => (word ? `"${problemField} ${word}"` : token)),
+  );
+  for (const effect of Array.isArray(marked) ? marked : []) {
+    const [, word] = new RegExp(`"${problemField} (.*?)"`).exec(JSON.stringify(effect)) ?? [];
+    const { node, type } = Object(effect);
+    if (word) return breachOf(node, `JSON cannot encode a \`${type}\` effect with ${word}`);
+  }
+  return undefined;
 }
 
 /**
- * Parses and validates one line of a program's output. `nodes` includes those that may join. Throws
- * ContractError.
+ * Parses and validates one line of a program's output. `nodes` includes those that may join. An
+ * invalid effect of a node becomes a breach. Throws ContractError for any other mistake.
  */
 export function effectsIn(
   line: string,
@@ -195,12 +206,21 @@ export function effectsIn(
   const effects = parseJson(line);
   const { [problemField]: reported } = Object(effects);
   if (Array.isArray(reported)) throw new ContractError(String(reported[0]), String(reported[1]));
-  if (!Array.isArray(effects)) throw malformed(line);
-  for (const effect of effects) {
+  if (!Array.isArray(effects)) {
+    const breach = nonFiniteIn(line);
+    if (breach) return [breach];
+    throw malformed(line);
+  }
+  for (const [i, effect] of effects.entries()) {
     const problem = problemOf(Object(effect), nodes, hasClients);
-    if (problem) throw new ContractError(`returned the effect ${show(effect)}, but ${problem}`);
+    if (problem) {
+      const { node, type } = Object(effect);
+      if (!nodes.includes(node) && !(hasClients && isClientName(node)))
+        throw new ContractError(`returned the effect ${show(effect)}, but ${problem}`);
+      effects[i] = breachOf(node, `in the effect ${show(type)}, ${problem}`);
+    }
     // Before any effect is performed, because a panic in this line may be its consequence.
-    if (effect.type === 'unsupported') throw new UnsupportedUse(effect);
+    if (effects[i].type === 'unsupported') throw new UnsupportedUse(effect);
   }
   for (const [i, { body = '', record = '' }] of payloadTexts(line).entries()) {
     const effect = effects[i];

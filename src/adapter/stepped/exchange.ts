@@ -14,6 +14,7 @@ import {
   strayOutput,
 } from './contract.ts';
 import { ContractError } from './contract-error.ts';
+import { AwaitedResponses } from './responses.ts';
 import { isTraceEffect, type TraceEffect } from './trace/effects.ts';
 
 /** One incarnation of a node. */
@@ -46,6 +47,7 @@ export class Exchange {
   readonly #parts: ExchangeParts;
   /** Replaced at every start, so that effects in flight go to the incarnation that caused them. */
   #receivers: ReadonlyMap<string, Receiver> = new Map();
+  readonly #awaited = new AwaitedResponses();
   #queued: Input[] = [];
   #sent: { inputs: readonly Input[]; receivers: ReadonlyMap<string, Receiver> } | undefined;
   #isScheduled = false;
@@ -83,10 +85,12 @@ export class Exchange {
   /** Drops the inputs of a node that has crashed. */
   detach(node: string): void {
     this.#queued = this.#queued.filter((input) => input.node !== node);
+    this.#awaited.forget(node);
   }
 
   submit(input: Input): void {
     this.#queued.push(input);
+    this.#awaited.note(input);
     this.#schedule();
   }
 
@@ -112,7 +116,9 @@ export class Exchange {
       from = end + 1;
       if (this.#sent === undefined) throw strayOutput(line);
       const all = effectsIn(line, this.#parts.nodes, this.#parts.hasClients);
-      const effects = all.filter((effect) => !isTraceEffect(effect));
+      const effects = all
+        .filter((effect) => !isTraceEffect(effect))
+        .map((effect) => this.#awaited.checked(effect));
       if (this.#parts.hasClients) checkClientStarts(this.#sent.inputs, effects);
       this.#parts.onTrace?.(all, this.#sent.inputs);
       this.#parts.onEffects?.(effects, this.#sent.inputs);

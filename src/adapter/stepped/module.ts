@@ -2,7 +2,7 @@
 
 import { mix, unit } from '../../sim/mix.ts';
 import type { Input } from './contract.ts';
-import { ContractError } from './contract-error.ts';
+import { breachOf, ContractError } from './contract-error.ts';
 
 /** A module's step function, which takes a batch of inputs and returns the effects. */
 export type Step = (inputs: readonly Input[]) => unknown;
@@ -24,17 +24,15 @@ function unencodable(value: unknown): string | undefined {
   return undefined;
 }
 
-function lineOf(effects: unknown): string {
-  for (const effect of Array.isArray(effects) ? effects : []) {
-    const problem = unencodable(effect);
-    if (problem === undefined) continue;
-    throw new ContractError(
-      `returned a \`${Object(effect).type}\` effect that JSON cannot encode: ${problem.slice(1)}`,
-      'use arrays, plain objects, strings and finite numbers',
-    );
-  }
-  return `${JSON.stringify(effects ?? null)}\n`;
+function encodable(effect: unknown): unknown {
+  const problem = unencodable(effect);
+  if (problem === undefined) return effect;
+  const { node, type } = Object(effect);
+  return breachOf(node, `JSON cannot encode a \`${type}\` effect, whose ${problem.slice(1)}`);
 }
+
+const lineOf = (effects: unknown): string =>
+  `${JSON.stringify(Array.isArray(effects) ? effects.map(encodable) : (effects ?? null))}\n`;
 
 /**
  * Calls it for one node at a time, while `Math.random` follows the `seed` of that node. The result

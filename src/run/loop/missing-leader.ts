@@ -6,7 +6,6 @@
 import { exitCodes, SeedFailure, Undecided } from '#packages/core/errors';
 import { fieldOf } from '#packages/core/fields';
 import { noLeader } from '../../adapter/stepped/world.ts';
-import { defaultSimOptions } from '../../sim/test-options.ts';
 import { roleEvents } from '../../system-kind/events/recorder.ts';
 import { showsLeaders } from '../../system-kind/messages/mapping.ts';
 import { hasOwnIo } from '../../systems/index.ts';
@@ -15,6 +14,7 @@ import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { isLeaderless } from '../spec/build-spec.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { offerIn } from '../triggers/offer.ts';
+import { calmTestOf } from './calm-test.ts';
 
 function leaderError({ seed, system, systemFile = system }: TestSpec): SeedFailure {
   const cause = noLeader(systemFile, seed, 'in a whole test');
@@ -45,17 +45,7 @@ export async function electsUnprompted(
   job: ProgramJob,
   run: (job: ProgramJob) => Promise<ProgramRun>,
 ): Promise<boolean> {
-  const { episode: _, operations, ...test } = job.spec;
-  const { sim } = test;
-  const { network, disk } = defaultSimOptions;
-  const spec = {
-    ...test,
-    ...(operations && !job.spec.episode && { operations }),
-    schedule: [],
-    nemesis: [],
-    finalChecks: [],
-    ...(sim && { sim: { ...sim, network, disk } }),
-  };
+  const spec = calmTestOf(job.spec);
   const calm = await run({ spec, stopsAtCrash: true, shortStepsFromNs: 0 }).catch(
     (error: unknown) => {
       if (error instanceof Undecided) return undefined;

@@ -13,6 +13,7 @@ import { nodesOf } from '../spec/build-spec.ts';
 import { spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { runConfirmingStalls } from './confirm-stall.ts';
+import { refuseSimulatedMistake } from './glue-mistake.ts';
 
 export const named = (spec: TestSpec): Named => ({
   spec,
@@ -60,6 +61,7 @@ export async function runStepped(
   const ran = await (job.debug || job.captures
     ? run({ ...job, spec })
     : runConfirmingStalls({ ...job, spec, hasSearched: explored !== undefined }, run));
+  if (!job.debug) await refuseSimulatedMistake(job, ran, run);
   if (explored === undefined) return ran;
   const { episodes = 0, inputs = 0 } = ran.explored ?? {};
   return {

@@ -3,14 +3,12 @@
  * loop, so it has that loop's hosts of a program, its check of the contract and its traces.
  */
 
-import { BadInput } from '#packages/core/errors';
 import { scriptOf } from '#packages/core/generator/script';
 import type { History } from '#packages/core/history/operation';
 import type { Episode } from '../../../system-kind/episode.ts';
 import type { EventRecorder } from '../../../system-kind/events/recorder.ts';
 import type { PlayedEpisode } from '../../../system-kind/stage.ts';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
-import { Mistake } from '../../mistakes.ts';
 import type { ClientEvent } from '../clients/trail.ts';
 import type { Effect, Input } from '../contract.ts';
 import type { Exchange } from '../exchange.ts';
@@ -90,7 +88,7 @@ class Processes implements Witness {
   }
 }
 
-/** Rejects with BadInput or Untestable if the program breaks the contract. */
+/** Rejects with GlueFailure or Untestable if the program does not follow the wire format. */
 export async function playEpisode(parts: PlayParts, episode: Episode): Promise<Played> {
   const { stepped, context, roundTrips, observer, recorder } = parts;
   const { seed, profile = seed, actions } = episode;
@@ -109,12 +107,8 @@ export async function playEpisode(parts: PlayParts, episode: Episode): Promise<P
     ? replayOf(actions)
     : new Adversary(world, drawProfile(setup, profile), seed, 1000 * context.spec.time);
   const run = new EpisodeRun(world, policy, () => world.hasPanicked || context.isStopped());
-  try {
-    for (let inputs = run.nextInputs(); inputs; inputs = run.nextInputs())
-      run.take(await processes.step(inputs));
-  } catch (error) {
-    throw error instanceof Mistake ? new BadInput(`${stepped.file}: ${error.message}`) : error;
-  }
+  for (let inputs = run.nextInputs(); inputs; inputs = run.nextInputs())
+    run.take(await processes.step(inputs));
   const absent = episode.absent ?? absentIn(world, seed);
   const { history, faults } = recording.finish();
   const { search: _, ...played } = { ...episode, profile, actions: world.trace, absent };

@@ -9,6 +9,8 @@
 import type { Workload } from '#workloads/workload';
 import { mix } from '../../../sim/mix.ts';
 import type { Action } from '../../../system-kind/episode.ts';
+import { Mistake } from '../../mistakes.ts';
+import { isClientName } from '../clients/contract.ts';
 import { commonStartMs, missedTimeoutsMax } from '../clock.ts';
 import { contractVersion, type Effect, type Input } from '../contract.ts';
 import { type RoleReader, roleReaderFor } from '../sent-roles.ts';
@@ -116,7 +118,7 @@ export class World {
     return this.#takeStep();
   }
 
-  /** Throws Mistake for a response of the wrong type. */
+  /** Throws Mistake for a response of the wrong type, or a message to an unknown node. */
   perform(effects: readonly Effect[]): void {
     const { holds } = this.trace.at(-1) ?? {};
     let writes = 0;
@@ -389,7 +391,10 @@ export class World {
   #send(from: WorldNode, effect: Extract<Effect, { type: 'send' }>, by: number): void {
     const { body } = effect;
     const to = this.#byName.get(effect.to);
-    if (to === undefined) return this.own?.send(from, effect, by);
+    if (to === undefined && this.own && isClientName(effect.to))
+      return this.own.send(from, effect, by);
+    // A module's search skips the check of the contract.
+    if (to === undefined) throw new Mistake(`the recipient ${effect.to} is unknown`);
     const role = this.#roleIn?.(from.name, from, body);
     if (role) this.#release(from, role, by);
     const message = this.links.send(from, to, body, by);
