@@ -15,7 +15,7 @@ import { residentBytesOf, withCpuTime } from './tree-cpu.ts';
 
 const limits = { cpuSeconds: 30, megabytes: 1000 };
 
-/** A hunt beyond a limit has missed it already. An interruption first lets it end by itself. */
+/** A hunt beyond a limit is interrupted, and after this much more time it is aborted. */
 const graceCpuSeconds = 3;
 
 const { values } = parseArgs({

@@ -23,7 +23,6 @@ import { RunControl } from '../execute/control.ts';
 import { type Executed, execute } from '../execute/execute.ts';
 import { LatestEvents, limitMsOf, timelineFrom } from '../execute/program-run.ts';
 import type { OnProgress } from '../execute/running-test.ts';
-import { violationStop, violationWatch } from '../execute/violation-watch.ts';
 import { ProgramFeatures } from '../programs/features.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { eventSummary } from '../programs/protocol-events.ts';
@@ -34,6 +33,7 @@ import { nodesOf } from '../spec/build-spec.ts';
 import { spareNames } from '../spec/spares.ts';
 import { simulatedDumps } from '../threads/simulated.ts';
 import { PointObserver } from '../triggers/observer.ts';
+import { violationStop, violationWatch } from '../violation-watch.ts';
 
 export interface LoopHost {
   /** The runtime of the program, unless it is an ordinary process. */

@@ -10,10 +10,10 @@ import { triggersOf } from '#nemesis/schedule/trigger';
 import { defaultGoroutines } from '../../../sim/options.ts';
 import { defaultSimOptions, type SimOptions } from '../../../sim/test-options.ts';
 import { planFields } from '../../../system-kind/stage.ts';
-import { erasesStorage } from '../../execute/violation-watch.ts';
 import { usesOneKey } from '../../recovery/sentinel.ts';
 import { spareNames } from '../../spec/spares.ts';
 import type { TestSpec } from '../../spec/spec.ts';
+import { erasesStorage } from '../../violation-watch.ts';
 import type { ProgramJob } from '../jobs.ts';
 
 /** A place in a run at which it can continue as another job. */

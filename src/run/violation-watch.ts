@@ -5,8 +5,8 @@ import { applyOrder } from '#checkers/invariants/facts';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import { LogInvariants } from '#checkers/invariants/log-invariants';
 import { storageEffectOf } from '#nemesis/index';
-import { allNodes } from '../spec/spares.ts';
-import type { TestSpec } from '../spec/spec.ts';
+import { allNodes } from './spec/spares.ts';
+import type { TestSpec } from './spec/spec.ts';
 
 /** The reason with which a violation stops its run. */
 export const violationStop = 'an invariant was violated';
