@@ -1,6 +1,6 @@
 /** How deeply a hunt tested the consensus protocol of an external system. */
 
-import { grouped, plural } from '../kit/text.ts';
+import { grouped, plain, plural } from '../kit/text.ts';
 import type { HuntSummary, ProtocolRow } from './types.ts';
 
 /** Most bugs in leader changes need this many elections. */
@@ -35,7 +35,7 @@ export function electionTexts({ protocol, runs }: HuntSummary): string[] {
 
 /** What the hunt has inferred from the messages, in place of a declaration. */
 export function inferredTexts({ protocol }: HuntSummary): string[] {
-  const { messages = {}, contradicted, roles } = protocol?.inferred ?? {};
+  const { messages = {}, contradicted, refuted = [], roles } = protocol?.inferred ?? {};
   const kinds = Object.keys(messages);
   const name = 'prepare' in messages || 'accept' in messages ? 'Paxos' : 'Raft';
   const mapping = `inferred: the mapping of ${name}'s messages (${kinds.join(', ')}); \`dissent adapter --save-mapping\` saves it`;
@@ -46,6 +46,7 @@ export function inferredTexts({ protocol }: HuntSummary): string[] {
           `  skipped, because a bug or a wrong guess violates them even without faults: ${contradicted.join(', ')}`,
         ]
       : []),
+    ...new Set(refuted.map(({ cause }) => plain(`inferred: ${cause}; the mapping was corrected`))),
     ...(roles ? ['inferred: who leads, from the messages, since the nodes report no roles'] : []),
   ];
 }

@@ -48,6 +48,7 @@ export interface ProtocolRow {
     | {
         readonly messages?: object | undefined;
         readonly contradicted?: readonly string[] | undefined;
+        readonly refuted?: readonly { readonly cause: string }[] | undefined;
         readonly roles?: true | undefined;
       }
     | undefined;

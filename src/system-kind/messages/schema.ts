@@ -65,6 +65,13 @@ function formProblems({ kind, path, mapping }: Mapped): Problem[] {
   });
 }
 
+/** Whether a value has the form of a mapping of some kind of message. */
+export const isMappingForm = (mapping: unknown): boolean =>
+  Object.keys(messageKinds).some((kind) => {
+    const [mapped] = mappedIn({ messages: { [kind]: [mapping] } });
+    return mapped !== undefined && formProblems(mapped).length === 0;
+  });
+
 /** A field is of no use without one of these others. */
 const companions: readonly (readonly [FieldRole, ...FieldRole[]])[] = [
   ['prevTerm', 'prevIndex'],

@@ -40,6 +40,18 @@ describe('a pre-vote', () => {
     });
   }
 
+  it('is mapped although a field selects its type', () => {
+    const ask = ({ term, last, lastTerm, isPre }) => ({
+      type: isPre ? 'Poll' : 'RequestVote',
+      term,
+      lastLogIndex: last,
+      lastTerm,
+    });
+    const vote = (facts) => ({ ...plain.vote(facts), ...(facts.isPre && { type: 'Polled' }) });
+    const { preVote } = propose(raft({ ask, vote }, { hasPreVotes: true }));
+    assert.deepEqual([preVote.type, preVote.lastIndex], ['Poll', 'lastLogIndex']);
+  });
+
   it('is told from a vote by a word', () => {
     const [probe, election] = ['probe', 'election'].map((phase) => () => ({ phase }));
     const { preVote, vote } = propose(withPreVotes(probe, probe, election));

@@ -18,10 +18,13 @@ import { buildSpec, type TestRequest } from '../../spec/build-spec.ts';
 import type { TestSpec } from '../../spec/spec.ts';
 import type { LiveFormat } from '../live.ts';
 import { conflictsUnder, type Proposal, proposalFor } from '../propose/propose.ts';
+import { Positions } from '../propose/raft-positions.ts';
 import { calmOf, failoverSpec, type PlanOf, refinedProposal } from './runs.ts';
 
 export interface Inference {
   readonly inferred?: Inferred;
+  /** The fields and sums that behaved like the match index of `appended` in the trial runs. */
+  readonly matchIndexes?: readonly string[];
   /** Why there is no mapping, and what to do about it. */
   readonly obstacle?: string;
 }
@@ -73,6 +76,14 @@ const needsRoles = (kind: SystemKind, options: unknown, { mappings }: Proposal):
   !adapterOf(kind.name)?.leaderless &&
   !kind.events?.(options, 'sim').names.includes(roleEvents.leader);
 
+function matchIndexesOf({ mappings, samples }: Proposal): string[] {
+  const [append] = [mappings.appendEntries ?? []].flat();
+  const positions = append?.entries && new Positions(samples, append, () => undefined);
+  return positions
+    ? [mappings.appended ?? []].flat().flatMap((one) => positions.matchIndexes(one))
+    : [];
+}
+
 /**
  * A run without faults that contradicts a guess more likely shows a wrong guess than a bug. So such
  * a rule is skipped, and such an invariant rejects the mapping.
@@ -98,7 +109,7 @@ async function infer(request: TestRequest, trial: Captured | undefined): Promise
     assumesTieOrder: assumesTieOrder || undefined,
     roles: needsRoles(kind, options, best) || undefined,
   });
-  return { inferred };
+  return { inferred, matchIndexes: matchIndexesOf(best) };
 }
 
 const known = perCommand(() => new Map<string, Promise<Inference>>());

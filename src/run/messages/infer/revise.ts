@@ -4,9 +4,12 @@ import type { MessageSummary } from '#checkers/invariants/log-event';
 import { perCommand } from '#packages/core/command-scope';
 import { pickFields } from '#packages/core/fields';
 import { getOrCreate } from '#packages/core/maps';
-import type { Inferred } from '../../../system-kind/messages/inferred.ts';
+import { type Inferred, withCorrections } from '../../../system-kind/messages/inferred.ts';
+import { showsLeaders } from '../../../system-kind/messages/mapping.ts';
 import type { SimulatedOutcome } from '../../outcome.ts';
 import type { TestSpec } from '../../spec/spec.ts';
+import { offerIn } from '../../triggers/offer.ts';
+import type { Proposal } from '../propose/propose.ts';
 
 /** Each attempt repeats its test, so the next one waits until this many times as many have run. */
 const spacing = 3;
@@ -29,29 +32,43 @@ function hasNewShape(system: string, outlines: readonly number[]): boolean {
 const load = async () => ({
   ...(await import('./infer.ts')),
   ...(await import('./merge.ts')),
+  ...(await import('./refute.ts')),
   ...(await import('../propose/propose.ts')),
 });
 
+/** Repeats a test, and returns the proposal for its messages. */
+async function proposalOf(spec: TestSpec): Promise<Proposal> {
+  const { capturedRun, formatOf, proposalFor } = await load();
+  const { captured } = (await capturedRun(spec)) ?? {};
+  return proposalFor(captured?.writes ?? [], await formatOf(spec.system));
+}
+
 /** The mapping with what the messages of this test add. */
 async function extendedBy(spec: TestSpec, inferred: Inferred): Promise<Inferred | undefined> {
-  const { capturedRun, formatOf, proposalFor, extended } = await load();
-  const { captured } = (await capturedRun(spec)) ?? {};
-  return extended(inferred, proposalFor(captured?.writes ?? [], await formatOf(spec.system)));
+  return inferred.messages && (await load()).extended(inferred, await proposalOf(spec));
 }
 
 /**
  * Checks the assumptions of a violation. An option that the hunt varies may change the messages, as
- * pre-votes do. And the test may be the first to show a tie. It cannot correct anything else,
- * because a bug may mislead the inference.
+ * pre-votes do. The test may be the first to show a tie, or it may refute a reading. Its proposal
+ * corrects nothing else, because a bug may mislead the inference.
  */
 async function corrected(spec: TestSpec, inferred: Inferred): Promise<Inferred | undefined> {
-  const { inferMapping, disagree } = await load();
+  const { inferMapping, disagree, extended, refutationsIn } = await load();
   const { system, systemOptions, workload, workloadFile } = spec;
   const request = { system, systemOptions, ...(workloadFile === undefined && { workload }) };
-  const own = (await inferMapping(request)).inferred;
-  if (own && disagree(inferred, own)) return { ...own, ...pickFields(inferred, ['roles']) };
-  const withTie = inferred.assumesTieOrder && (await extendedBy(spec, inferred));
-  return withTie && !withTie.assumesTieOrder ? withTie : undefined;
+  const { inferred: own, matchIndexes = [] } = await inferMapping(request);
+  if (own && disagree(inferred, own))
+    return { ...own, ...pickFields(inferred, ['roles', 'refuted']) };
+  const mapped = withCorrections(offerIn(spec)?.mapped ?? [], inferred);
+  if (!inferred.assumesTieOrder && !showsLeaders(mapped)) return undefined;
+  const run = await proposalOf(spec);
+  const withTie = inferred.assumesTieOrder && extended(inferred, run);
+  if (withTie && !withTie.assumesTieOrder) return withTie;
+  const { refuted = [] } = inferred;
+  const untried = matchIndexes.filter((index) => !refuted.some(({ was }) => was.index === index));
+  const found = refutationsIn(mapped, run, untried);
+  return found.length > 0 ? { ...inferred, refuted: [...refuted, ...found] } : undefined;
 }
 
 /**
@@ -64,9 +81,9 @@ export async function revisedInference(
   { shortened: spec = given, invariants, verdict }: SimulatedOutcome,
 ): Promise<Inferred | undefined> {
   const summary = invariants?.['messages'] as MessageSummary | undefined;
-  const { inferred } = spec;
-  if (inferred?.roles && !given.inferred?.roles) return inferred;
-  if (!inferred || !summary?.inferred) return undefined;
+  const { inferred = {} } = spec;
+  if (inferred.roles && !given.inferred?.roles) return inferred;
+  if (!summary?.inferred) return undefined;
   if (verdict.kind === 'failed')
     return invariants?.anomalies?.[0]?.assumes && corrected(spec, inferred);
   return hasNewShape(spec.system, summary.inferred.outlines)

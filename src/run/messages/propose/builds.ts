@@ -108,7 +108,10 @@ function combinedKind(kind: MessageKey, first: Build, second: Build): MessageMap
   });
 }
 
-/** Returns a mapping that reads the messages of each build as its own mapping does, or else omits them. */
+/**
+ * Returns a mapping that reads the messages of each build as its own mapping does, or else omits
+ * them.
+ */
 export function combinedMappings(first: Build, second: Build): MessageMappings {
   const kinds = (Object.keys(messageKinds) as MessageKey[]).flatMap((kind) => {
     const all = combinedKind(kind, first, second);

@@ -12,7 +12,10 @@ import {
 
 const linkOf = ({ message }: Sample): string => `${message.from} ${message.to}`;
 
-/** Returns, for each message, the last earlier one of `requests` that its sender had received from its receiver. */
+/**
+ * Returns, for each message, the last earlier one of `requests` that its sender had received from
+ * its receiver.
+ */
 export function latestRequests(
   messages: readonly Sample[],
   requests: readonly Sample[],
@@ -35,7 +38,7 @@ const numberNamesOf = ({ fields }: MessageType): Set<string> =>
   new Set(pathsIn(fields, isNumeric).map(lastNameOf));
 
 /**
- * Whether every leader sent `poll`, then `campaign`, and then heard from a peer before they led. So
+ * Whether most leaders sent `poll`, then `campaign`, and then heard from a peer before they led. So
  * a response to `poll` made none of them a leader. A pre-vote also has as many numbers as a request
  * for votes, which a forwarded request or a ping that precedes an election does not.
  */
@@ -56,9 +59,8 @@ function isPollFor(
     return all.slice(began?.order, order).some(({ message }) => message.to === leader);
   };
   return (
-    poll.samples.every(({ message }) => !message.request) &&
     numberNamesOf(poll).size >= numberNamesOf(campaign).size &&
-    firstAppends.every(pollsFirst)
+    2 * firstAppends.filter(pollsFirst).length >= firstAppends.length
   );
 }
 
@@ -85,8 +87,14 @@ export function withPreVoteNames(
 ): MessageType[] {
   const all = samplesOf(types);
   const names = new Map<MessageType, string>();
+  // A follower has sent responses before it campaigns, whatever their names are.
+  const unprompted = requests.filter(
+    (one) =>
+      one.samples.every(({ message }) => !message.request) &&
+      !types.some((other) => other !== one && respondsTo(one, other)),
+  );
   for (const campaign of campaigns) {
-    for (const poll of requests) {
+    for (const poll of unprompted) {
       if (poll === campaign || !isPollFor(poll, campaign, firstAppends, all)) continue;
       names.set(poll, 'prevote');
       for (const one of responsesTo(poll, campaign, types)) names.set(one, 'prevotereply');

@@ -2,12 +2,14 @@
 
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import { meets } from '../../../system-kind/messages/values.ts';
-import { fractionOf } from './columns.ts';
+import { fractionOf, textAt } from './columns.ts';
 import { matchesOf } from './matches.ts';
 import { latestRequests } from './polls.ts';
+import { termIn } from './raft-terms.ts';
 import {
   fieldNamed,
   isBoolean,
+  isScalar,
   type MessageType,
   marked,
   pathsIn,
@@ -53,12 +55,17 @@ export function realRequestIn(campaign: MessageType, firstAppends: readonly Samp
     )
     .filter((own) => own.length > 0);
   const fits = (when: When): boolean =>
-    requestsByWinner.length > 0 &&
-    requestsByWinner.every(
-      (own) =>
-        meets(own.at(-1)?.message.fields, when) &&
-        own.some((one) => !meets(one.message.fields, when)),
-    );
+    requestsByWinner.every((own) => meets(own.at(-1)?.message.fields, when)) &&
+    requestsByWinner.some((own) => {
+      const last = own.at(-1) as Sample;
+      const before = own.findLast((one) => one !== last && one.message.to === last.message.to);
+      const hasPolled = (all: readonly Sample[]): boolean =>
+        all.some((one) => !meets(one.message.fields, when));
+      // Some nodes poll only after a restart, and then for the term in which they campaign.
+      const isSameTerm =
+        before && textAt(before, termIn(campaign)) === textAt(last, termIn(campaign));
+      return requestsByWinner.every(hasPolled) || (isSameTerm && hasPolled([before]));
+    });
   return namedPreVoteIsFalse(campaign) ?? sole(flagConditions(campaign).filter(fits));
 }
 
@@ -99,14 +106,20 @@ export function realVoteIn(
 }
 
 /** Returns the field whose presence selects a variant of a `oneof`, with its dot, if any. */
-function variantIn({ when = {} }: MessageMapping): string {
-  const field = Object.keys(when).find((path) => when[path] === '*');
+function variantIn({ when = {} }: MessageMapping, types: readonly MessageType[]): string {
+  const isVariant = (path: string): boolean =>
+    types.some(({ fields }) => fields[0]?.has(path) && !isScalar(fields[0].get(path)));
+  const field = Object.keys(when).find((path) => when[path] === '*' && isVariant(path));
   return field === undefined ? '' : `${field}.`;
 }
 
 /** Returns the mapping of the real request, with the selector and the variant of another type. */
-function retyped(real: MessageMapping, { selector }: MessageType): MessageMapping {
-  const [from, to] = [variantIn(real), variantIn(selector)];
+function retyped(
+  real: MessageMapping,
+  { selector }: MessageType,
+  types: readonly MessageType[],
+): MessageMapping {
+  const [from, to] = [variantIn(real, types), variantIn(selector, types)];
   const moved = (path: MessageMapping['term']): MessageMapping['term'] =>
     typeof path === 'string' && path.startsWith(from) ? to + path.slice(from.length) : path;
   const [term, lastIndex, lastTerm] = [real.term, real.lastIndex, real.lastTerm].map(moved);
@@ -142,6 +155,8 @@ export function preVoteMapping(
     );
   const named = types.filter(({ name }) => preVoteName.test(name) && !responseWord.test(name));
   return sole(
-    [...named.map((type) => retyped(real, type)), ...reversed(real, types)].filter(statesLog),
+    [...named.map((type) => retyped(real, type, types)), ...reversed(real, types)].filter(
+      statesLog,
+    ),
   );
 }

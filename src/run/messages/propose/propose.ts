@@ -99,11 +99,16 @@ function samplesIn(messages: readonly Recorded[]): Sample[] {
   const samples = new Map<unknown, Sample>();
   const [ids, byId] = [new RequestIds([]), new Map<string, Sample>()];
   for (const one of messages.filter(({ message }) => !message.isUndecoded)) {
-    const { message, arrival } = one;
+    const { message, arrival, sentAt, arrivedAt } = one;
     const { from, to } = message;
     const request =
       byId.get(`${to} ${from} ${ids.respondsTo(message)}`) ?? samples.get(message.request);
-    const sample = { ...sampleOf({ ...message, request }, samples.size), isLost: !arrival };
+    const sample = {
+      ...sampleOf({ ...message, request }, samples.size),
+      isLost: !arrival,
+      sentAt,
+      arrivedAt,
+    };
     const id = ids.own(message);
     if (id !== undefined) byId.set(`${from} ${to} ${id}`, sample);
     samples.set(one, sample);

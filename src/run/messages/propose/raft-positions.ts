@@ -5,6 +5,7 @@
 
 import type { Content } from '#checkers/protocol/step';
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
+import { stepsOf } from '../../../system-kind/messages/values.ts';
 import { fractionOf } from './columns.ts';
 import { type Matched, matchesOf, type NoteField } from './matches.ts';
 import { numberIn, shifted, withAbsence } from './raft-log.ts';
@@ -13,12 +14,11 @@ import {
   fieldNamed,
   isBoolean,
   isNumeric,
-  type MessageType,
   marked,
+  normalized,
   parentOf,
   pathsIn,
   type Sample,
-  samplesOf,
   sole,
 } from './samples.ts';
 import { statusesAt } from './statuses.ts';
@@ -40,6 +40,10 @@ const names = {
   snapshotIndex: [/^(last(included?|log|logid)?|snap(shot)?(last)?|meta(data)?)(index|idx)$/],
   snapshotTerm: [/^(last(included?|log)?|snap(shot)?(last)?|meta(data)?)term$/],
 };
+
+/** Whether the index of a mapping is one field whose name says that it is a match index. */
+export const isNamedMatchIndex = (index: string): boolean =>
+  stepsOf(index).some((name) => names.match.test(normalized(name)));
 
 const fieldsOf = (matches: readonly Matched[]) => matches.map(({ sample }) => sample.fields);
 
@@ -142,8 +146,8 @@ export class Positions {
   readonly #appends: ReadonlyMap<string, readonly Matched[]>;
   readonly #startsAtZero: boolean;
 
-  constructor(types: readonly MessageType[], append: MessageMapping, note: NoteField) {
-    this.#samples = samplesOf(types);
+  constructor(samples: readonly Sample[], append: MessageMapping, note: NoteField) {
+    this.#samples = samples;
     this.#note = note;
     const appends = matchesOf('appendEntries', append, this.#samples);
     this.#appends = Map.groupBy(appends, (one) => leadershipOf(one));
@@ -263,6 +267,15 @@ export class Positions {
       wrong && { samples: [wrong.request, wrong.response], isMapped },
     );
     return wrong && isMapped ? { index } : {};
+  }
+
+  /**
+   * Returns every field, and every sum of two, that behaves like the match index of these
+   * responses.
+   */
+  matchIndexes(mapping: MessageMapping): string[] {
+    const responses = this.#responses(mapping);
+    return matchIndexesIn(responses, mapping, this.#exchanges(responses)).toReversed().flat();
   }
 
   /** The opposite of the condition for success. Its indexes are often mere hints. */

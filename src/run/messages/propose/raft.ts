@@ -3,7 +3,7 @@
 import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
 import { respondsTo, usualFlagIn } from './behaviour.ts';
 import type { NoteField } from './matches.ts';
-import { withPreVoteNames } from './polls.ts';
+import { latestRequests, withPreVoteNames } from './polls.ts';
 import { preVoteMapping, preVoteName, realRequestIn, realVoteIn } from './pre-votes.ts';
 import { logIn, prevIndexName } from './raft-log.ts';
 import { Positions } from './raft-positions.ts';
@@ -108,7 +108,10 @@ function responseTo(
     types.filter((one) => respondsTo(one, request) && !refusalWord.test(one.name) && termIn(one)),
   );
   if (following?.samples.some(({ message }) => !message.request)) separate.push(following);
-  for (const type of [...paired, ...separate]) {
+  // A type that precedes every request on some link may also respond to something else.
+  const isEarly = ({ samples }: MessageType): number =>
+    Number([...latestRequests(samples, request.samples).values()].includes(undefined));
+  for (const type of [...paired, ...separate.toSorted((a, b) => isEarly(a) - isEarly(b))]) {
     const [consent, term] = [conditionsOf(type), termIn(type)];
     if (consent === null) continue;
     const isSeparate = type.selector.type !== undefined;
@@ -226,7 +229,7 @@ function withPositions(
     mappings.appended,
   ].map((one) => [one].flat()[0]);
   if (append?.entries === undefined) return mappings;
-  const positions = new Positions(types, append, note);
+  const positions = new Positions(samplesOf(types), append, note);
   const snapshot = types.find((one) => /snap/.test(one.name) && termIn(one) && !isResponse(one));
   if (snapshot === undefined)
     note('installSnapshot', 'this run had no snapshot; add it if the system sends any');

@@ -7,8 +7,14 @@ import { LiveDecoder, type LiveFormat } from '../live.ts';
 
 export type Write = Pick<CapturedWrite, 'from' | 'to' | 'bytes'> & Partial<CapturedWrite>;
 
+/** When a message was sent and when it arrived, each as the number of the run's earlier writes. */
+export interface Transit {
+  readonly sentAt?: number | undefined;
+  readonly arrivedAt?: number | undefined;
+}
+
 /** A decoded message of a `Recording`, and whether it arrived. */
-export interface Recorded extends Receipt {
+export interface Recorded extends Receipt, Transit {
   /** Its `request` is also one of these. */
   readonly message: SentMessage;
   /** Undefined if it was lost. Otherwise it counts as arriving at once. */
@@ -26,8 +32,10 @@ const writesMax = 30_000;
 /** Decodes the first captured writes into messages that can be replayed. */
 export function recordingOf(writes: readonly Write[], format: LiveFormat): Recording {
   const messages: Recorded[] = [];
+  let transit: Transit = {};
   const decoder = new LiveDecoder(format, (message) => {
     const one: Recorded = {
+      ...transit,
       message,
       arrival: undefined,
       arrive(when) {
@@ -40,7 +48,8 @@ export function recordingOf(writes: readonly Write[], format: LiveFormat): Recor
   const diallers = new Map(
     writes.map(({ connection }) => [connection, connection === undefined ? undefined : {}]),
   );
-  for (const write of writes.slice(0, writesMax)) {
+  for (const [sentAt, write] of writes.slice(0, writesMax).entries()) {
+    transit = { sentAt, arrivedAt: write.deliveredAfter };
     const { bytes, connection, isResponse, deliveredBytes } = write;
     const arrive = decoder.onWrite(write, bytes, diallers.get(connection), isResponse);
     if (deliveredBytes !== 0) arrive?.();

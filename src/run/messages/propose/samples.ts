@@ -5,12 +5,13 @@ import { isRecord } from '#reports/trace/message-text';
 import type { MessageMapping, Selector } from '../../../system-kind/messages/mapping.ts';
 import type { Receipt, SentMessage } from '../../../system-kind/messages/message.ts';
 import { fieldsIn, mayBeTuple, scalarText } from '../../../system-kind/messages/values.ts';
+import type { Transit } from './recording.ts';
 
 /** The values in a message, by their dotted paths. */
 export type Fields = ReadonlyMap<string, unknown>;
 
 /** One observed message, from which mappings are guessed. */
-export interface Sample extends Receipt {
+export interface Sample extends Receipt, Transit {
   readonly message: SentMessage;
   readonly fields: Fields;
   /** Of sending. */

@@ -15,6 +15,8 @@ export interface CapturedWrite {
   /** The size on the network, if Dissent's transport wraps `bytes` in an envelope. */
   readonly wireBytes?: number;
   deliveredBytes: number;
+  /** How many writes had been captured when its first bytes arrived. */
+  deliveredAfter?: number;
 }
 
 export interface Captured {
@@ -62,6 +64,8 @@ export class MessageCapture implements Captured {
   }
 
   delivered(index: number, bytes: number): void {
-    (this.writes[index] as CapturedWrite).deliveredBytes += bytes;
+    const write = this.writes[index] as CapturedWrite;
+    write.deliveredBytes += bytes;
+    write.deliveredAfter ??= this.writes.length;
   }
 }
