@@ -322,8 +322,8 @@ describe('proposed mappings', () => {
         },
         appended: { type: 'AR', when: { fine: true }, term: 't' },
       });
-      // One of the two may be a pre-vote.
-      assert.equal(propose([{ type: 'PV', t: 2 }], votes, ...log).requestVote, undefined);
+      // The earlier of two such requests is a pre-vote.
+      assert.equal(propose([{ type: 'PV', t: 2 }], votes, ...log).requestVote.type, 'RV');
     });
 
     it('take a flag for a vote only if it is the only one, and its candidate won', () => {
