@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { shortPath } from '#packages/core/short-path';
+import { failureLines } from '#reports/hunt/failure-lines';
 import { statusLine } from '#reports/kit/status-line';
 import { plural } from '#reports/kit/text';
 import { suiteText } from '#reports/replay/render';
@@ -32,6 +33,10 @@ export async function replayAll(
   const { folder, result, exitCode } = await replaySuite(files, {
     ...given,
     ...runOptions(flags, shell),
+    onFound(failure) {
+      status.end();
+      shell.line(failureLines(failure).join('\n'));
+    },
     onProgress: (runs, failed) =>
       status.phase(runs === 0 ? doing : `${doing}: ${plural(runs, 'run')}, ${failed} failed`),
   }).finally(() => status.end());

@@ -3,7 +3,8 @@
 import { exitCodes } from '#packages/core/errors';
 import { invocation } from '#packages/core/invocation';
 import { nearMatchLines } from '#reports/hunt/entries';
-import { explainedLines } from '#reports/hunt/failure-lines';
+import { explainedLines, failureLines } from '#reports/hunt/failure-lines';
+import { statusLine } from '#reports/kit/status-line';
 import { plain } from '#reports/kit/text';
 import { suiteFiles } from '#reports/replay/render';
 import type { Results } from '#reports/run/results';
@@ -12,6 +13,14 @@ import { type KnownFailure, newSymptoms } from '../batch/hunt/known/match.ts';
 import { projectRepros } from '../batch/hunt/open-bugs.ts';
 import { summaryFrom } from '../batch/hunt/repro/explain.ts';
 import { outcomeIn } from '../batch/hunt/run-real.ts';
+import {
+  concludeWith,
+  type FreshSearch,
+  needsSearch,
+  otherFailureRows,
+  type SearchOptions,
+  searchAfter,
+} from '../batch/replay/fresh-search.ts';
 import type { ReproRuns } from '../batch/replay/repro-runs.ts';
 import type { CheckedFolder } from '../run/analyze/analyze.ts';
 import {
@@ -78,12 +87,23 @@ export async function simulatedVerdict(
   shell: Shell,
   checked: CheckedFolder,
   runs: ReproRuns,
-  known: readonly KnownFailure[],
+  {
+    knownFailures: known,
+    variations,
+  }: Pick<SearchOptions, 'variations'> & { readonly knownFailures: readonly KnownFailure[] },
 ): Promise<Results> {
   const { folder, results: own } = checked;
   const results =
     known.length === 0 ? own : withoutKnown(shell, own, (await outcomeIn(checked, known)).verdict);
-  return concluded(shell, runs, { folder, results });
+  if (results.valid === false || !needsSearch(runs))
+    return concluded(shell, runs, { folder, results });
+  const status = statusLine(shell.stream);
+  if (shell.stream.isTTY) status.phase('the variations pass: searching from fresh seeds');
+  const options = { knownFailures: known, variations, signal: shell.signal, out: folder };
+  const searches = await searchAfter([runs], options).finally(() => status.end());
+  const failure = searches.get(runs)?.failure;
+  if (failure !== undefined) shell.line(failureLines(failure).join('\n'));
+  return concluded(shell, runs, { folder, results }, searches);
 }
 
 /**
@@ -94,6 +114,7 @@ export function concluded(
   shell: Shell,
   runs: ReproRuns,
   { folder, results }: Pick<CheckedFolder, 'folder' | 'results'>,
+  searches: ReadonlyMap<ReproRuns, FreshSearch> = new Map(),
 ): Results {
   if (runs.failed !== undefined) {
     // As a single test, a crash that is followed by a stall would have the code of the stall.
@@ -108,8 +129,12 @@ export function concluded(
     const reasons = ['the replay was interrupted'];
     return { ...results, valid: 'unknown', exitCode: exitCodes.unknown, reasons };
   }
-  const row = { ...runs.conclude(), file: runs.file, runs: runs.runs.size, seconds: 0 };
-  const { exitCode, detail, status } = row;
+  const own = concludeWith(runs, searches.get(runs));
+  const rows = [
+    { ...own, file: runs.file, runs: runs.runs.size, seconds: 0 },
+    ...otherFailureRows(searches),
+  ];
+  const exitCode = worstExitCode(rows.map((row) => row.exitCode));
   const valid = validityOf(exitCode);
   const files = suiteFiles({
     valid,
@@ -118,12 +143,15 @@ export function concluded(
     ended: 'complete',
     seconds: (performance.now() - invocation().startedMs) / 1000,
     notes: [],
-    repros: [row],
+    repros: rows,
   });
   writeVerdict(valid, () => {
     for (const name of [runFiles.junit, runFiles.summary])
       writeWhole(folder, name, files[name] ?? '');
   });
-  shell.line(`${status}: ${detail}`);
-  return { ...results, valid, exitCode, reasons: valid === true ? [] : [detail] };
+  for (const { status, detail } of rows) shell.line(plain(`${status}: ${detail}`));
+  const reasons = rows
+    .filter((row) => row.exitCode !== exitCodes.valid)
+    .map(({ detail }) => detail);
+  return { ...results, valid, exitCode, reasons };
 }

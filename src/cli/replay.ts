@@ -216,7 +216,7 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
     // A hunt ends a run at the first violated invariant, so its hash covers less.
     shell.line(`(the report shows the complete run: trace hash ${results.traceHash})`);
   }
-  return outcomeOf(await simulatedVerdict(shell, checked, shown.runs, flags.knownFailures));
+  return outcomeOf(await simulatedVerdict(shell, checked, shown.runs, flags));
 }
 
 /** For a run that has only its ordinary report. */
@@ -448,7 +448,7 @@ export const replayCommand = (): Command =>
     )
     .option(
       '--variations <n>',
-      'variations to try when a simulated repro passes with a changed execution; if omitted, a calibrated repro ends once it has enough',
+      'variations to try when a simulated repro passes with a changed execution, and the most tests of the fresh search after them; if omitted, a calibrated repro ends once it has enough',
       number,
       defaultVariations,
     )

@@ -87,6 +87,8 @@ async function conclusionsOf(
       store,
       toxiproxy,
       variations: undefined,
+      // The campaign's own hunts are that search.
+      searches: false,
       timeBudget: replaySeconds(minutes),
     });
     return result.repros;

@@ -11,6 +11,7 @@ import { adapterOf } from '../../systems/index.ts';
 import type { HuntFailure } from '../formats/hunt-result.ts';
 import { findRepros } from '../replay/find-repros.ts';
 import { ignoreInterruption } from '../worker/workers.ts';
+import { variedOptionNames } from './generate/declared.ts';
 import { showing } from './known/match.ts';
 import { loadRepro } from './repro/load-repro.ts';
 import { type Repro, readRepro } from './repro/repro.ts';
@@ -61,10 +62,13 @@ export class OpenBugs {
   /** The failures of the repros that have the hunt's world and options. Many may be fixed. */
   get candidates(): readonly HuntFailure[] {
     const { system, systemOptions = {} } = this.#subject;
+    // A bug seldom depends on the value that a hunt happened to choose for an option.
+    const varied = variedOptionNames(this.#subject);
     const fits = ({ spec }: Repro): boolean =>
       worldKindOf(spec).name === this.#world &&
-      Object.entries(systemOptions).every(([name, value]) =>
-        isDeepStrictEqual(value, spec.systemOptions[name]),
+      Object.entries(systemOptions).every(
+        ([name, value]) =>
+          varied.includes(name) || isDeepStrictEqual(value, spec.systemOptions[name]),
       );
     this.#candidates ??= projectRepros(system)
       .filter(({ repro }) => fits(repro))

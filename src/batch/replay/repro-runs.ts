@@ -51,9 +51,17 @@ export interface ReplayRun extends ReplayEvidence {
   readonly folder?: string;
 }
 
+/** Whether the invariant or checker of a failure has no claim at all, not even a missed one. */
+function isUndeclared(failure: Repro['failure'], claims: Outcome['claims']): boolean {
+  const gap = whyUnchecked(failure, claims);
+  return gap !== undefined && gap === whyUnchecked(failure, []);
+}
+
 /** Whether the stored test may have missed its bug because its execution has changed. */
-const needsVariations = (repro: Repro, { verdict, history, traceHash }: Outcome): boolean =>
+const needsVariations = (repro: Repro, { verdict, history, traceHash, claims }: Outcome): boolean =>
   traceHash !== repro.traceHash &&
+  // No variation would check for the failure either.
+  !(['passed', 'idle'].includes(verdict.kind) && isUndeclared(repro.failure, claims)) &&
   // Only a calibration can tell that the recorded failure is gone while others remain.
   (newSymptoms(verdict).length === 0 || repro.calibration !== undefined) &&
   // Each variation of a test that exceeds its work budget would cost as much.
@@ -91,9 +99,9 @@ function quotesCrash(verdict: Verdict, simulated: Repro['failure']): boolean {
   );
 }
 
-type Conclusion = Pick<ReplayedRepro, 'status' | 'exitCode' | 'detail' | 'explanation'>;
+export type Conclusion = Pick<ReplayedRepro, 'status' | 'exitCode' | 'detail' | 'explanation'>;
 
-const inconclusive = (detail: string): Conclusion => ({
+export const inconclusive = (detail: string): Conclusion => ({
   status: 'inconclusive',
   exitCode: exitCodes.unknown,
   detail,
@@ -189,6 +197,13 @@ export class ReproRuns {
 
   get isReal(): boolean {
     return worldKindOf(this.repro.spec).hasHosts;
+  }
+
+  /**
+   * Whether a simulated repro has another execution than the recorded one, and no verdict by it.
+   */
+  get hasChanged(): boolean {
+    return !this.isReal && !this.#isOver;
   }
 
   /** The first run decides whether there are others. */
@@ -336,7 +351,7 @@ export class ReproRuns {
     }
     if (this.isReal && isTooRare(this.repro.again, shown.length))
       return inconclusive(`${tooRareReason}; raise --attempts`);
-    const hasChanged = !this.isReal && !this.#isOver;
+    const { hasChanged } = this;
     if (hasChanged && this.#runsMax > 1 && decided.length === 1) {
       return inconclusive('the execution has changed, and no variation reached a verdict');
     }

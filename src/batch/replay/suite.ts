@@ -17,10 +17,18 @@ import { worldKindOf } from '../../run/spec/worlds.ts';
 import type { BatchResult } from '../batch-folder.ts';
 import { budgetClock, timerMaxMs } from '../budget-clock.ts';
 import { replayFile } from '../file-names.ts';
+import type { HuntFailure } from '../formats/hunt-result.ts';
 import { knownFailuresOf } from '../hunt/known/file.ts';
 import { loadRepro, type Overrides, testedLine } from '../hunt/repro/load-repro.ts';
 import { defaultAttempts } from '../hunt/repro/reproduction-rate.ts';
 import type { RealOptions } from '../hunt/run-real.ts';
+import {
+  concludeWith,
+  type FreshSearch,
+  needsSearch,
+  otherFailureRows,
+  searchAfter,
+} from './fresh-search.ts';
 import { concludeFromError, ReproRuns } from './repro-runs.ts';
 import { realRunner, simulatedRunner } from './runners.ts';
 import { share } from './share.ts';
@@ -35,10 +43,17 @@ export interface SuiteOptions
   /** In seconds. Tests that are still running then are abandoned. */
   readonly timeBudget?: number;
   readonly known?: readonly string[];
+  /** Whether fresh searches follow the variations. Default: true. */
+  readonly searches?: boolean;
+  /** Called with each failure that such a search finds. */
+  readonly onFound?: (failure: HuntFailure) => void;
   readonly onProgress?: (runs: number, failed: number) => void;
 }
 
 const progressMs = 10_000;
+
+/** The share of a time budget in which repros that already pass yield to the fresh searches. */
+const searchShare = 1 / 3;
 
 async function load(file: string, options: SuiteOptions): Promise<ReproRuns | ReplayedRepro> {
   try {
@@ -58,7 +73,12 @@ async function load(file: string, options: SuiteOptions): Promise<ReproRuns | Re
 /** The worlds take turns, because simulations would disturb the timing of real clusters. */
 async function runAll(
   repros: readonly ReproRuns[],
-  { workers, endMs, ...options }: RealOptions & { workers: number; endMs: number },
+  {
+    workers,
+    searchMs,
+    endMs,
+    ...options
+  }: RealOptions & Record<'workers' | 'searchMs' | 'endMs', number>,
 ): Promise<void> {
   const { real = [], sim = [] } = Object.groupBy(repros, ({ repro }) => repro.spec.world);
   await using simulator = simulatedRunner(workers, options);
@@ -72,15 +92,43 @@ async function runAll(
   const realShare = open.filter(({ isReal }) => isReal).length / open.length;
   const realEndMs = budgetClock().nowMs() + realShare * (endMs - budgetClock().nowMs());
   await share(real, clusters, () => hasTime() && budgetClock().nowMs() < realEndMs);
-  await share(sim, simulator, hasTime);
-  await share(real, clusters, hasTime);
+  const yields = (one: ReproRuns): boolean => budgetClock().nowMs() >= searchMs && needsSearch(one);
+  await share(sim, simulator, (one) => hasTime() && !yields(one));
+  await share(real, clusters, () => hasTime() && !sim.some(yields));
 }
 
-function rowOf(one: ReproRuns, folder: string): ReplayedRepro {
+interface SuiteRun extends Required<Pick<RealOptions, 'knownFailures' | 'signal'>> {
+  readonly folder: string;
+  readonly budgetMs: number;
+  readonly endMs: number;
+}
+
+/** Runs the repros, and returns the fresh searches that followed their variations. */
+async function runAndSearch(
+  repros: readonly ReproRuns[],
+  { searches: wantsSearch = true, workers = availableParallelism(), ...options }: SuiteOptions,
+  { folder, budgetMs, ...limits }: SuiteRun,
+): Promise<ReadonlyMap<ReproRuns, FreshSearch>> {
+  await runAll(repros, {
+    ...pickFields(options, ['network', 'ports']),
+    ...limits,
+    toxiproxy: options.toxiproxy,
+    workers,
+    store: join(folder, 'runs'),
+    searchMs: limits.endMs - (wantsSearch ? searchShare * budgetMs : 0),
+  });
+  pointLatest(join(folder, 'runs'), undefined);
+  const searching = { ...limits, workers, variations: options.variations, out: folder };
+  const searches = await searchAfter(wantsSearch ? repros : [], searching);
+  for (const { failure } of new Set(searches.values())) if (failure) options.onFound?.(failure);
+  return searches;
+}
+
+function rowOf(one: ReproRuns, search: FreshSearch | undefined, folder: string): ReplayedRepro {
   const run = one.runs.get(one.failed ?? 0)?.folder;
   return {
     file: one.file,
-    ...one.conclude(),
+    ...concludeWith(one, search),
     runs: one.runs.size,
     seconds: Math.round(one.spentMs) / 1000,
     ...(run !== undefined && { run: relative(folder, run) }),
@@ -95,6 +143,20 @@ function exitCodeOfSuite(rows: readonly ReplayedRepro[], isInterrupted: boolean)
 
 const distinct = (texts: readonly (string | undefined)[]): string[] =>
   [...new Set(texts)].filter((text) => text !== undefined);
+
+function stored(folder: string, result: SuiteResult): BatchResult<SuiteResult> {
+  const written = { [replayFile]: documentText(result), ...suiteFiles(result) };
+  writeVerdict(result.valid, () => {
+    for (const [name, text] of Object.entries(written)) writeWhole(folder, name, text);
+  });
+  return { folder, result, exitCode: result.exitCode };
+}
+
+const notesOf = (repros: readonly ReproRuns[]): string[] =>
+  distinct([
+    ...repros.map(({ repro }) => testedLine(repro.spec)),
+    ...repros.flatMap(({ runs }) => [...runs.values()]).map(({ warning }) => warning),
+  ]);
 
 /** Whatever goes wrong with one repro is in its row of the result. A failed build rejects. */
 export async function replaySuite(
@@ -120,17 +182,19 @@ export async function replaySuite(
     () => options.onProgress?.(runs().length, failed().length),
     progressMs,
   );
-  await runAll(repros, {
-    ...pickFields(options, ['network', 'ports']),
-    toxiproxy: options.toxiproxy,
-    store: join(folder, 'runs'),
-    workers: options.workers ?? availableParallelism(),
+  const searches = await runAndSearch(repros, options, {
+    folder,
+    budgetMs,
     endMs: startMs + budgetMs,
     knownFailures,
     signal,
   });
-  pointLatest(join(folder, 'runs'), undefined);
-  const rows = loaded.map((one) => (one instanceof ReproRuns ? rowOf(one, folder) : one));
+  const rows = [
+    ...loaded.map((one) =>
+      one instanceof ReproRuns ? rowOf(one, searches.get(one), folder) : one,
+    ),
+    ...otherFailureRows(searches),
+  ];
   const isInterrupted = options.signal?.aborted === true;
   const exitCode = exitCodeOfSuite(rows, isInterrupted);
   const seconds = Math.round(budgetClock().nowMs() - startMs) / 1000;
@@ -141,15 +205,8 @@ export async function replaySuite(
     systems,
     ended: isInterrupted ? 'interrupted' : isLate ? 'time-budget' : 'complete',
     seconds,
-    notes: distinct([
-      ...repros.map(({ repro }) => testedLine(repro.spec)),
-      ...runs().map(({ warning }) => warning),
-    ]),
+    notes: notesOf(repros),
     repros: rows,
   };
-  const written = { [replayFile]: documentText(result), ...suiteFiles(result) };
-  writeVerdict(result.valid, () => {
-    for (const [name, text] of Object.entries(written)) writeWhole(folder, name, text);
-  });
-  return { folder, result, exitCode };
+  return stored(folder, result);
 }

@@ -31,6 +31,12 @@ export function declaredSpace({ system, systemOptions = {} }: HuntSubject): Hunt
   return huntSpaceOf(adapter, options.data as Options);
 }
 
+/** The names of the options whose values a hunt chooses, unless the user gives them. */
+export function variedOptionNames(subject: HuntSubject): readonly string[] {
+  const { options, limits } = declaredSpace(subject) ?? {};
+  return [...Object.keys({ ...options, ...limits }), ...(limits ? ['settings'] : [])];
+}
+
 /** Whether the system declares 1 as its only cluster size. */
 export const isSingleNode = (subject: HuntSubject): boolean =>
   declaredSpace(subject)?.nodes?.every((count) => count === 1) === true;

@@ -108,8 +108,11 @@ export function rateText(calibration: Calibration): string {
   return `${failed} of ${plural(runs, 'variation')} failed${needed && `, counting only those with ${needed}`}`;
 }
 
-/** Describes the chance that this many variations pass although the bug remains. */
+/**
+ * Describes the chance that this many variations pass although the bug remains as it was measured.
+ * It says nothing about a bug that a wrong fix has changed.
+ */
 export const strengthText = (rate: Calibration | undefined, passes: number): string =>
   rate === undefined
     ? 'chance of a miss unknown (`dissent shrink` measures it while the bug exists)'
-    : `chance of a miss ${missText(conditionalRate(rate), passes)} (with the bug, ${rateText(rate)})`;
+    : `chance of a miss ${missText(conditionalRate(rate), passes)} if the bug is unchanged (with it, ${rateText(rate)})`;

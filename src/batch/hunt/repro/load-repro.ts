@@ -12,7 +12,9 @@ import { noteOldGlueOfBinary } from '../../../adapter/sdk/notice.ts';
 import { refuseUnthrottleable } from '../../../run/load/node-cpu.ts';
 import { withDefaults } from '../../../run/spec/build-spec.ts';
 import { concealed } from '../../../run/spec/credentials.ts';
+import { known } from '../../../run/spec/known.ts';
 import { loadParts } from '../../../run/spec/parts.ts';
+import { whyForbidden } from '../../../run/spec/possible-faults.ts';
 import { withWorkBudget } from '../../../run/spec/sim-options.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { prepareSystemFile } from '../../../run/spec/system-files.ts';
@@ -70,6 +72,27 @@ async function withAdapter(spec: TestSpec, source: string, adapter?: string): Pr
 }
 
 /**
+ * Throws BadInput if the test has a fault that its adapter now excludes. Otherwise it returns the
+ * test without such kinds among those that the variations of its episode may inject.
+ */
+function withinExclusions(spec: TestSpec, source: string): TestSpec {
+  const { schedule, episode, systemOptions } = spec;
+  const system = known(systems, 'system', spec.system);
+  const whyNot = (kind: string) => whyForbidden(kind, system, systemOptions);
+  const reason = schedule.map(({ fault }) => whyNot(fault.kind)).find(Boolean);
+  if (reason !== undefined) {
+    throw new BadInput(
+      `${source} no longer applies: ${reason}.\nnext: delete it, or remove that fault from \`excludeFaults\``,
+    );
+  }
+  if (episode === undefined) return spec;
+  return {
+    ...spec,
+    episode: { ...episode, faults: episode.faults.filter((kind) => !whyNot(kind)) },
+  };
+}
+
+/**
  * Loads the test's adapter, workload and faults, and returns it with the overrides and with
  * defaults for newer options. Throws BadInput that names `source`.
  */
@@ -99,7 +122,7 @@ export async function loadStoredTest(
     throw new BadInput(`--env is for programs: simulated ${spec.system} nodes have no environment`);
   }
   return {
-    ...withWorkBudget(withDefaults(spec, source)),
+    ...withinExclusions(withWorkBudget(withDefaults(spec, source)), source),
     ...(env && { env: { ...spec.env, ...env } }),
     ...pickFields(overrides, ['diskProfile', 'regions', 'nodeCpu']),
   };
