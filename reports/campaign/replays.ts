@@ -21,6 +21,10 @@ const shownMax = 10;
 export const stillFailing = ({ replayed = [] }: Replays): number =>
   replayed.filter(({ status }) => status === 'failed').length;
 
+/** The repros that make the campaign inconclusive. */
+export const undecidedRepros = ({ replayed = [] }: Replays): number =>
+  replayed.filter(({ status, exitCode }) => status !== 'failed' && exitCode !== 0).length;
+
 /** Also those whose replay did not show that their bug is gone. */
 export const stillOpen = ({ replayed = [] }: Replays): number =>
   replayed.filter(({ status }) => status !== 'passed' && status !== 'known').length;
@@ -39,11 +43,13 @@ function sentenceOf({
   if (status === 'passed' || status === 'known') return `${what}${named} ${statusWords[status]}.`;
   // The detail of a failure has its signature.
   const subject = status === 'failed' ? what : what + named;
-  const excuse =
+  const effect =
     status === 'failed' && exitCode === 0
       ? ' It does not affect the exit code, because other options, groups or an older release found it.'
-      : '';
-  return `${subject} ${statusWords[status]}: ${shorten(detail, 200)}.${excuse} To replay it: ${replay}`;
+      : status !== 'failed' && exitCode !== 0
+        ? ' Campaigns are inconclusive until it passes or is deleted.'
+        : '';
+  return `${subject} ${statusWords[status]}: ${shorten(detail, 200)}.${effect} To replay it: ${replay}`;
 }
 
 /** Those that still fail come first. */

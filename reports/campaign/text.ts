@@ -12,7 +12,7 @@ import {
   printableLines,
   shorten,
 } from '../kit/text.ts';
-import { replaySentences, stillFailing, stillOpen } from './replays.ts';
+import { replaySentences, stillFailing, stillOpen, undecidedRepros } from './replays.ts';
 import { trendSentences } from './trend.ts';
 import type { CampaignFailure, CampaignReportData, ContestRow, Outcome } from './types.ts';
 
@@ -65,6 +65,8 @@ export function campaignSentence(data: CampaignReportData): string {
   if (count > 0) return `${plural(count, 'failure')}${all} in ${done(data)}.`;
   if (open > 0)
     return `${none} in ${done(data)}, but ${plural(open, 'earlier repro')} still ${open === 1 ? 'fails' : 'fail'}.`;
+  if (undecidedRepros(data) > 0)
+    return `${none} in ${done(data)}, but ${plural(undecidedRepros(data), 'earlier repro')} may still fail.`;
   if (data.totals.runs + data.totals.seeds === 0) return 'No test was run.';
   const [doubt, ...others] = data.failures;
   if (doubt !== undefined) {

@@ -57,11 +57,20 @@ function unfinishedSentence({ system, now, before }: UnfinishedFailovers): strin
 
 const shownMax = 5;
 
+const unreadableSentences = ({ unreadable = [] }: Trend): string[] =>
+  unreadable.map(
+    (folder) =>
+      `The campaign.json of ${plain(folder)} is missing or unreadable, so only its repro files are used.`,
+  );
+
 /** At least one sentence. */
 export function trendSentences(trend: Trend, hasRealRuns = true): string[] {
   const { campaigns, tested, figures, changes, newFailures, returnedFailures } = trend;
-  const unfinished = (trend.unfinishedFailovers ?? []).map(unfinishedSentence);
-  if (campaigns === 0) return [...unfinished, 'There is no earlier campaign to compare with.'];
+  const notes = [
+    ...unreadableSentences(trend),
+    ...(trend.unfinishedFailovers ?? []).map(unfinishedSentence),
+  ];
+  if (campaigns === 0) return [...notes, 'There is no earlier campaign to compare with.'];
   const since = campaigns === 1 ? 'the previous campaign' : `the ${campaigns} previous campaigns`;
   const all = [
     ...newFailures.map((one) => `Not seen in ${since}: ${shorten(plain(one), 200)}.`),
@@ -79,7 +88,7 @@ export function trendSentences(trend: Trend, hasRealRuns = true): string[] {
   return [
     ...all.slice(0, shownMax),
     ...(all.length > shownMax ? [`${all.length - shownMax} more changes are not listed.`] : []),
-    ...unfinished,
+    ...notes,
     tested === 0 ? untested : count,
     ...sensitivitySentence(figures),
   ];

@@ -115,7 +115,7 @@ export interface TestedFigure extends Change {
 
 /** The replay of an earlier campaign's repro. */
 export interface EarlierFailure extends Pick<ReplayedRepro, 'status' | 'detail'> {
-  /** That of its failure, if it still fails and this campaign could have found it; otherwise 0. */
+  /** What it adds to the campaign's exit code: that of its failure, or 2 if it got no result. */
   readonly exitCode: number;
   readonly system: string;
   readonly group: string;
@@ -143,6 +143,8 @@ export interface Trend {
   /** The number of earlier campaigns, and of the figures with enough runs for a test. */
   readonly campaigns: number;
   readonly tested: number;
+  /** The folders of earlier campaigns whose campaign.json cannot be read. Omitted if none. */
+  readonly unreadable?: readonly string[];
   readonly figures: readonly TestedFigure[];
   readonly changes: readonly Change[];
   /** Omitted if this campaign has none. */

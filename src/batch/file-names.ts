@@ -3,6 +3,9 @@
 /** The request of a batch, and one line per finished job. */
 export const resultsFile = 'results.jsonl';
 
+/** Exists while `dissent resume` runs, which may build for minutes before it reopens the batch. */
+export const resumingFile = '.resuming';
+
 /** Of `dissent failover`: what `--json` prints; until all is measured, the systems only. */
 export const failoverFile = 'failover.json';
 

@@ -2,13 +2,27 @@
  * `dissent resume`: runs the command that started a batch again, with the folder of its results.
  */
 
-import { realpathSync } from 'node:fs';
+import { realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Command } from 'commander';
 import { BadInput } from '#packages/core/errors';
+import { resumingFile } from '../batch/file-names.ts';
 import { readHead } from '../batch/results-file.ts';
 import { newCommand } from './command.ts';
 import { entries } from './commands.ts';
 import { jsonOption } from './shared-options.ts';
+
+/** Keeps `store prune` from deleting the folder. */
+function markAsResuming(folder: string): Disposable | undefined {
+  const marker = join(folder, resumingFile);
+  try {
+    writeFileSync(marker, '');
+  } catch {
+    // The batch itself reports that its folder cannot be written.
+    return undefined;
+  }
+  return { [Symbol.dispose]: () => rmSync(marker, { force: true }) };
+}
 
 async function run(folder: string, { json }: { readonly json: boolean }): Promise<void> {
   const { command: [name, ...words] = [] } = await readHead(folder);
@@ -19,9 +33,11 @@ async function run(folder: string, { json }: { readonly json: boolean }): Promis
         'next: to resume a part of a campaign, resume the campaign; from code, pass this folder to the function that created it',
     );
   }
-  const command = await entry.load();
   // `latest` may point to another one by the end.
-  const more = ['--resume', realpathSync(folder), ...(json ? ['--json'] : [])];
+  const own = realpathSync(folder);
+  using _ = markAsResuming(own);
+  const command = await entry.load();
+  const more = ['--resume', own, ...(json ? ['--json'] : [])];
   await command.parseAsync([...words, ...more], { from: 'user' });
 }
 

@@ -97,20 +97,29 @@ function rulesOf({ keep, keepDays, maxSize, verdict }: PruneFlags): PruneRules {
 }
 
 function runPrune(shell: Shell, flags: PruneFlags): Outcome {
-  const { removed, stayed, failed } = prune(flags.store, rulesOf(flags), flags.dryRun);
+  const { removed, stayed, open, failed } = prune(flags.store, rulesOf(flags), flags.dryRun);
   for (const line of tableOf(removed)) shell.line(line);
   const did = flags.dryRun ? 'would remove' : 'removed';
   shell.line(
     `${did} ${plural(removed.length, 'entry', 'entries')} (${byteSize(totalOf(removed))}); ` +
       `${plural(stayed.length, 'entry', 'entries')} (${byteSize(totalOf(stayed))}) ${stayed.length === 1 ? 'stays' : 'stay'}`,
   );
+  for (const { path } of open)
+    shell.line(`kept ${plain(shortPath(path))}: it has an open bug, which later campaigns replay`);
   for (const { path, reason } of failed) {
     shell.line(`could not remove ${plain(path)}: ${plain(reason)}`);
   }
   const [removedBytes, bytes] = [totalOf(removed), totalOf(stayed)];
   const dryRun = flags.dryRun;
   return {
-    result: { dryRun, removedBytes, bytes, removed: removed.map(documentOf), failed },
+    result: {
+      dryRun,
+      removedBytes,
+      bytes,
+      removed: removed.map(documentOf),
+      open: open.map(documentOf),
+      failed,
+    },
     exitCode: failed.length > 0 ? exitCodes.harnessFailure : exitCodes.valid,
   };
 }
@@ -155,7 +164,9 @@ const pruneCommand = (): Command =>
     'dissent store prune --keep-days 30 --max-size 20GB',
     'dissent store prune --keep 10 --verdict valid --dry-run',
   )
-    .description('Delete old runs. The newest failure and runs in progress are always kept.')
+    .description(
+      'Delete old runs. The newest failure, open bugs and runs in progress are always kept.',
+    )
     .option('--keep <n>', 'keep the n newest runs', number)
     .option('--keep-days <days>', 'keep runs younger than this', days)
     .option('--max-size <size>', 'then delete the oldest runs until the store fits this size', size)

@@ -4,12 +4,14 @@
  */
 
 import { lstatSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { upFrom } from '#packages/core/ancestors';
 import { exitCodes } from '#packages/core/errors';
+import { getOrCreate } from '#packages/core/maps';
 import type { IsolationTable } from '#reports/isolation/types';
 import type { StoredKind } from '#reports/store/types';
 import { exitCodeOf } from '../batch/chaos/outcome.ts';
-import { campaignFile, isolationFile, resultsFile } from '../batch/file-names.ts';
+import { campaignFile, isolationFile, resultsFile, resumingFile } from '../batch/file-names.ts';
 import { readCampaign } from '../batch/formats/merge-campaigns.ts';
 import { pageOf } from '../batch/hunt/repro/repro-page.ts';
 import { beginningOf } from '../run/folder/beginning.ts';
@@ -45,7 +47,7 @@ export interface StoreEntry {
   readonly system: string;
   readonly verdict: StoredVerdict;
   readonly bytes: number;
-  /** It has no verdict yet, and something was written to it within the last hour. */
+  /** It or its batch has not ended, and something was written to it within the last hour. */
   readonly isBeingWritten: boolean;
 }
 
@@ -53,13 +55,38 @@ export interface StoreEntry {
 const silentMs = 3_600_000;
 
 /** All entries, the newest first. Throws BadInput when there is no such folder. */
-export const storeEntries = (store: string, nowMs = Date.now()): readonly StoreEntry[] =>
-  placesIn(store)
-    .flatMap((place): StoreEntry[] => {
-      if (place.kind === 'odd' || place.kind === 'known') return [];
-      return [place.kind === 'repro' ? reproEntry(place) : folderEntry(place, nowMs)];
-    })
+export function storeEntries(store: string, nowMs = Date.now()): readonly StoreEntry[] {
+  const entries = placesIn(store).flatMap((place): StoreEntry[] => {
+    if (place.kind === 'odd' || place.kind === 'known') return [];
+    return [place.kind === 'repro' ? reproEntry(place) : folderEntry(place, nowMs)];
+  });
+  const isInBatch = partOfRunningBatch(store, entries, nowMs);
+  return entries
+    .map((entry) => (isInBatch(entry) ? { ...entry, isBeingWritten: true } : entry))
     .toSorted((a, b) => b.startedMs - a.startedMs || (a.path < b.path ? 1 : -1));
+}
+
+/**
+ * Some parts of a batch in progress are listed by themselves: a hunt's repros and runs lie outside
+ * its folder, and the folder of a replay is recognized only at its end.
+ */
+function partOfRunningBatch(store: string, entries: readonly StoreEntry[], nowMs: number) {
+  const hunts = entries.filter((entry) => entry.kind === 'hunt' && entry.isBeingWritten);
+  const isRecent = new Map<string, boolean>();
+  return ({ kind, path, startedMs }: StoreEntry): boolean => {
+    if (kind !== 'repro' && kind !== 'run') return false;
+    const above = upFrom(dirname(path));
+    const batch = above.find((one) => one.length > store.length && startOf(one) !== undefined);
+    if (batch !== undefined)
+      return getOrCreate(isRecent, batch, () => isBeingWritten(batch, nowMs));
+    return hunts.some((hunt) => {
+      const out = dirname(dirname(hunt.path));
+      return (
+        startedMs >= hunt.startedMs && (dirname(path) === out || above.includes(join(out, 'runs')))
+      );
+    });
+  };
+}
 
 /**
  * Expands each folder that several machines have written to into its results of this kind. Other
@@ -83,7 +110,7 @@ function folderEntry({ kind, path: folder, files }: FolderPlace, nowMs: number):
     system: systemOf(kind, folder),
     verdict: isFinished ? verdictOf(kind, folder) : 'unfinished',
     bytes,
-    isBeingWritten: !isFinished && nowMs - writtenMs < silentMs,
+    isBeingWritten: (!isFinished || files.has(resumingFile)) && nowMs - writtenMs < silentMs,
   };
 }
 

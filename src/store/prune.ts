@@ -1,10 +1,13 @@
 /**
- * Removes results by age, count, size or verdict. The newest failure of each kind and results in
- * progress always stay.
+ * Removes results by age, count, size or verdict. The newest failure of each kind, results in
+ * progress and campaigns with open bugs always stay.
  */
 
 import { existsSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { upFrom } from '#packages/core/ancestors';
+import { openRepros } from '../batch/chaos/open-repros.ts';
+import { campaignsIn } from '../batch/formats/earlier-campaigns.ts';
 import { pointLatest } from '../run/folder/folder.ts';
 import { pathsOf, type StoredVerdict, type StoreEntry, storeEntries } from './entries.ts';
 
@@ -28,9 +31,10 @@ const isFailure = ({ verdict }: StoreEntry): boolean =>
  * The entries that the rules remove, oldest first. `entries` are newest first, as `storeEntries`
  * returns them.
  */
-export function removable(
+function removable(
   entries: readonly StoreEntry[],
   { keep, keepDays, maxBytes, verdicts }: PruneRules,
+  needed: ReadonlySet<StoreEntry>,
   nowMs = Date.now(),
 ): readonly StoreEntry[] {
   const failures = new Map(
@@ -42,7 +46,7 @@ export function removable(
   const asked = entries.filter(({ verdict }) => verdicts?.includes(verdict) ?? true);
   const newest = new Set(asked.slice(0, keep ?? 0));
   const mayGo = asked.filter(
-    (entry) => failures.get(entry.kind) !== entry && !entry.isBeingWritten,
+    (entry) => failures.get(entry.kind) !== entry && !entry.isBeingWritten && !needed.has(entry),
   );
   const isKept = (entry: StoreEntry): boolean =>
     newest.has(entry) || (keepDays !== undefined && nowMs - entry.startedMs < keepDays * dayMs);
@@ -58,9 +62,20 @@ export function removable(
   return [...goes].toSorted((a, b) => a.startedMs - b.startedMs);
 }
 
+/** The entries that hold or record a repro which later campaigns must replay. */
+function withOpenBugs(entries: readonly StoreEntry[]): ReadonlySet<StoreEntry> {
+  const open = openRepros(campaignsIn(entries.map(({ path }) => resolve(path))));
+  const folders = new Set(
+    open.flatMap(({ found, recordedIn }) => [...upFrom(found.repro), ...recordedIn]),
+  );
+  return new Set(entries.filter(({ path }) => folders.has(resolve(path))));
+}
+
 export interface Pruned {
   readonly removed: readonly StoreEntry[];
   readonly stayed: readonly StoreEntry[];
+  /** The entries that stayed only for their open bugs. */
+  readonly open: readonly StoreEntry[];
   /** The entries that could not be removed. */
   readonly failed: readonly { readonly path: string; readonly reason: string }[];
 }
@@ -70,7 +85,9 @@ export function prune(store: string, rules: PruneRules, dryRun = false): Pruned 
   const entries = storeEntries(store);
   const failed: { path: string; reason: string }[] = [];
   const gone = new Set<StoreEntry>();
-  for (const entry of removable(entries, rules)) {
+  const needed = withOpenBugs(entries);
+  const open = removable(entries, rules, new Set()).filter((entry) => needed.has(entry));
+  for (const entry of removable(entries, rules, needed)) {
     try {
       if (!dryRun) {
         for (const path of pathsOf(entry)) rmSync(path, { recursive: true, force: true });
@@ -89,5 +106,5 @@ export function prune(store: string, rules: PruneRules, dryRun = false): Pruned 
     const newest = stayed.find(({ kind }) => kind !== 'repro');
     pointLatest(store, newest?.path);
   }
-  return { removed: [...gone], stayed, failed };
+  return { removed: [...gone], stayed, open, failed };
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
+import { ResultsFile } from '#src/batch/results-file';
 import { createRunFolder, writeTest } from '#src/run/folder/folder';
 import { runFiles } from '#src/run/folder/run-files';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -25,7 +26,10 @@ describe('a store', () => {
     const started = new Date(Date.now() - daysAgo * 86_400_000);
     const folder = createRunFolder(store, name, started);
     const circumstances = { startedAt: started.toISOString(), originNs: 0 };
-    writeTest(folder, { spec: buildSpec({ system: 'raft', name }, 1), circumstances });
+    writeTest(folder, {
+      spec: buildSpec({ system: 'raft', name: basename(name) }, 1),
+      circumstances,
+    });
     writeFileSync(join(folder, runFiles.schedule), '[]');
     writeFileSync(join(folder, runFiles.history), 'x'.repeat(1000));
     if (verdict !== 'unfinished') {
@@ -102,6 +106,33 @@ describe('a store', () => {
     }
     assert.deepEqual(remainingAfter({ keep: 0, maxBytes: 0 }), [running, newest]);
     assert.ok(!existsSync(old));
+  });
+
+  describe('with a batch in progress', () => {
+    function hunt(...files: string[]): string {
+      const folder = createRunFolder(join(store, 'hunt'), 'raft', new Date(Date.now() - 60_000));
+      const head = { kind: 'dissent-batch', startedAt: '', asked: {} };
+      writeFileSync(join(folder, 'results.jsonl'), JSON.stringify(head));
+      for (const name of files) writeFileSync(join(folder, name), '{}');
+      return folder;
+    }
+
+    it('keeps it if it is resumed, although its interruption left a report', async () => {
+      const [resumed, building] = [hunt(runFiles.results), hunt(runFiles.results, '.resuming')];
+      hunt(runFiles.results);
+      await ResultsFile.open({ folder: resumed, asked: {} });
+      assert.deepEqual(remainingAfter({ keep: 0 }).sort(), [resumed, building].sort());
+    });
+
+    it('keeps the repros of a hunt, and the runs of a replay', () => {
+      const [old, ...own] = ['a', 'b', 'c'].map((name) => join(store, `hunt/${name}.repro.json`));
+      const folder = hunt();
+      for (const file of [old, ...own]) writeFileSync(file, '{}');
+      utimesSync(old, 1, 1);
+      const suite = createRunFolder(store, 'replay', new Date());
+      const replayed = run(0, 'valid', join(suite, 'runs/raft'));
+      assert.deepEqual(remainingAfter({ keep: 0 }).sort(), [folder, replayed, ...own].sort());
+    });
   });
 
   it('points the latest link at the newest remaining run', () => {

@@ -3,7 +3,7 @@
  * real failures and replays earlier ones. One folder holds everything.
  */
 
-import { rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { exitCodes, HarnessFailure, Interrupted, SeedFailure } from '#packages/core/errors';
@@ -24,7 +24,7 @@ import {
   campaignReplaySchema,
   campaignRunSchema,
 } from '../formats/campaign.ts';
-import { earlierCampaigns } from '../formats/earlier-campaigns.ts';
+import { campaignsBeside } from '../formats/earlier-campaigns.ts';
 import { knownFailuresOf } from '../hunt/known/file.ts';
 import { loadCustomParts } from '../hunt/subject.ts';
 import { ResultsFile } from '../results-file.ts';
@@ -32,7 +32,7 @@ import { type Batch, runBatch, Stopwatch } from '../run-batch.ts';
 import { Workers } from '../worker/workers.ts';
 import type { FaultGroup } from './fault-groups.ts';
 import { failedHunt, huntCell, huntLine } from './hunt-cell.ts';
-import { type OpenRepro, openRepros, replayOpen, replaySeconds } from './open-repros.ts';
+import type { FoundRepro } from './open-repros.ts';
 import {
   type CampaignOptions,
   chosenGroups,
@@ -53,6 +53,7 @@ import {
   realTurns,
 } from './plan.ts';
 import { type RealOptions, runReal } from './real-run.ts';
+import { replayFiles, replayOpen, replaySeconds, reprosToReplay } from './replay-earlier.ts';
 import { shrinkingSaid, shrunkRun } from './repro.ts';
 
 export interface Campaigned {
@@ -85,11 +86,17 @@ interface Job {
   run(): Promise<Part | undefined>;
 }
 
+/** Runs a campaign's hunts and replays. Tests replace it by a script. */
+const campaignRunner = { hunt: huntCell, replay: replayFiles };
+
 /**
  * Throws BadInput for an invalid request, and HarnessFailure if the simulation itself fails.
  * Aborting returns the results so far.
  */
-export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
+export async function runCampaign(
+  given: CampaignOptions,
+  runner = campaignRunner,
+): Promise<Campaigned> {
   refuseInvalid(given);
   const options = { ...given, ...(await loadCustomParts(given)).named };
   const { systems, worlds, groups, minutes, seed, shard, commandLine, signal } = options;
@@ -113,7 +120,12 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
     schema: partSchema,
     onTrouble: options.onLine,
   });
-  await using chaos = new Chaos({ ...options, asked, knownFailures }, plan, folder, results);
+  await using chaos = new Chaos(
+    { ...options, asked, knownFailures, runner },
+    plan,
+    folder,
+    results,
+  );
   // So that the folder is recognized even if the first run is killed.
   if (options.folder === undefined) chaos.save();
   const failure = await runBatch(chaos, { workers: 1, signal, results, watch: chaos.watch });
@@ -122,7 +134,10 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
 }
 
 /** `asked`: the test of the real runs, with a workload that all systems support. */
-type ChaosOptions = CampaignOptions & Required<Pick<RealOptions, 'asked' | 'knownFailures'>>;
+type ChaosOptions = CampaignOptions &
+  Required<Pick<RealOptions, 'asked' | 'knownFailures'>> & {
+    readonly runner: typeof campaignRunner;
+  };
 
 type Start = Pick<ResultsFile<Part>, 'startedAt' | 'programDigest'>;
 
@@ -182,6 +197,9 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
     for (const store of ['real', 'shrunk', '.']) {
       rmSync(join(this.#folder, store, 'latest'), { force: true });
     }
+    // Without its passed runs, this folder may be empty.
+    const real = join(this.#folder, 'real');
+    if (existsSync(real) && readdirSync(real).length === 0) rmdirSync(real);
     return this.save(this.#options.signal?.aborted === true);
   }
 
@@ -211,7 +229,9 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
       return this.#keep({ hunt });
     };
     try {
-      return this.#unlessStopped(keep(await huntCell(cell, this.#folder, this.#options, context)));
+      return this.#unlessStopped(
+        keep(await this.#options.runner.hunt(cell, this.#folder, this.#options, context)),
+      );
     } catch (error) {
       const hasRun = this.#hunts.some(({ result }) => result.system === cell.system);
       if (!(error instanceof HarnessFailure || (error instanceof SeedFailure && hasRun)))
@@ -300,19 +320,20 @@ class Chaos implements Batch<Job, Part>, AsyncDisposable {
     return this.#unlessStopped(this.#keep({ run: shrunk }));
   }
 
-  /** Once for all shards. */
+  /** Every shard replays them, since it may be the only one with this store. */
   *#replayJobs(): Generator<Job, undefined> {
-    if (this.#options.shard.index !== 1) return;
-    const open = openRepros(earlierCampaigns(this.#folder, this.save()), this.#options);
+    const open = reprosToReplay(campaignsBeside(this.#folder), this.#options);
     if (open.length > 0) yield { name: 'replay earlier repros', run: () => this.#replay(open) };
   }
 
-  async #replay(open: readonly OpenRepro[]): Promise<Part | undefined> {
+  async #replay(open: readonly FoundRepro[]): Promise<Part | undefined> {
     const { onLine, minutes } = this.#options;
     await this.#workers[Symbol.asyncDispose]();
-    const what = plural(open.length, 'open repro');
-    onLine?.(`replaying ${what} of earlier campaigns, for at most ${replaySeconds(minutes)} s`);
-    const replayed = await replayOpen(open, this.#folder, this.#options);
+    const replayed = await replayOpen(open, this.#folder, this.#options, (files) => {
+      const what = plural(files.length, 'open repro');
+      onLine?.(`replaying ${what} of earlier campaigns, for at most ${replaySeconds(minutes)} s`);
+      return this.#options.runner.replay(files, this.#folder, this.#options);
+    });
     return this.#unlessStopped(this.#keep({ replayed }));
   }
 

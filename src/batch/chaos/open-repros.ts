@@ -1,38 +1,51 @@
 /**
- * Replays the repros of earlier campaigns, because other seeds may miss a bug that is still there.
+ * The bugs that campaigns have found and no replay has closed. Each campaign's folder records its
+ * own, so that no other folder, and no number of them, is needed to remember one.
  */
 
-import { existsSync } from 'node:fs';
-import { relative, resolve, sep } from 'node:path';
-import { BadInput, HarnessFailure } from '#packages/core/errors';
-import { pickFields, withoutUndefined } from '#packages/core/fields';
+import fs from 'node:fs';
+import { dirname, resolve, sep } from 'node:path';
+import { BadInput } from '#packages/core/errors';
 import type { ReplayedRepro } from '#reports/replay/types';
 import type { Campaign, CampaignReplay } from '../formats/campaign.ts';
-import type { StoredCampaign } from '../formats/earlier-campaigns.ts';
-import { concludeFromError } from '../replay/repro-runs.ts';
-import { replaySuite } from '../replay/suite.ts';
-import { type CampaignOptions, type CampaignTest, testDigestOf } from './options.ts';
+import type { CampaignFolder } from '../formats/earlier-campaigns.ts';
+import { readRepro } from '../hunt/repro/repro.ts';
+import { reproFile } from './repro.ts';
 
-/** Its `repro` is an absolute path. */
-export type OpenRepro = Omit<CampaignReplay, keyof Conclusion>;
+export type Conclusion = Pick<ReplayedRepro, 'status' | 'exitCode' | 'detail'>;
 
-type Conclusion = Pick<ReplayedRepro, 'status' | 'exitCode' | 'detail'>;
+/** Its `repro` is an absolute path. Its `system` is empty if no readable file names it. */
+export type FoundRepro = Omit<CampaignReplay, keyof Conclusion>;
 
-type Scope = CampaignTest & Pick<CampaignOptions, 'systems' | 'worlds' | 'groups'>;
+export interface OpenRepro {
+  readonly found: FoundRepro;
+  /** The folders of the campaigns that found it, and of the latest that replayed it. */
+  readonly recordedIn: readonly string[];
+}
 
-/** A tenth of the campaign's time. The minimum allows for the start of a real cluster. */
-export const replaySeconds = (minutes: number): number => Math.max(60, 6 * minutes);
+/** The `testDigest` of a repro whose campaign.json is damaged. It fits every campaign. */
+export const unknownDigest = 'unknown';
 
-function foundIn({ runs, hunts, startedAt: foundAt, testDigest }: Campaign): OpenRepro[] {
+/** A campaign's finding or replay of a repro. */
+interface Mention {
+  readonly found: FoundRepro;
+  readonly status: Conclusion['status'] | 'found';
+  readonly folder: string;
+  /** The campaign's start and its `testDigest`. */
+  readonly at: string;
+  readonly testDigest: string | undefined;
+}
+
+function listedIn({ runs, hunts, startedAt: foundAt, testDigest }: Campaign): FoundRepro[] {
   const origin = { foundAt, ...(testDigest && { testDigest }) };
-  const real = runs.flatMap(({ system, group, repro, known, signatures = [] }): OpenRepro[] => {
+  const real = runs.flatMap(({ system, group, repro, known, signatures = [] }): FoundRepro[] => {
     const signature = signatures.find((one) => one.known === undefined)?.signature ?? '';
     return repro === undefined || known
       ? []
       : [{ system, world: 'real', group, repro, signature, ...origin }];
   });
   const simulated = hunts.flatMap(({ group, result: { system, failures } }) =>
-    failures.map(({ repro, signatures, invariant }): OpenRepro => {
+    failures.map(({ repro, signatures, invariant }): FoundRepro => {
       const signature = signatures?.[0] ?? invariant;
       return { system, world: 'sim', group, repro, signature, ...origin };
     }),
@@ -40,77 +53,86 @@ function foundIn({ runs, hunts, startedAt: foundAt, testDigest }: Campaign): Ope
   return [...simulated, ...real];
 }
 
-/**
- * Whether this campaign could have found the failure. A repro keeps its own options and faults, so
- * any other says nothing about what this campaign tests.
- */
-const isInScope = ({ group, testDigest }: OpenRepro, options: Scope): boolean =>
-  testDigest === testDigestOf(options) && (options.groups?.includes(group) ?? true);
-
-/**
- * The latest repro of each failure that no replay has closed, if its file still exists. `earlier`
- * has the latest campaign first.
- */
-export function openRepros(earlier: readonly StoredCampaign[], options: Scope): OpenRepro[] {
-  const { systems, worlds } = options;
-  const seen = new Set<string>();
-  const open = new Map<string, OpenRepro>();
-  for (const { folder, campaign } of earlier) {
-    const found = foundIn(campaign).map((one) => ({ ...one, status: 'failed' }));
-    for (const { status, ...one } of [...found, ...(campaign.replayed ?? [])]) {
-      const repro = resolve(folder, one.repro);
-      const isClosed = seen.has(repro) || status === 'passed' || status === 'known';
-      seen.add(repro);
-      if (isClosed || !systems.includes(one.system) || !worlds.includes(one.world)) continue;
-      const key = JSON.stringify([
-        one.system,
-        one.world,
-        one.signature || repro,
-        isInScope(one, options),
-      ]);
-      if (!open.has(key) && existsSync(repro)) open.set(key, { ...one, repro });
-    }
-  }
-  return [...open.values()];
-}
-
-async function conclusionsOf(
-  files: readonly string[],
-  store: string,
-  options: CampaignOptions,
-): Promise<readonly Conclusion[]> {
-  const { toxiproxy = 'auto', known, systemOptions, minutes } = options;
+function identityIn(file: string): Pick<FoundRepro, 'system' | 'signature'> {
   try {
-    const { result } = await replaySuite(files, {
-      ...pickFields(options, ['workers', 'network', 'ports', 'signal']),
-      ...withoutUndefined({ systemOptions, known: known === undefined ? known : [known].flat() }),
-      store,
-      toxiproxy,
-      variations: undefined,
-      // The campaign's own hunts are that search.
-      searches: false,
-      timeBudget: replaySeconds(minutes),
-    });
-    return result.repros;
+    const { spec, failure } = readRepro(file);
+    return { system: spec.system, signature: failure.signature ?? '' };
   } catch (error) {
-    // The campaign's own results must not be lost.
-    if (!(error instanceof BadInput || error instanceof HarnessFailure)) throw error;
-    return files.map(() => concludeFromError(error));
+    // Its replay reports the damage.
+    if (error instanceof BadInput) return { system: '', signature: '' };
+    throw error;
   }
 }
 
-/** `folder`: the campaign's, which gets the folder `replay`. */
-export async function replayOpen(
-  open: readonly OpenRepro[],
-  folder: string,
-  options: CampaignOptions,
-): Promise<CampaignReplay[]> {
-  const files = open.map(({ repro }) => repro);
-  const conclusions = await conclusionsOf(files, folder, options);
-  return open.map((one, at) => {
-    const { status, exitCode, detail } = conclusions[at] as Conclusion;
-    const repro = relative(folder, one.repro).split(sep).join('/');
-    const counts = status === 'failed' && isInScope(one, options);
-    return { ...one, repro, status, exitCode: counts ? exitCode : 0, detail };
+/** The repro files that campaign.json lacks, because it is damaged or its campaign was killed. */
+function unlistedIn({ folder, campaign }: CampaignFolder): FoundRepro[] {
+  if (campaign?.interrupted === false) return [];
+  const listed = new Set(
+    [
+      ...(campaign ? listedIn(campaign).map(({ repro }) => repro) : []),
+      ...(campaign?.runs.flatMap((run) => run.folder ?? []) ?? []),
+    ].map((path) => resolve(folder, path)),
+  );
+  const testDigest = campaign ? campaign.testDigest : unknownDigest;
+  const files = fs.globSync(['sim/*/*.repro.json', `real/*/*/${reproFile}`], { cwd: folder });
+  return files.sort().flatMap((repro): FoundRepro[] => {
+    const file = resolve(folder, repro);
+    if (listed.has(file) || listed.has(dirname(file))) return [];
+    const [world, part = ''] = repro.split(sep);
+    return [
+      {
+        ...identityIn(file),
+        world: world === 'sim' ? world : 'real',
+        group: part.replace(/-seed-.*/, ''),
+        repro,
+        foundAt: campaign?.startedAt ?? fs.statSync(file).mtime.toISOString(),
+        ...(testDigest && { testDigest }),
+      },
+    ];
   });
+}
+
+function mentionsIn(stored: CampaignFolder): Mention[] {
+  const { folder, campaign } = stored;
+  const found = [...(campaign ? listedIn(campaign) : []), ...unlistedIn(stored)];
+  const mention = (one: FoundRepro, status: Mention['status']): Mention => ({
+    found: { ...one, repro: resolve(folder, one.repro) },
+    status,
+    folder,
+    at: campaign?.startedAt ?? one.foundAt,
+    testDigest: campaign?.testDigest,
+  });
+  return [
+    ...found.map((one) => mention(one, 'found')),
+    ...(campaign?.replayed ?? []).map((one) => mention(one, one.status)),
+  ];
+}
+
+/** Whether a replay with this result closes its repro. */
+export const closes = ({ status }: Pick<Mention, 'status'>): boolean =>
+  status === 'passed' || status === 'known';
+
+/**
+ * The open repros, the latest first. A pass closes a repro for the options under which it was
+ * replayed, and for all if those had found it; without `testDigest`, any pass counts. A deleted
+ * repro is open until a campaign has reported that.
+ */
+export function openRepros(campaigns: Iterable<CampaignFolder>, testDigest?: string): OpenRepro[] {
+  const applies = (one: Mention): boolean =>
+    !closes(one) ||
+    testDigest === undefined ||
+    [testDigest, one.found.testDigest].includes(one.testDigest);
+  const mentions = Iterator.from(campaigns).flatMap(mentionsIn).filter(applies).toArray();
+  return [...Map.groupBy(mentions, ({ found }) => found.repro).values()]
+    .flatMap((all): OpenRepro[] => {
+      const { finds = [], replays = [] } = Object.groupBy(all, ({ status }) =>
+        status === 'found' ? 'finds' : 'replays',
+      );
+      const replay = replays.toSorted((a, b) => a.at.localeCompare(b.at)).at(-1);
+      const { found } = replay ?? (all[0] as Mention);
+      const isDeleted = replay?.status === 'error' && !fs.existsSync(found.repro);
+      if (isDeleted || (replay !== undefined && closes(replay))) return [];
+      return [{ found, recordedIn: [finds, replay ?? []].flat().map(({ folder }) => folder) }];
+    })
+    .toSorted((a, b) => b.found.foundAt.localeCompare(a.found.foundAt));
 }

@@ -121,7 +121,10 @@ export const campaignReplaySchema = z.strictObject({
   group: z.string(),
   testDigest: z.string().optional(),
   status: z.enum(['passed', 'known', 'failed', 'inconclusive', 'not-run', 'error']),
-  /** That of its failure, if it still fails and this campaign could have found it; otherwise 0. */
+  /**
+   * That of its failure if it still fails, and 2 if it got no result. It is 0 if this campaign
+   * could not have found it, or if its file was deleted.
+   */
   exitCode: z.int(),
   detail: z.string(),
 });

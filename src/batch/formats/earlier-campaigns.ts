@@ -1,26 +1,35 @@
-/** Finds the campaigns with which one is compared: those before it in the same directory. */
+/** Finds the other campaigns in a campaign's directory. */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { BadInput } from '#packages/core/errors';
-import { campaignFile } from '../file-names.ts';
+import { campaignFile, resultsFile } from '../file-names.ts';
 import type { Campaign } from './campaign.ts';
 import { readCampaign } from './merge-campaigns.ts';
 
-export interface StoredCampaign {
+export interface CampaignFolder {
   readonly folder: string;
-  readonly campaign: Campaign;
+  /** Undefined if its campaign.json is missing, damaged or of a later format. */
+  readonly campaign: Campaign | undefined;
 }
 
 const campaignsMax = 7;
 
 const byName = new Intl.Collator('en', { numeric: true }).compare;
 
-/** One that is unreadable, or of a later version, must not cost this one its report. */
+/** Yields the folders that are those of campaigns. It holds only one result at a time. */
+export function* campaignsIn(folders: Iterable<string>): Generator<CampaignFolder> {
+  for (const folder of folders) {
+    const has = (name: string): boolean => existsSync(join(folder, name));
+    if (has(campaignFile) || (has(resultsFile) && ['sim', 'real'].some(has)))
+      yield { folder, campaign: readable(folder) };
+  }
+}
+
 function readable(folder: string): Campaign | undefined {
   try {
-    return existsSync(join(folder, campaignFile)) ? readCampaign(folder).campaign : undefined;
+    return readCampaign(folder).campaign;
   } catch (error) {
     if (error instanceof BadInput) return undefined;
     throw error;
@@ -46,16 +55,32 @@ function namesIn(directory: string): string[] {
   }
 }
 
-/** The latest first. A store names its folders by their time, so later names need not be read. */
-export function earlierCampaigns(folder: string, campaign: Campaign): StoredCampaign[] {
+/** The other folders in the same directory, the latest first, since a store names them by time. */
+function foldersBeside(folder: string, keeps: (order: number) => boolean): string[] {
   const [parent, own] = [dirname(resolve(folder)), basename(resolve(folder))];
-  const names = namesIn(parent).filter((name) => byName(name, own) < 0);
-  const found: StoredCampaign[] = [];
-  for (const name of names.sort(byName).reverse()) {
-    const other = readable(join(parent, name));
-    if (other !== undefined && isEarlier(other, campaign))
-      found.push({ folder: join(parent, name), campaign: other });
-    if (found.length === campaignsMax) break;
+  return namesIn(parent)
+    .filter((name) => name !== 'latest' && keeps(byName(name, own)))
+    .sort((a, b) => byName(b, a))
+    .map((name) => join(parent, name));
+}
+
+/** All other campaigns in the same directory. Names in local time may not be in order. */
+export const campaignsBeside = (folder: string): Iterable<CampaignFolder> =>
+  campaignsIn(foldersBeside(folder, (order) => order !== 0));
+
+/**
+ * The campaigns with which one is compared, the latest first, and the folders among them that
+ * cannot be read.
+ */
+export function earlierCampaigns(
+  folder: string,
+  campaign: Campaign,
+): { readonly campaigns: readonly Campaign[]; readonly unreadable: readonly string[] } {
+  const [campaigns, unreadable]: [Campaign[], string[]] = [[], []];
+  for (const other of campaignsIn(foldersBeside(folder, (order) => order < 0))) {
+    if (other.campaign === undefined) unreadable.push(other.folder);
+    else if (isEarlier(other.campaign, campaign)) campaigns.push(other.campaign);
+    if (campaigns.length === campaignsMax) break;
   }
-  return found;
+  return { campaigns, unreadable };
 }

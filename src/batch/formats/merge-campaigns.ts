@@ -110,14 +110,27 @@ function programDigestIn(parts: readonly Campaign[]): string | undefined {
   return digests.length === 1 ? digests[0] : undefined;
 }
 
-/** Several parts may have replayed one repro, and a failure in any of them counts. */
-const joinedReplays = (all: readonly CampaignReplay[]): CampaignReplay[] =>
-  [...Map.groupBy(all, ({ repro }) => repro).values()].flatMap(
-    (same) =>
-      same.find(({ exitCode }) => exitCode !== 0) ??
-      same.find(({ status }) => status === 'failed') ??
-      same.slice(0, 1),
+/** The results of one repro, beginning with the one that tells most. */
+const statusOrder = ['failed', 'passed', 'known', 'inconclusive', 'error', 'not-run'];
+
+/**
+ * Several parts may have replayed one repro, and a failure in any of them counts. A repro that one
+ * part has found is no earlier one.
+ */
+function joinedReplays(parts: readonly Campaign[]): CampaignReplay[] {
+  const own = new Set(
+    parts
+      .flatMap(({ runs, hunts }) => [...runs, ...hunts.flatMap(({ result }) => result.failures)])
+      .map(({ repro }) => repro),
   );
+  const all = parts
+    .flatMap(({ replayed = [] }) => replayed.filter(({ repro }) => !own.has(repro)))
+    .toSorted(
+      (a, b) =>
+        statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status) || b.exitCode - a.exitCode,
+    );
+  return [...Map.groupBy(all, ({ repro }) => repro).values()].flatMap((same) => same.slice(0, 1));
+}
 
 /**
  * All paths must be relative to one folder. The result is inconclusive without all shards of
@@ -139,7 +152,7 @@ export function mergeCampaigns(
     ]),
   );
   const expectedGroups = union([groups, ...parts.map((part) => part.expectedGroups ?? [])]);
-  const replayed = joinedReplays(parts.flatMap((part) => part.replayed ?? []));
+  const replayed = joinedReplays(parts);
   const { testDigest } = first;
   const programDigest = programDigestIn(parts);
   const total = (of: (part: Campaign) => number): number =>

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { campaignSheet } from '#reports/campaign/sheet';
 import { campaignConsole } from '#reports/campaign/text';
-import { openRepros } from '#src/batch/chaos/open-repros';
 import { testDigestOf } from '#src/batch/chaos/options';
+import { replayOpen, reprosToReplay } from '#src/batch/chaos/replay-earlier';
 import { summaryOf } from '#src/batch/chaos/summary/summary';
 import { mergeCampaigns, rebased } from '#src/batch/formats/merge-campaigns';
 import { campaign, huntOf, run } from './support.ts';
@@ -41,32 +41,37 @@ describe('the repros of earlier campaigns', () => {
   });
   after(() => rmSync(store, { recursive: true }));
 
-  /** The first night comes first. */
-  function openAfter(nights: object[], tonight = {}): string[] {
+  /** The repros that are replayed if all still fail. The first night comes first. */
+  async function openAfter(nights: object[], tonight = {}): Promise<string[]> {
     const earlier = nights.map((of, at) => ({
       folder: join(store, String(at + 1)),
-      campaign: campaign(of),
+      campaign: campaign({ startedAt: `2026-01-0${at + 1}`, ...of }),
     }));
     const options = { systems: ['raft'], worlds: ['sim', 'real'], ...tonight };
-    return openRepros(earlier.toReversed(), options).map(({ repro }) => relative(store, repro));
+    const replayed = [];
+    await replayOpen(reprosToReplay(earlier, options), store, options, async (files) => {
+      replayed.push(...files);
+      return files.map(() => ({ status: 'failed', exitCode: 1, detail: '' }));
+    });
+    return replayed.map((file) => relative(store, file));
   }
 
-  it('are open until they pass or are known, also beyond the campaigns that are read', () => {
+  it('are open until they pass or are known, also beyond the campaigns that are read', async () => {
     for (const status of ['failed', 'inconclusive', 'not-run', 'error']) {
-      assert.deepEqual(openAfter([failing, replayOf(status)]), [`1/${simulated}`]);
-      assert.deepEqual(openAfter([{}, replayOf(status)]), [`1/${simulated}`]);
+      assert.deepEqual(await openAfter([failing, replayOf(status)]), [`1/${simulated}`]);
+      assert.deepEqual(await openAfter([{}, replayOf(status)]), [`1/${simulated}`]);
     }
     for (const status of ['passed', 'known'])
-      assert.deepEqual(openAfter([failing, replayOf(status), {}]), []);
+      assert.deepEqual(await openAfter([failing, replayOf(status), {}]), []);
   });
 
-  it("are the latest of each failure, in tonight's systems and worlds, if the file exists", () => {
-    assert.deepEqual(openAfter([failing, failing]), [`2/${simulated}`]);
-    assert.deepEqual(openAfter([{}, {}, failing]), []);
-    assert.deepEqual(openAfter([failing], { systems: ['paxos'] }), []);
+  it("are the latest of each failure, in tonight's systems and worlds, if the file exists", async () => {
+    assert.deepEqual(await openAfter([failing, failing]), [`2/${simulated}`]);
+    assert.deepEqual(await openAfter([{}, {}, failing]), []);
+    assert.deepEqual(await openAfter([failing], { systems: ['paxos'] }), []);
     const real = { runs: [run({ exitCode: 1, repro: 'real.json' })] };
-    assert.deepEqual(openAfter([real]), ['1/real.json']);
-    assert.deepEqual(openAfter([real], { worlds: ['sim'] }), []);
+    assert.deepEqual(await openAfter([real]), ['1/real.json']);
+    assert.deepEqual(await openAfter([real], { worlds: ['sim'] }), []);
   });
 
   it('keep their paths in a merge, in which a failure counts', () => {
@@ -78,16 +83,19 @@ describe('the repros of earlier campaigns', () => {
     assert.deepEqual(mergeCampaigns(parts, '').replayed, replayed);
   });
 
-  it('are not replaced by a later one that tonight could not have found', () => {
+  it('are not replaced by a later one that tonight could not have found', async () => {
     const testDigest = testDigestOf({});
     const own = { ...failing, testDigest };
     const both = [`2/${simulated}`, `1/${simulated}`];
-    assert.deepEqual(openAfter([own, own]), [`2/${simulated}`]);
+    assert.deepEqual(await openAfter([own, own]), [`2/${simulated}`]);
     for (const other of [{ systemOptions: { preVote: false } }, { workload: 'set' }])
-      assert.deepEqual(openAfter([own, { ...failing, testDigest: testDigestOf(other) }]), both);
-    assert.deepEqual(openAfter([own, failing]), both);
+      assert.deepEqual(
+        await openAfter([own, { ...failing, testDigest: testDigestOf(other) }]),
+        both,
+      );
+    assert.deepEqual(await openAfter([own, failing]), both);
     const links = { testDigest, hunts: [{ ...failing.hunts[0], group: 'links' }] };
-    assert.deepEqual(openAfter([links, own], { groups: ['links'] }), both);
+    assert.deepEqual(await openAfter([links, own], { groups: ['links'] }), both);
   });
 
   it('fail the campaign if they still fail, and are not called fixed without a pass', () => {

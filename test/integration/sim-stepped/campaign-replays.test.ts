@@ -26,9 +26,8 @@ describe('a campaign after one that failed', () => {
     assert.match(again, /The repro of \S+ from \S+ still fails/);
     assert.doesNotMatch(again, /affect\s+the\s+exit/);
     edit('raft.ts', "throw Error('bug')", '');
-    // Both failing campaigns have left a repro, and each night replays the latest open one.
-    for (const _ of [1, 2])
-      assert.match(await night('links', 0), /No failure.*The repro of \S+ from .* passes now/s);
+    // Both failing campaigns have left a repro.
+    assert.match(await night('links', 0), /No failure(.*The repro of \S+ from .* passes now){2}/s);
     assert.doesNotMatch(await night('links', 0), /repro of/);
   });
 });

@@ -17,12 +17,12 @@ import type { Campaign } from '../../formats/campaign.ts';
 import { earlierCampaigns } from '../../formats/earlier-campaigns.ts';
 import { summaryOf } from './summary.ts';
 
-export const summaryIn = (folder: string, campaign: Campaign): CampaignReportData =>
-  summaryOf(
-    campaign,
-    shortPath(folder),
-    earlierCampaigns(folder, campaign).map((one) => one.campaign),
-  );
+export function summaryIn(folder: string, campaign: Campaign): CampaignReportData {
+  const { campaigns, unreadable } = earlierCampaigns(folder, campaign);
+  const data = summaryOf(campaign, shortPath(folder), campaigns);
+  if (unreadable.length === 0) return data;
+  return { ...data, trend: { ...data.trend, unreadable: unreadable.map((one) => shortPath(one)) } };
+}
 
 /** Writes campaign.json, report.html and summary.md. Throws HarnessFailure when it cannot. */
 export function renderCampaign(
