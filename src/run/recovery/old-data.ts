@@ -181,9 +181,8 @@ export async function probeOldData(
   const { sentinel, spec, workload } = given.run;
   const repeatsFinalReads = step !== 'healed' && spec.workloadVersion !== undefined;
   if (!sentinel?.isStored && !repeatsFinalReads) return true;
-  // A store in memory is not meant to keep its data through a kill.
-  if (injectedKinds(given).some((kind) => isExcluded(kind, [spec.system], spec.systemOptions)))
-    return true;
+  // A membership change may restart a node, which a store in memory is not meant to survive.
+  if (injectedKinds(given).includes('membership') && isExcluded('kill', [spec.system])) return true;
   const mayBeStale =
     workload.finalReads?.mayBeStale === true || allowsStaleReads(spec.consistencyModels);
   // A stale replica may need the absent nodes to catch up.

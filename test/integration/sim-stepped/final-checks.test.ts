@@ -92,7 +92,7 @@ describe('the final checks of stepped nodes', () => {
   });
 
   it('fail a hunt of nodes whose timeouts are not random, without an excuse', async () => {
-    const line = 'hunt --seed 36 --runs 1 --workers 1 --shrink-budget 0';
+    const line = 'hunt --nodes 3 --nemesis kill --runs 20 --workers 1 --shrink-budget 0';
     const output = await run(line, 3, [['10 + 10 * Math.random()', '15']]);
     assert.doesNotMatch(output, /long-steps/);
   });

@@ -49,7 +49,9 @@ function turnOfSeed(seed: number): number | undefined {
 /** Each situation once, and then the further turns, evenly spread. */
 function roundOf(names: readonly SituationName[], setting: Setting): SituationName[] {
   const isShipped = adapterOf(setting.subject.system) !== undefined && !hasOwnAdapter(setting);
-  const column = setting.world === 'real' ? 'real' : isShipped ? 'shipped' : 'own';
+  const [own, shipped] =
+    setting.world === 'real' ? (['ownReal', 'real'] as const) : (['own', 'shipped'] as const);
+  const column = isShipped ? shipped : own;
   const further = names.flatMap((name) => {
     const count = (situations[name].turns?.[column] ?? 1) - 1;
     return upTo(count).map((i) => ({ name, at: (i + 0.5) / count }));

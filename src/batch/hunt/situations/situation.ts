@@ -22,9 +22,10 @@ export interface Situation {
   readonly sequence?: string;
   /**
    * How many tests in each round; by default one. In simulation a user's protocol gets most, and a
-   * shipped server's storage, where its known bugs are.
+   * shipped server's storage, where its known bugs are. `ownReal` and `real` tell them apart on
+   * real clusters.
    */
-  readonly turns?: Partial<Record<'own' | 'shipped' | 'real', number>>;
+  readonly turns?: Partial<Record<'own' | 'shipped' | 'ownReal' | 'real', number>>;
   /**
    * It is added to one in so many tests of other situations. `long` excludes those that are brief
    * or have their own `faults`, and `swarm` the latter and election tests.

@@ -125,7 +125,7 @@ const table = {
     bugs: ['deposed-reads'],
     needs: [need.isolation],
     test: { ...ofElections, finalChecks: { replication: 1, survivors: 2 } },
-    turns: { own: 28, shipped: 3, real: 6 },
+    turns: { own: 28, shipped: 3, ownReal: 6, real: 3 },
     isReached: is.some(shows.staleRead()),
   },
   operations: {
@@ -134,7 +134,7 @@ const table = {
       ...ofElections,
       finalChecks: { replication: 1, transfers: 1, reconfiguration: 3, pauses: 5 },
     },
-    turns: { own: 16, real: 3 },
+    turns: { own: 16, ownReal: 3, real: 2 },
   },
   // A comparison of the replicas shows an entry that was skipped or applied twice.
   maintenance: {
