@@ -97,6 +97,10 @@ export const excuseTable = {
     cause: 'only one node applied the committed entries, even after further writes',
     remedy: 'unless the design has a single learner, its followers never learn what is committed',
   },
+  'sparse-log': {
+    cause: 'a voter seemed to lag, but no log showed each acknowledged write',
+    remedy: 'print and flush a line of `events.apply` for every entry',
+  },
   'higher-ballot': {
     cause: 'a voter that had promised a higher ballot than the others did not catch up',
     remedy: 'let an acceptor tell a leader that its ballot is too low',
@@ -107,7 +111,8 @@ export const excuseTable = {
       'lengthen their shortest timeout or lease, or lower `electionTimeoutMs` to five times that',
   },
   'rotating-leader': {
-    cause: 'a calm cluster kept changing its leader, but so slowly that this may be its design',
+    cause:
+      'a calm cluster kept holding elections, but changed its leader so rarely that this may be its design',
     remedy: 'declare `stableLeader: true` or `false` in the adapter',
   },
   'real-clock': {

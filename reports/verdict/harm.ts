@@ -158,12 +158,7 @@ export function harmOf(checkers: Checkers, history: History = []): Harm | undefi
 }
 
 /** The liveness properties whose violation means that clients were not served. */
-const outages = new Set([
-  'healed-cluster-serves',
-  'data-is-readable',
-  'calm-majority-serves',
-  'requests-are-answered',
-]);
+const outages = new Set(['healed-cluster-serves', 'data-is-readable', 'calm-majority-serves']);
 
 export interface Stall {
   /** The liveness property. */

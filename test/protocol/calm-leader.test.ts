@@ -19,10 +19,23 @@ describe('a calm cluster', () => {
     assert.deepEqual(Object(observation).counts, { 'idle periods': 1, 'periods with requests': 1 });
   });
 
-  it('fails if it keeps electing, even the same node, and even if only its logs show that', async () => {
+  it('is excused if its leader only renews its term, unless others take over too', async () => {
+    const renewing =
+      (tenure) =>
+      (timeouts, writesAt): [string, number] => [
+        rotating(tenure)(timeouts, writesAt)[0],
+        1 + Math.floor(timeouts),
+      ];
+    assert.equal(await outcomeOf(sameNode), 'rotating-leader');
+    assert.equal(await outcomeOf(sameNode, { logsOnly: true }), 'rotating-leader');
+    assert.equal(await outcomeOf(renewing(8)), 'rotating-leader');
+    assert.match(await outcomeOf(renewing(3)), /at least 40 elections/);
+  });
+
+  it('fails with `stableLeader` if it keeps electing the same node, even if only its logs show that', async () => {
     for (const logsOnly of [false, true]) {
       assert.match(
-        await outcomeOf(sameNode, { logsOnly }),
+        await outcomeOf(sameNode, { logsOnly, adapter: { stableLeader: true } }),
         /without requests, there were at least 20 elections in 40 .*first leader: n1 in term 1; last: n1 in term 21/,
       );
     }

@@ -16,7 +16,7 @@ import { coverageFields } from '#src/batch/formats/hunt-coverage';
 import { runInLoop } from '#src/batch/hunt/loop-modes';
 import { refusalIn } from '#src/batch/hunt/situations/refusal';
 import { runConfirmingStalls } from '#src/run/loop/confirm-stall';
-import { probeIdleReplica } from '#src/run/recovery/replication';
+import { probeIdleReplica } from '#src/run/recovery/replicas/replication';
 import { finalClaims } from '#src/run/rules/claims';
 import { leasesExpire } from '#src/run/rules/leases';
 import { followersApply, nodesEndAlike } from '#src/run/rules/replication';
@@ -440,6 +440,14 @@ const rows: Record<
   'distinguished-learner': [
     (isBug) => afterCatchingUp({ n1: 5, n2: isBug ? 5 : -1, n3: -1 }),
     'catch-up: distinguished-learner (n2,n3)',
+    'nodes-end-alike',
+  ],
+  'sparse-log': [
+    (isBug) => {
+      const onWait = (indices) => isBug && indices.set('n1', indices.get('n1') + 1);
+      return afterCatchingUp({ n1: 5, n2: 5, n3: 4 }, {}, { areLogged: true, onWait });
+    },
+    'catch-up: sparse-log (n3)',
     'nodes-end-alike',
   ],
   'higher-ballot': [

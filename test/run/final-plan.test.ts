@@ -8,8 +8,8 @@ const stepped = { requests, hasLog: false, appliedIndices: () => new Map() };
 const inHunt = { world: 'sim', sim: { shortFinalPhase: true } };
 
 const start = 'service failed-joins unread-keys';
-const ofPrograms = 'refusing-nodes failed-operations service-again read-back old-data members';
-const minimal = 'one-write failed-joins unread-keys members voters final-checks';
+const probes = 'refusing-nodes failed-operations service-again read-back old-data members';
+const minimal = 'one-write failed-joins unread-keys members voters final-checks answers';
 
 /** The title, the environment, the test, the running system, and the expected part of the plan. */
 const cases: [string, string, object, object, object][] = [
@@ -17,13 +17,13 @@ const cases: [string, string, object, object, object][] = [
     'a simulated built-in algorithm',
     'simulated-built-in',
     { system: 'raft', world: 'sim' },
-    {},
+    { liveness: { inspect: () => undefined } },
     {
       limits: 'strict',
       operations: 'exact',
       promptsNewLeader: false,
       probesAfterTimeout: true,
-      steps: `${start} service-again old-data members convergence idle-leader final-checks inspection`,
+      steps: `${start} ${probes} convergence idle-leader final-checks inspection answers`,
     },
   ],
   [
@@ -36,7 +36,7 @@ const cases: [string, string, object, object, object][] = [
       operations: 'best-effort',
       promptsNewLeader: true,
       probesAfterTimeout: false,
-      steps: `${start} service-again old-data members convergence final-checks inspection`,
+      steps: `${start} ${probes} convergence final-checks answers`,
     },
   ],
   [
@@ -49,7 +49,7 @@ const cases: [string, string, object, object, object][] = [
       sweep: 'every-node',
       omitsSweptReads: false,
       wakesOnResponse: false,
-      steps: `${start} ${ofPrograms} convergence final-checks inspection`,
+      steps: `${start} ${probes} convergence final-checks answers`,
     },
   ],
   [
@@ -57,7 +57,14 @@ const cases: [string, string, object, object, object][] = [
     'real',
     {},
     { requests: [{ f: 'read' }], hasLog: false },
-    { steps: `${start} workload-write ${ofPrograms} final-checks inspection` },
+    { steps: `${start} workload-write ${probes} final-checks answers` },
+  ],
+  [
+    'a network that keeps losing packets',
+    'simulated-program',
+    { world: 'sim', sim: { network: { loss: 0.1 } } },
+    { requests, hasLog: false },
+    { steps: `${start} ${probes} final-checks` },
   ],
   [
     'a simulated program in a hunt',
@@ -93,7 +100,7 @@ const cases: [string, string, object, object, object][] = [
     stepped,
     {
       sweep: 'serving-nodes',
-      steps: `${start} ${ofPrograms} voters final-checks members voters inspection`,
+      steps: `${start} ${probes} voters final-checks members voters answers`,
     },
   ],
   [
@@ -138,7 +145,7 @@ describe('the plan of the final phase', () => {
       const plan = finalPlanOf({
         spec,
         workload: workloadOf({ spec }),
-        stage: { environment, system },
+        stage: { environment, system, liveness: Object(system).liveness ?? {} },
       });
       assert.partialDeepStrictEqual({ ...plan, steps: plan.steps.join(' ') }, expected);
     });

@@ -295,6 +295,11 @@ const table = [
     probed({ ...commits, owing: ['n3'] }),
   ],
   [
+    'requests-are-answered',
+    'only by repeated losses',
+    ...[3, 4].map((lost) => probed({ kind: 'answers', node: 'n1', sent: 40, lost, ...time })),
+  ],
+  [
     'calm-leader-stays',
     'by a second change, in the records of an earlier release',
     ...['n2', 'n3'].map((last) => ({

@@ -1,7 +1,8 @@
-/** The manual's table of rules, by kind of system. */
+/** The manual's table of rules, and of the evidence that they need. */
 
 import { exitCodes } from '#packages/core/errors';
 import { rules } from '#src/run/rules/all';
+import { evidenceKinds } from '#src/run/rules/evidence';
 import type { Rule } from '#src/run/rules/rule';
 import { code, table } from './markdown.ts';
 
@@ -12,31 +13,27 @@ const codes: Readonly<Record<Rule['otherwise'], number>> = {
   idle: exitCodes.unknown,
 };
 
-function scopeOf({ limit, finalChecks }: Rule): string {
-  const systems = limit?.to ?? 'all';
-  return finalChecks ? `${systems}, with ${finalChecks.map(code).join(' or ')}` : systems;
+function needsOf({ needs, finalChecks }: Rule): string {
+  const evidence = needs?.join(' or ') ?? 'responses';
+  return finalChecks ? `${evidence}, with ${finalChecks.map(code).join(' or ')}` : evidence;
 }
 
 export function ruleTables(): string {
-  const limited = Map.groupBy(
-    rules.filter(({ limit }) => limit !== undefined),
-    ({ limit }) => limit?.reason ?? '',
-  );
   return [
     table(
-      ['Rule', 'Requires', 'Assumes', 'Checked for', 'Otherwise', 'Exit code'],
+      ['Rule', 'Requires', 'Assumes', 'Evidence', 'Otherwise', 'Exit code'],
       rules.map((rule) => [
         code(rule.name),
         rule.requires,
         rule.assumes,
-        scopeOf(rule),
+        needsOf(rule),
         rule.otherwise === 'idle' ? 'inconclusive; a hunt skips the test' : rule.otherwise,
         String(codes[rule.otherwise]),
       ]),
     ),
     table(
-      ['Not checked everywhere', 'Reason'],
-      [...limited].map(([reason, same]) => [same.map(({ name }) => code(name)).join(', '), reason]),
+      ['Evidence', 'A run has it if'],
+      Object.entries(evidenceKinds).map(([name, { source }]) => [name, source]),
     ),
   ].join('\n\n');
 }

@@ -187,6 +187,7 @@ export async function startAdapter(
     world,
     statuses,
     loggedProgress: () => new Map(cluster.events.recorder.progress),
+    isCaughtUp: (node) => cluster.events.recorder.isCaughtUp(node),
     hasLog: withLog.length === context.nodes.length,
     nodes: [...cluster.nodes.values()],
     linkTraffic: async () => ({ unit: 'byte', sent: simulation.network.sentBytes() }),

@@ -21,7 +21,7 @@ interface Leadership {
 }
 
 /** Statuses come first, because they have terms. Some systems only log their leaders. */
-async function leaderships({ core, run }: Recovery): Promise<Leadership[]> {
+export async function leaderships({ core, run }: Recovery): Promise<Leadership[]> {
   const { system } = run.stage;
   const statuses = (await core.statuses()).filter(({ role }) => role === 'leader');
   const leaders =
@@ -54,13 +54,17 @@ async function watch(
   const { clock, signal } = recovery.core;
   const fromNs = clock.nowNs();
   const first = await leaderships(recovery);
-  let [known, elections] = [first, 0];
-  const isNew = ({ node, label }: Leadership): boolean =>
-    !known.some((one) => (isUnderLoad ? one.node === node : one.label === label));
+  let [known, elections, renewals] = [first, 0, 0];
+  const isNew =
+    (field: keyof Leadership) =>
+    (now: Leadership): boolean =>
+      !known.some((one) => one[field] === now[field]);
   while (clock.nowNs() < fromNs + timeouts * recovery.electionTimeoutMs * 1e6) {
     if (!(await pass(known[0]?.node)) || signal.aborted) return undefined;
     const now = await leaderships(recovery);
-    if (now.some(isNew)) elections += 1;
+    const isRenewal = !isUnderLoad && !now.some(isNew('node')) && now.some(isNew('label'));
+    if (isRenewal) renewals += 1;
+    if (isRenewal || now.some(isNew('node'))) elections += 1;
     if (now.length > 0) known = now;
   }
   recovery.record({
@@ -68,6 +72,7 @@ async function watch(
     before: first[0]?.label ?? 'none',
     after: known[0]?.label ?? 'none',
     elections,
+    ...(renewals > 0 && { renewals }),
     ...(isUnderLoad && { isUnderLoad }),
     fromNs,
     untilNs: clock.nowNs(),

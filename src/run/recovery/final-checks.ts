@@ -9,7 +9,7 @@ import { serviceRequests } from './node-probes.ts';
 import { probeReconfiguration, probeTransfers } from './operations.ts';
 import { type OutageCheck, probeOutages } from './outages.ts';
 import type { Recovery } from './recovery.ts';
-import { probeReplication } from './replication.ts';
+import { probeReplication } from './replicas/replication.ts';
 import { recordSurvival } from './survivors.ts';
 
 /** Resolves with whether to go on, or with why it had nothing to check. */

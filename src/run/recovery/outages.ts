@@ -12,7 +12,6 @@ import { known } from '../spec/known.ts';
 import { isExcluded, possibleKinds } from '../spec/possible-faults.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn, type TestSpec } from '../spec/spec.ts';
-import { currentGoal, type Goal, probeCatchUp, probeNextEntry } from './catch-up.ts';
 import { isolate } from './isolation.ts';
 import { withRecoveryLimit } from './limit.ts';
 import { hasUnfinishedChange } from './members.ts';
@@ -20,6 +19,7 @@ import { probeNodes, wait } from './node-probes.ts';
 import { probeOldData } from './old-data.ts';
 import { requestFutileTransfer } from './operations.ts';
 import type { Recovery } from './recovery.ts';
+import { currentGoal, type Goal, probeCatchUp, probeNextEntry } from './replicas/catch-up.ts';
 
 const owner = 'final check';
 

@@ -6,10 +6,12 @@ import type { StallLimits } from '../../system-kind/stall.ts';
 import { hasMinimalFinalPhase } from '../../system-kind/step-loop.ts';
 import type { Session } from '../../system-kind/system.ts';
 import { systems } from '../../systems/index.ts';
-import type { RunningTest } from '../execute/running-test.ts';
-import { appliesTo } from '../rules/all.ts';
-import { failedOperationsRecover, followersServe, writesAreVisible } from '../rules/service.ts';
+import { type EvidenceName, isCheckable } from '../rules/evidence.ts';
+import { callsReturn, followersApply } from '../rules/replication.ts';
+import type { Rule } from '../rules/rule.ts';
+import { followersServe, writesAreVisible } from '../rules/service.ts';
 import { known } from '../spec/known.ts';
+import { evidenceOf, type ObservedTest as Test } from './evidence.ts';
 import { isWriteOnce, newDecision, withNewKeys } from './requests/write-once.ts';
 
 /** The name of a step of the final plan. `steps.ts` has the function of each. */
@@ -30,7 +32,8 @@ export type StepName =
   | 'idle-leader'
   | 'voters'
   | 'final-checks'
-  | 'inspection';
+  | 'inspection'
+  | 'answers';
 
 /** The final reads, which are part of the history. */
 interface Reads {
@@ -64,8 +67,8 @@ interface Probes {
   readonly connect: Session['connect'];
   /** One request of each kind that the system must serve. */
   readonly requests: readonly Invocation[];
-  /** Whether the nodes' statuses have commit indices. */
-  readonly reportsCommits: boolean;
+  /** What the rules can use in this run. */
+  readonly evidence: readonly EvidenceName[];
 }
 
 /** What a test reads, probes and expects after its faults have healed. */
@@ -77,8 +80,6 @@ export interface FinalPlan extends Reads, Expectations, Probes {
   /** Whether the last response ends a wait for probes at once, instead of at the next poll. */
   readonly wakesOnResponse: boolean;
 }
-
-type Test = Pick<RunningTest, 'spec' | 'workload' | 'stage'>;
 
 /**
  * A single test is `full`. A hunt's tests are `reduced`, which omits redundant reads. In the step
@@ -103,7 +104,7 @@ function readsOf({ spec, workload, stage }: Test, extent: Extent): Reads {
     : { clients: 'all', sweep: 'serving-nodes', omitsSweptReads };
 }
 
-/** Simulated built-in algorithms have a known design, and waiting for them costs little. */
+/** Nodes whose memory Dissent can read have a known design, and waiting for them costs little. */
 const ofKnownDesign: Expectations = {
   limits: 'strict',
   operations: 'exact',
@@ -118,47 +119,52 @@ const ofAnyDesign: Expectations = {
   probesAfterTimeout: false,
 };
 
-function probesOf({ spec, stage: { system } }: Test): Probes {
+function probesOf(test: Test): Probes {
+  const { spec } = test;
+  const { system } = test.stage;
   const kind = known(systems, 'system', spec.system);
   const decides = isWriteOnce(spec, system);
   return {
     isWriteOnce: decides,
     connect: decides ? withNewKeys(system) : (node) => system.connect(node),
     requests: decides ? [newDecision] : (system.requests ?? kind.requests ?? []),
-    reportsCommits: system.hasLog ?? kind.hasLog ?? kind.leaderless !== true,
+    evidence: evidenceOf(test),
   };
 }
 
 const when = (condition: boolean, ...steps: StepName[]): StepName[] => (condition ? steps : []);
 
-function stepsOf({ spec, stage }: Test, extent: Extent, probes: Probes): StepName[] {
-  const voters = when(stage.system.appliedIndices !== undefined, 'voters');
-  const hasOwnClients = stage.system.openCalls !== undefined;
-  const recovered: StepName[] = [...when(hasOwnClients, 'calls'), 'failed-joins', 'unread-keys'];
+function stepsOf({ spec }: Test, extent: Extent, probes: Probes): StepName[] {
+  const { evidence } = probes;
+  const forRule = (rule: Rule, step: StepName) => when(isCheckable(rule, evidence), step);
+  const given = (name: EvidenceName, step: StepName) => when(evidence.includes(name), step);
+  const voters = forRule(followersApply, 'voters');
+  const recovered: StepName[] = [...forRule(callsReturn, 'calls'), 'failed-joins', 'unread-keys'];
+  const answers = given('reliable links', 'answers');
   // One write suffices, because the final reads have shown that every node's clients are served.
   if (extent === 'minimal')
-    return ['one-write', ...recovered, 'members', ...voters, 'final-checks'];
-  const repeatsWorkload = appliesTo(failedOperationsRecover, spec);
+    return ['one-write', ...recovered, 'members', ...voters, 'final-checks', ...answers];
   // A system with a key for probes has two requests: a write and a read.
   const hasProbeKey = probes.isWriteOnce || probes.requests.length >= 2;
   return [
     'service',
     ...recovered,
-    ...when(repeatsWorkload && !hasProbeKey, 'workload-write'),
-    // A program's own client chooses its node.
-    ...when(appliesTo(followersServe, spec) && !hasOwnClients, 'refusing-nodes'),
-    ...when(repeatsWorkload, 'failed-operations'),
+    ...when(!hasProbeKey, 'workload-write'),
+    ...forRule(followersServe, 'refusing-nodes'),
+    'failed-operations',
     'service-again',
-    ...when(appliesTo(writesAreVisible, spec), 'read-back'),
+    ...forRule(writesAreVisible, 'read-back'),
     'old-data',
     'members',
-    ...when(probes.reportsCommits, 'convergence'),
-    ...when(stage.environment === 'simulated-built-in', 'idle-leader'),
+    ...given('commit indices', 'convergence'),
+    // Calm periods are long, so other nodes get them only in the final check `idle`.
+    ...given('node memory', 'idle-leader'),
     // Voters come before the final checks too, whose faults may repair one that is stuck.
     ...voters,
     'final-checks',
     ...when(spec.finalChecks !== undefined, 'members', ...voters),
-    'inspection',
+    ...given('node memory', 'inspection'),
+    ...answers,
   ];
 }
 
@@ -168,7 +174,7 @@ export function finalPlanOf(test: Test): FinalPlan {
   const probes = probesOf(test);
   return {
     ...readsOf(test, extent),
-    ...(test.stage.environment === 'simulated-built-in' ? ofKnownDesign : ofAnyDesign),
+    ...(probes.evidence.includes('node memory') ? ofKnownDesign : ofAnyDesign),
     ...probes,
     steps: stepsOf(test, extent, probes),
     assumesProbeKey: extent === 'minimal' || probes.isWriteOnce,

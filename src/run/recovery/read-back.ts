@@ -4,7 +4,6 @@ import { inspect } from 'node:util';
 import { isOnlyEventual } from '#checkers/consistency';
 import type { Invocation } from '#packages/core/history/operation';
 import type { Marker } from '#workloads/native';
-import { alwaysWrites } from '../rules/activity.ts';
 import { requestsOf } from '../rules/probes.ts';
 import { fewestInvisibleWrites } from '../rules/service.ts';
 import type { Recovery } from './recovery.ts';
@@ -19,9 +18,6 @@ const excerptLength = 100;
 /** Formats a result in one short line. */
 export const excerptOf = (result: unknown): string =>
   inspect(result, { breakLength: Infinity }).slice(0, excerptLength);
-
-/** These reads need not show the latest write, because they return one batch. */
-const partialReads = ['poll', 'drain'];
 
 /**
  * Writes new values until a read shows one of them, or one of `accepted`. Resolves with the number
@@ -66,14 +62,18 @@ async function readBackAt(
   }
 }
 
+/** Whether the marker's read returns one batch, and so need not show the latest write. */
+export const isPartial = ({ read }: Marker<unknown>): boolean =>
+  ['poll', 'drain'].includes((read as Invocation).f);
+
 /**
- * Writes values, and records whether each node that acknowledged one can read it back. Always
- * resolves with true.
+ * Returns the requests with which a probe can read back its own writes, if there are any. `writers`
+ * are the nodes that have served the key of the probes; without them it is a key of the workload.
  */
-export async function probeReadBack(recovery: Recovery): Promise<boolean> {
-  const { run, evidence, own, core, plan } = recovery;
-  const { spec, workload, stage } = run;
-  if (!alwaysWrites(spec, workload)) return true;
+export function markerOf({ run: { spec, stage }, evidence, own, plan }: Recovery): {
+  readonly marker: Marker<unknown> | undefined;
+  readonly writers?: readonly string[];
+} {
   const served = requestsOf(evidence.probes, 'first').filter(({ outcome }) => outcome === 'served');
   const writers = served.flatMap(({ isRead, node, redirectedTo }) =>
     isRead ? [] : (redirectedTo ?? node),
@@ -81,18 +81,26 @@ export async function probeReadBack(recovery: Recovery): Promise<boolean> {
   const isReadable = served.some(({ isRead }) => isRead);
   const readable = isReadable ? stage.system.marker : undefined;
   const offered = plan.isWriteOnce ? decisionMarkerOf(stage.system) : readable;
-  const reserved = writers.length > 0 ? offered : undefined;
+  if (offered && writers.length > 0) return { marker: offered, writers };
   // Under last-writer-wins, a write from a clock that is behind loses to an earlier one.
-  const mayLose = isOnlyEventual(spec.consistencyModels);
-  const marker = reserved ?? (mayLose ? undefined : own.register());
+  return { marker: isOnlyEventual(spec.consistencyModels) ? undefined : own.register() };
+}
+
+/**
+ * Writes values, and records whether each node that acknowledged one can read it back. Always
+ * resolves with true.
+ */
+export async function probeReadBack(recovery: Recovery): Promise<boolean> {
+  const { run, evidence, core } = recovery;
+  const { marker, writers } = markerOf(recovery);
   if (marker === undefined) return true;
-  const isPartial = mayLose || partialReads.includes((marker.read as Invocation).f);
-  const accepted = isPartial ? [usualValue] : [];
-  const nodes = reserved ? writers : evidence.traits.writersOf('write').accepting;
+  const mayMiss = isOnlyEventual(run.spec.consistencyModels) || isPartial(marker);
+  const accepted = mayMiss ? [usualValue] : [];
+  const nodes = writers ?? evidence.traits.writersOf('write').accepting;
   let first = firstValue;
   for (const node of core.nodes.filter((one) => nodes.includes(one))) {
     const used = await readBackAt(recovery, node, marker, { first, accepted });
-    if (used === undefined || isPartial) break;
+    if (used === undefined || mayMiss) break;
     first += used;
   }
   return true;

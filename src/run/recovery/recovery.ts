@@ -63,9 +63,9 @@ function startRecovery(run: RunningTest, plan: FinalPlan, nodes: readonly string
   const declared = {
     leaderOnly: kind.leaderOnly,
     tolerance: toleranceOf(spec),
-    reportsCommits: plan.reportsCommits,
+    reportsCommits: plan.evidence.includes('commit indices'),
   };
-  record({ kind: 'start', nodes: core.nodes, declared });
+  record({ kind: 'start', nodes: core.nodes, declared, evidence: plan.evidence });
   if (plan.limits === 'lenient') record({ kind: 'limit', ms: spec.recoveryTimeoutMs });
   const evidence = evidenceIn({ spec, history, probes });
   let dump = stage.dumpThreads;

@@ -71,7 +71,7 @@ export function sendOn(
 }
 
 /** Sends a probe to a node and, as long as they are not the leader, to the others. */
-function sender(core: Core, node: string) {
+export function sender(core: Core, node: string) {
   const connections = new Map<string, Connection<unknown>>();
   return {
     attempt: async (probe: Probe, timeoutMs: number): Promise<string | undefined> => {

@@ -1,6 +1,7 @@
 /** The functions behind the steps of a final plan. */
 
 import type { UnreadKeys } from '../interpreter/sweep-keys.ts';
+import { probeAnswers } from './answers.ts';
 import { probeCalls } from './calls.ts';
 import { probeIdleLeader } from './calm.ts';
 import { runFinalChecks } from './final-checks.ts';
@@ -13,7 +14,7 @@ import type { StepName } from './plan.ts';
 import { probeConvergence, probeService } from './progress.ts';
 import { probeReadBack } from './read-back.ts';
 import type { Recovery } from './recovery.ts';
-import { probeVoters } from './voters.ts';
+import { probeVoters } from './replicas/voters.ts';
 import {
   probeFailedOperations,
   probeRefusingNodes,
@@ -79,6 +80,7 @@ export function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): read
     voters: afterFaults(probeVoters),
     'final-checks': runFinalChecks,
     inspection: inspectNodes,
+    answers: probeAnswers,
   };
   return plan.steps.flatMap((name) => byName[name]);
 }

@@ -16,7 +16,8 @@ import { directly, once, plainProbe, type Request, retryEach } from './retry.ts'
 
 const streaksMax = 8;
 
-const wasTargetOf = ({ evidence }: Recovery, fault: string, node: string): boolean =>
+/** Whether a fault of this kind was injected into the node. */
+export const wasTargetOf = ({ evidence }: Recovery, fault: string, node: string): boolean =>
   faultWindowsOf(evidence.history).some(
     ({ kind, resolved, outcome }) =>
       kind === fault && outcome.kind === 'installed' && resolved.includes(node),

@@ -1,8 +1,7 @@
 /** The registry of rules. Of several liveness failures, the first one names the verdict. */
 
-import { algorithmOf } from '../../systems/index.ts';
-import type { TestSpec } from '../spec/spec.ts';
 import { quorumRemains, someWriteSucceeds } from './activity.ts';
+import { requestsAreAnswered } from './answers.ts';
 import { calmLeaderStays } from './calm-leader.ts';
 import { calmMajorityServes } from './calm-majority.ts';
 import {
@@ -17,13 +16,7 @@ import { dataIsReadable, finalReadsInTime, replicasServeReads } from './final-re
 import { leasesExpire } from './leases.ts';
 import { inspectedRules, trafficIsBounded } from './monitored.ts';
 import { oldDataIsRead, oldDataSurvives } from './old-data.ts';
-import {
-  callsReturn,
-  followersApply,
-  newNodesJoin,
-  nodesEndAlike,
-  requestsAreAnswered,
-} from './replication.ts';
+import { callsReturn, followersApply, newNodesJoin, nodesEndAlike } from './replication.ts';
 import type { Evidence, Rule } from './rule.ts';
 import {
   failedOperationsRecover,
@@ -72,15 +65,4 @@ export type RecordedRun = Omit<Records, 'probes'> & {
 /** Returns the input of the rules: a run's records, and the traits of its system. */
 export function evidenceIn({ spec, history, probes = [] }: RecordedRun): Evidence {
   return { spec, history, probes, traits: new Traits({ spec, history, probes }) };
-}
-
-/** Whether the rule's `limit`, if any, includes this test's kind of system and its world. */
-export function appliesTo({ limit }: Rule, { system, world }: TestSpec): boolean {
-  const [isBuiltIn, isSimulated] = [algorithmOf(system) !== undefined, world === 'sim'];
-  const kinds = {
-    programs: !isBuiltIn,
-    simulation: isSimulated,
-    'simulated built-in algorithms': isBuiltIn && isSimulated,
-  };
-  return limit === undefined || kinds[limit.to];
 }

@@ -57,6 +57,7 @@ function unrestIn({ spec, probes }: Evidence, isUnderLoad: boolean): Unrest[] {
   const [first, last] = [periods[0], periods[lengths.count - 1]];
   if (!first || !last || periods.some((one) => electionsIn(one) === 0)) return [];
   const elections = periods.reduce((sum, one) => sum + electionsIn(one), 0);
+  const renewals = periods.reduce((sum, one) => sum + (one.renewals ?? 0), 0);
   const timeouts = lengths.count * (isUnderLoad ? lengths.underLoad : lengths.idle);
   const kind = systems.get(spec.system);
   const isDeclared = kind?.algorithm !== undefined || kind?.stableLeader === true;
@@ -68,7 +69,7 @@ function unrestIn({ spec, probes }: Evidence, isUnderLoad: boolean): Unrest[] {
       explanation: `without faults and ${load}, there were ${count} (first leader: ${first.before}; last: ${last.after})`,
       fromNs: first.fromNs,
       untilNs: last.untilNs,
-      isExcused: !mustStay && elections * shortTenure < timeouts,
+      isExcused: !mustStay && (elections - renewals) * shortTenure < timeouts,
     },
   ];
 }
@@ -76,7 +77,9 @@ function unrestIn({ spec, probes }: Evidence, isUnderLoad: boolean): Unrest[] {
 const unrestOf = (evidence: Evidence): Unrest[] =>
   [false, true].flatMap((isUnderLoad) => unrestIn(evidence, isUnderLoad));
 
-/** Whether the leader kept changing, but so slowly that this may be the design. */
+/**
+ * Whether elections kept occurring, but the leader changed so rarely that this may be the design.
+ */
 export const mayRotate = (evidence: Evidence): boolean =>
   unrestOf(evidence).some(({ isExcused }) => isExcused);
 
@@ -84,7 +87,8 @@ export const calmLeaderStays: Rule = {
   name: 'calm-leader-stays',
   requires:
     'A healed cluster [keeps its leader](liveness.md#a-stable-leader), without requests and with them.',
-  assumes: 'Leadership rotates slowly at most, unless the adapter has `stableLeader: false`.',
+  assumes:
+    'Leadership passes to another node slowly at most, unless the adapter has `stableLeader: false`.',
   otherwise: 'liveness failure',
   finalChecks: ['idle'],
   check(evidence) {

@@ -4,10 +4,12 @@ import { type Claim, isMissed } from '#packages/core/claim';
 import { type ExcuseName, excuse, excused } from '#packages/core/excuse';
 import { type Counts, type Miss, observed } from '#packages/core/observation';
 import type { FinalCheck } from '../../system-kind/tolerance.ts';
-import { systems } from '../../systems/index.ts';
+import { adapterOf, systems } from '../../systems/index.ts';
 import type { TestSpec } from '../spec/spec.ts';
-import { evidenceIn, type RecordedRun } from './all.ts';
+import { evidenceIn, type RecordedRun, rules } from './all.ts';
+import { calmRequestsIn, requestsAreAnswered } from './answers.ts';
 import { mayRotate } from './calm-leader.ts';
+import { evidenceKinds, isCheckable } from './evidence.ts';
 import { outageChecks } from './fault-tolerance.ts';
 import { expiriesIn, leaseMsOf, overdueLeases } from './leases.ts';
 import { type ProbeRecord, recordsOf, requestsOf } from './probes.ts';
@@ -142,6 +144,34 @@ const latencyClaims = (probes: readonly ProbeRecord[]): Claim[] =>
   recordsOf(probes, 'short-steps').map(() => excusedClaim('progress', 'long-steps'));
 
 /**
+ * Returns a claim for each rule whose evidence the run lacks, if an adapter or an option could
+ * supply it. A single node has no replicas to compare, and a final check states its own gaps.
+ */
+function uncheckedRules({ spec, probes }: Evidence): Claim[] {
+  const { evidence } = recordsOf(probes, 'start')[0] ?? {};
+  if (evidence === undefined || spec.nodes === 1 || !adapterOf(spec.system)) return [];
+  return rules.flatMap((rule) => {
+    if (rule.otherwise !== 'liveness failure' || rule.finalChecks || isCheckable(rule, evidence))
+      return [];
+    const lacks = rule.needs?.flatMap((name) => evidenceKinds[name].lack ?? []) ?? [];
+    if (lacks.length === 0) return [];
+    const cause = lacks.map((one) => one.cause).join(', and ');
+    const remedy = lacks.map((one) => one.remedy).join(', or ');
+    return claimOf(rule.name, {}, { cause, remedy, isOptional: true });
+  });
+}
+
+function answerClaims(run: Evidence): Claim[] {
+  const { evidence = [] } = recordsOf(run.probes, 'start')[0] ?? {};
+  if (!isCheckable(requestsAreAnswered, evidence)) return [];
+  const probed = recordsOf(run.probes, 'answers')[0]?.sent ?? 0;
+  const { sent, unanswered } = calmRequestsIn(run);
+  // Only the probe can clear the suspicion of an unanswered request.
+  const count = unanswered.length === 0 ? sent : probed;
+  return [claimOf(requestsAreAnswered.name, { 'requests without faults': count }, notReached)];
+}
+
+/**
  * Returns the claims that say what the final checks and the other probes have tested. Empty without
  * probes.
  */
@@ -157,6 +187,8 @@ export function finalClaims(run: RecordedRun): Claim[] {
         : checkClaim(probes, name),
     ),
     ...untestedFailover(evidence),
+    ...uncheckedRules(evidence),
+    ...answerClaims(evidence),
     ...catchUpClaims(evidence),
     ...memberClaims(probes),
     ...leaseClaims(evidence),

@@ -80,9 +80,10 @@ export const returningNodeRecovers: Rule = {
 
 export const followerCatchesUp: Rule = {
   name: 'follower-catches-up',
-  requires: 'A node that returns while clients write catches up, if it reports its commit index.',
+  requires: 'A node that returns while clients write catches up.',
   assumes: 'Writes at one node reach every replica, not just a quorum.',
   otherwise: 'liveness failure',
+  needs: ['commit indices'],
   finalChecks: ['failover'],
   check: (evidence) => [
     ...lagging(evidence, true),

@@ -83,7 +83,7 @@ export const leasesExpire: Rule = {
     'With `leaseMs`, no lock stays held for its lease plus the recovery limit. After a clock fault, a grant before the heal is [excused](#excuses).',
   assumes: 'Clients do not renew leases, and a lease lasts no longer than `leaseMs`.',
   otherwise: 'liveness failure',
-  limit: { to: 'programs', reason: 'The locks of built-in nodes have no leases.' },
+  needs: ['leases'],
   check({ spec, history }): Violation[] {
     const overdue = overdueLeases({ spec, history }).find(({ mayBeSkewed }) => !mayBeSkewed);
     if (overdue === undefined) return [];

@@ -10,7 +10,7 @@ export const trafficIsBounded: Rule = {
     'There is no [message storm](liveness.md#message-storms-and-the-work-budget) at any time.',
   assumes: 'Retries are paced.',
   otherwise: 'liveness failure',
-  limit: { to: 'simulation', reason: 'Only the simulator counts every message.' },
+  needs: ['message counts'],
   check({ history }) {
     const stall = stallIn(history);
     return stall?.rule === 'traffic-is-bounded' ? [stall] : [];
@@ -26,10 +26,7 @@ const inspected = (name: Stall['rule'], requires: string): Rule => ({
   requires,
   assumes: 'The node compacts its log.',
   otherwise: 'liveness failure',
-  limit: {
-    to: 'simulated built-in algorithms',
-    reason: "The check forces compactions, and reads a node's memory.",
-  },
+  needs: ['node memory'],
   check: (evidence) => inspections(evidence, name),
 });
 

@@ -7,7 +7,7 @@ import { quotedError } from '#packages/core/metrics/client-errors';
 import { listed } from '#reports/kit/text';
 import { afterOperation, afterOutage, duringOutage } from './fault-tolerance.ts';
 import { type ProbeRecord, type RecordOf, recordsOf } from './probes.ts';
-import { programsOnly, type Rule, type Violation } from './rule.ts';
+import type { Rule, Violation } from './rule.ts';
 
 /**
  * The key that is written once, to detect the loss of old data. It has the form of the workloads'
@@ -60,7 +60,7 @@ export const oldDataSurvives: Rule = {
     'The [sentinel](#the-sentinel) keeps its value after the heal, and all keys do through each outage, transfer and membership change.',
   assumes: 'Keys are independent, and are not evicted.',
   otherwise: 'safety violation',
-  limit: programsOnly,
+  needs: ['old data'],
   check: ({ probes }) =>
     recordsOf(probes, 'sentinel')
       .filter(isLoss)
@@ -72,7 +72,7 @@ export const oldDataIsRead: Rule = {
   requires: 'Reads of old data succeed, and stale replicas catch up with it.',
   assumes: 'A replica catches up on a key without a further write to it.',
   otherwise: 'inconclusive',
-  limit: programsOnly,
+  needs: ['old data'],
   check: ({ probes }) =>
     recordsOf(probes, 'sentinel')
       .filter((round) => !isLoss(round) && readsWith(round, 'shown').length < round.reads.length)

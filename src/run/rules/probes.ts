@@ -11,7 +11,13 @@ import { finalChecks, toleranceSchema } from '../../system-kind/tolerance.ts';
 const nodes = z.array(z.string()).readonly();
 /** Why a correct voter may lag for ever. */
 const lagExcuse = z
-  .enum(['single-applier', 'distinguished-learner', 'higher-ballot', 'log-only-voter'])
+  .enum([
+    'single-applier',
+    'distinguished-learner',
+    'higher-ballot',
+    'log-only-voter',
+    'sparse-log',
+  ])
   .optional();
 const interval = { fromNs: z.number(), untilNs: z.number() };
 
@@ -46,8 +52,13 @@ const steps = [
 
 /** A line of `probes.jsonl`. */
 export const probeSchema = z.discriminatedUnion('kind', [
-  /** `nodes` must make progress. */
-  z.object({ kind: z.literal('start'), nodes, declared: declaredSchema }),
+  /** `nodes` must make progress. Earlier releases did not record the run's `evidence`. */
+  z.object({
+    kind: z.literal('start'),
+    nodes,
+    declared: declaredSchema,
+    evidence: z.array(z.string()).readonly().optional(),
+  }),
   /** The recovery limit of the records that follow. */
   z.object({ kind: z.literal('limit'), ms: z.number() }),
   /** A request with all of its retries. */
@@ -133,6 +144,8 @@ export const probeSchema = z.discriminatedUnion('kind', [
     before: z.string(),
     after: z.string(),
     elections: z.number().optional(),
+    /** How many of those elections a node won that was already the leader. */
+    renewals: z.number().optional(),
     isUnderLoad: z.boolean().optional(),
     ...interval,
   }),
@@ -140,6 +153,14 @@ export const probeSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('calls'),
     open: z.array(z.object({ client: z.string(), f: z.string(), key: z.string() })).readonly(),
+    ...interval,
+  }),
+  /** Requests that were sent one at a time. `lost` counts those under the last leadership. */
+  z.object({
+    kind: z.literal('answers'),
+    node: z.string(),
+    sent: z.number(),
+    lost: z.number(),
     ...interval,
   }),
   /** A new node that exited, with its last log line. */

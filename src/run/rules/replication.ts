@@ -24,10 +24,11 @@ const lagText = (index: number): string =>
 export const nodesEndAlike: Rule = {
   name: 'nodes-end-alike',
   requires:
-    'The replicas converge on one commit index and one membership, if they report them, and every voter of stepped nodes applies what the others have. If all logged commits before the faults, none stops both storing and committing.',
+    'The replicas converge on one commit index and one membership, if they report them, and every voter applies what the others have. If all logged commits before the faults, none stops both storing and committing.',
   assumes:
     "Followers learn their leader's commit index without requests. A new leader may need a write first.",
   otherwise: 'liveness failure',
+  needs: ['commit indices', 'applied indices'],
   check: ({ probes }) => [
     ...recordsOf(probes, 'commits').flatMap(({ indices, fromNs, untilNs }) => {
       const behind = laggingNodes(Object.entries(indices));
@@ -56,43 +57,41 @@ export const nodesEndAlike: Rule = {
   ],
 };
 
-/** A violation is only inconclusive, because a design may have a single learner. */
+/** A violation is only inconclusive, because a design may have a single learner or a witness. */
 export const followersApply: Rule = {
   name: 'followers-apply',
-  requires: 'Once further writes have followed an entry, more than one stepped node applies it.',
-  assumes: 'Followers learn what is committed, unless a Paxos mapping has no `decide`.',
+  requires:
+    'Once further writes have followed an entry, more than one node applies it, and so does every voter that stores it.',
+  assumes:
+    'Followers learn what is committed, unless a written Paxos mapping has no `decide`, or they store nothing. A witness shows its commit index.',
   otherwise: 'inconclusive',
+  needs: ['applied indices'],
   check: ({ probes }) =>
     recordsOf(probes, 'applied')
       .filter(({ isDoubtful }) => isDoubtful)
       .slice(0, 1)
-      .map(({ node, index, goal }) => ({
-        explanation: `only one node applied index ${goal}, and ${node} ${lagText(index)}`,
-        suffix: '; if followers never apply by design, return no `apply` effects',
-      })),
-};
-
-export const requestsAreAnswered: Rule = {
-  name: 'requests-are-answered',
-  requires: 'Every request that reached a node gets a response.',
-  assumes: 'A node responds even after it has lost its leadership.',
-  otherwise: 'liveness failure',
-  limit: {
-    to: 'simulated built-in algorithms',
-    reason: 'Other clients disconnect at their timeout, and a server may then drop the request.',
-  },
-  check: ({ probes }) =>
-    recordsOf(probes, 'commits').flatMap(({ owing, fromNs, untilNs }) => {
-      const explanation = `${owing.join(', ')} left client requests without a response`;
-      return owing.length === 0 ? [] : { explanation, fromNs, untilNs };
-    }),
+      .map(({ node, index, goal, excuse }) =>
+        excuse === 'log-only-voter'
+          ? {
+              explanation: `${node} stored writes but applied nothing`,
+              suffix:
+                '; if it is a witness, add `committed` to `leads`, or put it in a group without clients',
+            }
+          : {
+              explanation: `only one node applied index ${goal}, and ${node} ${lagText(index)}`,
+              suffix:
+                '; if followers never apply by design, return no `apply` effects, or omit `events.apply`',
+            },
+      ),
 };
 
 export const callsReturn: Rule = {
   name: 'calls-return',
-  requires: "Every call of a program's [own client](own-clients.md) returns, while others write.",
+  requires:
+    "Every call of a program's [own client](own-clients.md) returns, while others write. A client is awaited as long as it tries other nodes.",
   assumes: 'A client repeats a request, or gives up, if its node never responds.',
   otherwise: 'liveness failure',
+  needs: ['open calls'],
   check: ({ probes }) =>
     recordsOf(probes, 'calls').flatMap(({ open, fromNs, untilNs }) => {
       const calls = open.map(({ client, f, key }) => `${client} from its ${f} of ${key}`);

@@ -3,6 +3,7 @@
 import { quotedError } from '#packages/core/metrics/client-errors';
 import type { Stall } from '../../system-kind/stall.ts';
 import type { FinalCheck } from '../../system-kind/tolerance.ts';
+import type { EvidenceName } from './evidence.ts';
 import type { RequestRecord } from './probes.ts';
 import type { Records, Traits } from './traits.ts';
 
@@ -21,12 +22,6 @@ export interface Violation extends Partial<Pick<Stall, 'fromNs' | 'untilNs' | 'o
   readonly anomaly?: 'stale-read';
 }
 
-/** Why a rule cannot be checked for some kinds of system. */
-export interface Limit {
-  readonly to: 'programs' | 'simulation' | 'simulated built-in algorithms';
-  readonly reason: string;
-}
-
 /** `idle`: the test was too small to show anything. */
 type Consequence =
   | { readonly otherwise: 'liveness failure'; readonly name: Stall['rule'] }
@@ -41,8 +36,8 @@ export type Rule = Consequence & {
   readonly requires: string;
   /** What must be true of a correct system for it to pass, in the same form. */
   readonly assumes: string;
-  /** If omitted, it applies to every system in both worlds. */
-  readonly limit?: Limit;
+  /** The evidence that it needs beyond the clients' responses. Any one of these suffices. */
+  readonly needs?: readonly EvidenceName[];
   /** If given, only tests with one of these can violate it. */
   readonly finalChecks?: readonly FinalCheck[];
   /** Empty if the rule holds. */
@@ -79,10 +74,3 @@ export const violationBy = (unserved: readonly RequestRecord[], suffix = ''): Vi
           only: unserved.some(({ isRead }) => isRead) ? undefined : 'writes',
         },
       ];
-
-/** The limit of a rule that does not apply to built-in algorithms. */
-export const programsOnly: Limit = {
-  to: 'programs',
-  reason:
-    'Built-in nodes treat all keys and commands alike, and their invariants cover every applied entry.',
-};

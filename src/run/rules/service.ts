@@ -11,7 +11,7 @@ import { rolesOf } from '../spec/roles.ts';
 import { externalExits } from './external-causes.ts';
 import { majorityServes } from './fault-tolerance.ts';
 import { firstResponders, type RequestRecord, recordsOf, unservedIn } from './probes.ts';
-import { type Evidence, programsOnly, type Rule, type Violation, violationBy } from './rule.ts';
+import { type Evidence, type Rule, type Violation, violationBy } from './rule.ts';
 import type { Servers } from './traits.ts';
 
 type Run = Pick<Evidence, 'history' | 'spec' | 'traits'>;
@@ -82,7 +82,7 @@ export const followersServe: Rule = {
   requires: 'No node keeps refusing a request that two other nodes serve.',
   assumes: 'Followers have the same role.',
   otherwise: 'inconclusive',
-  limit: programsOnly,
+  needs: ['chosen nodes'],
   check: (evidence) =>
     [...Map.groupBy(refusals(evidence, 'several nodes'), ({ isRead }) => isRead)].flatMap(
       ([isRead, refused]) => {
@@ -101,7 +101,6 @@ export const failedOperationsRecover: Rule = {
     'Writes succeed that had failed the last two times on a key, or the last five times on any.',
   assumes: 'Values up to `maxValueSize` are accepted.',
   otherwise: 'inconclusive',
-  limit: programsOnly,
   check: ({ spec, probes }) =>
     violationBy(
       unservedIn(probes, 'repeat'),
@@ -120,7 +119,7 @@ export const writesAreVisible: Rule = {
   requires: 'A write that a node acknowledges can be read back there.',
   assumes: 'A stale read catches up within the recovery limit.',
   otherwise: 'safety violation',
-  limit: programsOnly,
+  needs: ['read-back'],
   check: ({ probes }) =>
     recordsOf(probes, 'read-back')
       .filter(({ written, seen }) => seen === undefined && written.length >= fewestInvisibleWrites)

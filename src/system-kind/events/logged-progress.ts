@@ -12,6 +12,8 @@ export const commitEvents: ReadonlySet<string> = new Set([
 export interface NodeProgress {
   /** The number of its `commitEvents`. */
   readonly commits: number;
+  /** The highest index that it has applied. A restart does not lower it. */
+  readonly applied?: number | undefined;
   /** The last ballot that it has promised. */
   readonly promised?: string | undefined;
   /** The ballot of its last leadership. */
@@ -25,7 +27,11 @@ export function noteProgress(all: Map<string, NodeProgress>, node: string, event
   // A node need not belong to the group that gets a write.
   if (event.group !== undefined) return;
   const known = all.get(node) ?? { commits: 0 };
-  if (commitEvents.has(event.ev)) all.set(node, { ...known, commits: known.commits + 1 });
-  else if (event.ev === 'promised') all.set(node, { ...known, promised: event.ballot });
+  if (commitEvents.has(event.ev)) {
+    // An index such as `n2.7` is no position in one log.
+    const index = event.ev === 'apply' ? Number(event.index) : Number.NaN;
+    const isNewest = Number.isSafeInteger(index) && index > (known.applied ?? -1);
+    all.set(node, { ...known, commits: known.commits + 1, ...(isNewest && { applied: index }) });
+  } else if (event.ev === 'promised') all.set(node, { ...known, promised: event.ballot });
   else if (event.ev === 'becomeLeader') all.set(node, { ...known, led: event.ballot });
 }

@@ -144,7 +144,7 @@ export class EventRecorder {
 
   /** See `MessageReader`. */
   isCaughtUp(node: string): boolean {
-    return !this.#options.onlyChecksMessages && this.#reader?.isCaughtUp(node) === true;
+    return this.#reader?.isCaughtUp(node) === true;
   }
 
   hasStarted(node: string): boolean {

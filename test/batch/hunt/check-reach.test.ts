@@ -9,9 +9,9 @@ import { owedClaims } from '#src/batch/hunt/situations/claims';
 import { strategyOf } from '#src/batch/hunt/strategies';
 import { checkersOf } from '#src/run/analyze/verdict';
 import { workloadOf } from '#src/run/folder/recorded';
-import { appliesTo, rules } from '#src/run/rules/all';
+import { rules } from '#src/run/rules/all';
 import { finalChecks, finalChecksOf } from '#src/system-kind/tolerance';
-import { addMaelstrom, addStepped, addSystem } from '#src/systems/index';
+import { addMaelstrom, addStepped, addSystem, algorithmOf } from '#src/systems/index';
 
 const window = 100;
 /** It includes the seeds at which a hunt of stepped nodes leaves the explorer. */
@@ -88,14 +88,14 @@ function checksOf(sample, untested: readonly string[]): Map<string, Reaches> {
   const all = new Map<string, Reaches>();
   for (const name of finalChecks) if (!untested.includes(name)) all.set(name, has(name));
   for (const rule of rules) {
-    if (rule.otherwise !== 'liveness failure' || !appliesTo(rule, sample)) continue;
+    if (rule.otherwise !== 'liveness failure') continue;
+    // Only simulated built-in algorithms are inspected.
+    const isInspected = sample.world === 'sim' && algorithmOf(sample.system) !== undefined;
+    if (rule.needs?.includes('node memory') && !isInspected) continue;
     const needed = rule.finalChecks?.filter((name) => !untested.includes(name)).map(has);
     for (const name of inspections[rule.name] ?? []) all.set(name, inspects(name));
     if (needed?.length === 0) continue;
-    all.set(
-      rule.name,
-      (spec) => appliesTo(rule, spec) && (needed?.some((one) => one(spec)) ?? true),
-    );
+    all.set(rule.name, (spec) => needed?.some((one) => one(spec)) ?? true);
   }
   for (const name of ['log-pattern', 'invariants'])
     all.set(name, (spec) => checkersOf(workloadOf({ spec })).some((one) => one.name === name));

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { huntSummary } from '#reports/hunt/console';
 import { drawTest } from '#src/batch/hunt/strategies';
-import { hasHigherPromise } from '#src/run/recovery/replication';
+import { hasHigherPromise } from '#src/run/recovery/replicas/replication';
 import { runInMemory } from '#src/run/run-in-memory';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
@@ -97,6 +97,16 @@ describe('designs of Raft and Paxos', () => {
     });
   });
 
+  it('a replica that logs what it applies must catch up in every test', async () => {
+    const raft = 'raft+logs+no-index+no-op+pre-vote';
+    const outage = (ms) => ({ schedule: [kill('n3', 100, ms)], time: ms / 1000 + 0.5, rate: 2 });
+    assert.match(
+      await verdictOf(design(`${raft}+bug:stops-reconnecting`), outage(2500)),
+      /^liveness: nodes-end-alike: n3 .*the other voters applied index/,
+    );
+    assert.equal(await verdictOf(design(`${raft}+backoff`), outage(28_000)), 'passed');
+  });
+
   describe('the recovery limit', () => {
     const outage = { schedule: scheduleIn('outage.json'), time: 29, rate: 2 };
 
@@ -163,7 +173,7 @@ describe('designs of Raft and Paxos', () => {
     });
 
     it('finds a replica that has stopped applying, without a commit index', async () => {
-      const raft = 'raft+logs+no-index+no-op+pre-vote+eager-commit';
+      const raft = 'raft+logs+commit-lines+no-index+no-op+pre-vote+eager-commit';
       assert.match(
         await verdictOf(design(`${raft}+bug:stops-reconnecting`), checked),
         /^liveness: nodes-end-alike: .*n3 neither stored nor applied any of \d+ /,

@@ -1,4 +1,4 @@
-import { probeVoters } from '#src/run/recovery/voters';
+import { probeVoters } from '#src/run/recovery/replicas/voters';
 import { buildSpec } from '#src/run/spec/build-spec';
 
 /** The final phase of voters that stay at these indices (-1: none), with these promised ballots. */
@@ -10,17 +10,18 @@ export async function probedVoters(
     probe = probeVoters,
     adapter = 'raft',
     onWait = (_indices): unknown => undefined,
+    areLogged = false,
   } = {},
 ) {
   const nodes = Object.keys(applied);
   const spec = buildSpec({ system: adapter, world: 'sim', nodes: nodes.length }, 1);
   const indices = new Map(Object.entries<number>(applied).filter(([, index]) => index >= 0));
-  const progress = new Map(nodes.map((node) => [node, { promised: promised[node] }]));
+  const progressOf = (node) => ({ promised: promised[node], applied: indices.get(node) });
   const system = {
     world: { nodes },
-    appliedIndices: () => indices,
+    ...(!areLogged && { appliedIndices: () => indices }),
     isCaughtUp,
-    loggedProgress: () => progress,
+    loggedProgress: () => new Map(nodes.map((node) => [node, progressOf(node)])),
   };
   let nowNs = 0;
   const clock = {
@@ -37,7 +38,7 @@ export async function probedVoters(
     patience: { recoveryTimeoutMs: 10_000 },
     electionTimeoutMs: 100,
     evidence: { history: [] },
-    plan: { requests: [], limits: 'lenient' },
+    plan: { requests: [], limits: 'lenient', evidence: [] },
     own: { lastAcknowledged: () => undefined },
     record: (one) => probes.push(one),
   });

@@ -39,6 +39,9 @@ export class Caller implements Receiver {
   readonly name: string;
   readonly connections: ReadonlyMap<string, Connection>;
   call: Call | undefined;
+  /** See `OpenCall`. */
+  switches = 0;
+  #target: string | undefined;
   /** These three are on its own clock. */
   skewMs = 0;
   nextTickMs: number;
@@ -89,6 +92,10 @@ export class Caller implements Receiver {
   }
 
   send(node: string, isReply: boolean, body: Payload): void {
+    if (!isReply && node !== this.#target) {
+      this.#target = node;
+      this.switches += 1;
+    }
     const dueNs = this.#parts.arrivalNs();
     this.connections.get(node)?.send(isReply ? 'replies' : 'requests', body, dueNs);
     this.#parts.note({ kind: 'sent', client: this.name, node, isReply, body });

@@ -123,9 +123,15 @@ export class ClientPool {
   }
 
   #openCalls(): OpenCall[] {
-    return this.#abandoned.flatMap(({ name: client, call }) => {
+    return this.#abandoned.flatMap(({ name: client, call, switches }) => {
       if (call === undefined) return [];
-      return { client, f: call.request.f, key: String(call.request['key']), sinceNs: call.sinceNs };
+      return {
+        client,
+        f: call.request.f,
+        key: String(call.request['key']),
+        sinceNs: call.sinceNs,
+        switches,
+      };
     });
   }
 

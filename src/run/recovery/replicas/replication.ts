@@ -5,15 +5,14 @@
 
 import { precedes } from '#checkers/invariants/rank';
 import type { Miss } from '#packages/core/observation';
-import type { LoggedProgress } from '../../system-kind/events/logged-progress.ts';
-import { mappedIn } from '../../system-kind/messages/mapping.ts';
-import { adapterOf } from '../../systems/index.ts';
-import type { RecordOf } from '../rules/probes.ts';
-import { rolesOf } from '../spec/roles.ts';
-import { longestOutageMs, withRecoveryLimit } from './limit.ts';
-import { probeWrite, wait } from './node-probes.ts';
-import { isQuorumUncertain, probeOutages } from './outages.ts';
-import type { Recovery } from './recovery.ts';
+import type { LoggedProgress } from '../../../system-kind/events/logged-progress.ts';
+import type { RecordOf } from '../../rules/probes.ts';
+import { rolesOf } from '../../spec/roles.ts';
+import { mapsMessage } from '../evidence.ts';
+import { longestOutageMs, withRecoveryLimit } from '../limit.ts';
+import { probeWrite, wait } from '../node-probes.ts';
+import { isQuorumUncertain, probeOutages } from '../outages.ts';
+import type { Recovery } from '../recovery.ts';
 
 /** After each write, in election timeouts. A healed node may have to reconnect first. */
 const waits = [0.1, 0.4, 1.5, 4];
@@ -28,7 +27,7 @@ const nothingStored: Miss = {
 };
 
 /** Syncs where they are counted, because log files also take bytes. */
-async function diskCounts({ run }: Recovery): Promise<(node: string) => number | undefined> {
+export async function diskCounts({ run }: Recovery): Promise<(node: string) => number | undefined> {
   const { nodes = {} } = (await run.stage.system.usage?.()) ?? {};
   return (node) => nodes[node]?.fsyncs ?? nodes[node]?.diskBytes;
 }
@@ -41,8 +40,7 @@ async function promisesIn({ spec, stage }: Recovery['run']): Promise<Map<string,
   const logged = [...(stage.system.loggedProgress?.() ?? [])].flatMap(([node, { promised }]) =>
     promised === undefined ? [] : [[node, promised] as const],
   );
-  const isPaxos = mappedIn(adapterOf(spec.system)?.events).some(({ kind }) => kind === 'promise');
-  if (logged.length > 0 || !isPaxos) return new Map(logged);
+  if (logged.length > 0 || !mapsMessage(spec, 'promise')) return new Map(logged);
   const statuses = await stage.system.statuses();
   // If nodes report no terms, leaders have a count of leaderships and the others have 0.
   if (statuses.every(({ role, term }) => role === 'leader' || term === 0)) return new Map();

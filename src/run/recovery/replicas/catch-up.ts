@@ -1,9 +1,9 @@
 /** Watches nodes catch up after an outage. */
 
 import type { NodeStatus } from '#packages/core/node-status';
-import { promptNewLeader } from './new-leader.ts';
-import { probeNodes, probeWrite, wait } from './node-probes.ts';
-import type { Recovery } from './recovery.ts';
+import { promptNewLeader } from '../new-leader.ts';
+import { probeNodes, probeWrite, wait } from '../node-probes.ts';
+import type { Recovery } from '../recovery.ts';
 
 /** The time between two polls of a node, in election timeouts. */
 const pollTimeouts = 0.25;
