@@ -4,6 +4,7 @@
  * until the cluster has stalled and with short steps from then on. A real stall persists.
  */
 
+import { hash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { perCommand } from '#packages/core/command-scope';
@@ -63,8 +64,8 @@ function runInstead(job: ProgramJob, run: RunJob): Promise<ProgramRun> {
   return run(job);
 }
 
-/** The last execution whose stall persisted. A hunt repeats each new failure several times. */
-const persisted = perCommand(() => ({ execution: '' }));
+/** The executions whose stall has persisted. A hunt repeats each new failure several times. */
+const persisted = perCommand(() => new Set<string>());
 
 /**
  * The same for every host, and for the environment of a traced replay, as long as they
@@ -74,7 +75,7 @@ function executionOf(job: ProgramJob, { shortened, traceHash }: ProgramRun): str
   // The repeats of an episode get the test as it ran.
   const spec = shortened ?? job.spec;
   const sim = { ...spec.sim, stepLoop: undefined };
-  return JSON.stringify({ ...spec, env: undefined, sim, traceHash });
+  return hash('sha256', JSON.stringify({ ...spec, env: undefined, trace: false, sim, traceHash }));
 }
 
 async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promise<ProgramRun> {
@@ -83,7 +84,7 @@ async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promi
   const waitMs = stalledTimeouts * timeoutMs;
   // Most tests are too short for any limit to expire, which spares them the rules.
   if (first.endNs < Math.min(spec.recoveryTimeoutMs, waitMs) * 1e6) return first;
-  if (persisted().execution === executionOf(job, first)) return first;
+  if (persisted().has(executionOf(job, first))) return first;
   const stalls = stallsIn(job, first);
   const [stall] = stalls;
   if (stall === undefined || (await isUnsafe(job, first))) return first;
@@ -101,7 +102,7 @@ async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promi
   const persists = (one: Finding): boolean =>
     isStorm(one) || startOf(one) <= Math.max(fromNs, startOf(stall));
   if (stallsIn(job, second).some(persists)) {
-    persisted().execution = executionOf(job, first);
+    persisted().add(executionOf(job, first));
     return first;
   }
   if (second.ended === 'aborted' && !(await isUnsafe(job, second))) return first;

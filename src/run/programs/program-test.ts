@@ -116,7 +116,10 @@ export class ProgramTest {
       { nodes, electionTimeoutMs, factor: job.spec.sim?.workBudget ?? 1 },
       {
         remark: (remark) => this.#control.remark(remark),
-        stop: (reason) => this.#cutOff(new Undecided(reason)),
+        stop: (reason) => {
+          if (this.#history || !this.#budget.hasStartStorm) this.#cutOff(new Undecided(reason));
+        },
+        startMessages: this.#canFreezeStart ? () => this.#steppedMessages() : undefined,
       },
     );
     this.#isViolated = violationWatch(job.spec);
@@ -196,7 +199,7 @@ export class ProgramTest {
     const environment: Environment = {
       system,
       control: this.#control,
-      hasFailed: () => this.#hasViolation,
+      hasFailed: () => this.#hasFailed,
       open: ({ spec, history }) => {
         this.#anomalies = new AnomalyWatch(spec, history, this.#electionTimeoutMs);
         return this.#open(system, history);
@@ -321,7 +324,7 @@ export class ProgramTest {
       );
     }
     this.#stopAfterCrash();
-    if (this.#hasViolation) this.#stopAtViolation();
+    if (this.#hasFailed) this.#stopAtViolation();
     const timeline = timelineFrom(this.#simulation.timeline, this.originNs);
     for (const { id, disk } of system.nodes) {
       this.#removals.set(id, watchRemovals(disk, timeline.nowNs));
@@ -416,9 +419,23 @@ export class ProgramTest {
     if (this.#hasViolation || !this.#isViolated(event)) return;
     this.#hasViolation = true;
     if (this.#history) return this.#stopAtViolation();
-    // A server must finish its start before its run can be checked. Stepped nodes need not.
+    if (this.#canFreezeStart) this.#simulation.freeze();
+  }
+
+  get #hasFailed(): boolean {
+    return this.#hasViolation || this.#budget.hasStartStorm;
+  }
+
+  /** A server must finish its start before its run can be checked. Stepped nodes need not. */
+  get #canFreezeStart(): boolean {
     const { spec, values } = this.#job;
-    if (programSimulatorOf(spec.system)?.loop && !values) this.#simulation.freeze();
+    return programSimulatorOf(spec.system)?.loop !== undefined && !values;
+  }
+
+  /** A stepped node's only work is to send, because its program has an account of its own. */
+  #steppedMessages(): number {
+    const steps = this.#simulation.work.byName('steps');
+    return nodesOf(this.#job.spec).reduce((sum, node) => sum + (steps.get(node) ?? 0), 0);
   }
 
   /** The nodes are frozen, because in a message storm even the run's wind-down would take long. */

@@ -23,8 +23,16 @@ import { type Reading, StormDetector, type StormLimits } from './storm.ts';
 const steps = { base: 1_000_000, perNodeSecond: 10_000, perNodeOperation: 300 };
 /** For the start of the cluster. A RabbitMQ node needs almost half of it. */
 const startStepsPerNode = 2_000_000;
+/** Nodes that send this many messages before their first request are in a storm. */
+const startMessagesMax = 100_000;
 /** This much traffic between nodes counts as one more step, and as one more message. */
 const bytesPerStep = 4096;
+
+/** The test that a budget bounds. */
+interface BoundedRun extends Pick<Control, 'remark' | 'stop'> {
+  /** Counts the messages before the history, if a run can be checked without finishing its start. */
+  readonly startMessages: (() => number) | undefined;
+}
 
 interface Recording {
   readonly system: SimulatedSystem;
@@ -36,9 +44,11 @@ interface Recording {
 export class WorkBudget {
   /** The elections that nodes have started. The caller counts them. */
   candidacies = 0;
+  /** Whether a message storm has frozen the nodes before the history began. */
+  hasStartStorm = false;
   readonly #simulation: Simulation;
   readonly #limits: StormLimits;
-  readonly #run: Pick<Control, 'remark' | 'stop'>;
+  readonly #run: BoundedRun;
   readonly #activity = new Activity();
   readonly #healEarly = new AbortController();
   #recording: (Recording & { readonly storms: StormDetector }) | undefined;
@@ -46,7 +56,7 @@ export class WorkBudget {
   /** What a node's start took on average. Each start gets it on top of the budget. */
   #stepsPerStart = 0;
 
-  constructor(simulation: Simulation, limits: StormLimits, run: Pick<Control, 'remark' | 'stop'>) {
+  constructor(simulation: Simulation, limits: StormLimits, run: BoundedRun) {
     this.#simulation = simulation;
     this.#limits = limits;
     this.#run = run;
@@ -98,6 +108,10 @@ export class WorkBudget {
       const { isElevated, isExploding } = recording.storms;
       const isSuspect = (isExploding && !now.isHealthy) || (isElevated && this.#isSpent());
       if (isSuspect && !this.#isExtended) return this.#extend();
+    } else {
+      const sent = this.#run.startMessages?.() ?? 0;
+      if (sent > this.#limits.factor * startMessagesMax)
+        return this.#end(() => this.#recordStartStorm(sent));
     }
     if (this.#isSpent()) this.#end(() => this.#recordExcess());
   }
@@ -147,6 +161,13 @@ export class WorkBudget {
       `while no fault was in effect and ${served} succeeded (busiest: ${largestShares(now.steps, onset.steps)})`;
     const during = { fromNs: onset.nowNs, untilNs: now.nowNs };
     this.#run.remark(stallRemark({ rule: 'traffic-is-bounded', explanation, ...during }));
+    return explanation;
+  }
+
+  #recordStartStorm(sent: number): string {
+    const explanation = `message storm: the nodes exchanged ${grouped(sent)} messages while the cluster was starting`;
+    this.#run.remark(stallRemark({ rule: 'traffic-is-bounded', explanation, fromNs: 0, untilNs: 0 }));
+    this.hasStartStorm = true;
     return explanation;
   }
 

@@ -74,12 +74,12 @@ export function sendOn(
 export function sender(core: Core, node: string) {
   const connections = new Map<string, Connection<unknown>>();
   return {
-    attempt: async (probe: Probe, timeoutMs: number): Promise<string | undefined> => {
+    attempt: async (probe: Probe, timeoutMs: () => number): Promise<string | undefined> => {
       const { errorOf, reach } = probe;
       let error: string | undefined;
       for (const next of reach === 'own' ? [node] : new Set([node, ...core.nodes])) {
         const connection = getOrCreate(connections, next, () => core.connect(next));
-        const outcome = await sendOn(connection, probe, timeoutMs);
+        const outcome = await sendOn(connection, probe, timeoutMs());
         error = errorOf(outcome, next);
         if (error === undefined || core.signal.aborted) break;
         if (reach === 'refused' && (outcome.kind === 'fail' || outcome.node !== undefined))
@@ -116,7 +116,9 @@ export async function send(
   signal.addEventListener('abort', close);
   try {
     for (let attempts = 1; ; attempts += 1) {
-      const timeoutMs = Math.min(2 ** (attempts - 1) * opTimeoutMs, longestMs);
+      const doubledMs = Math.min(2 ** (attempts - 1) * opTimeoutMs, longestMs);
+      // An attempt may visit every node, and must not spend another limit on that.
+      const timeoutMs = (): number => (clock.nowNs() < deadlineNs ? doubledMs : opTimeoutMs);
       let error: string | undefined;
       for (const probe of probes) {
         if (signal.aborted) return { outcome: 'failed', attempts };

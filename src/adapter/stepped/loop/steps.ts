@@ -29,7 +29,9 @@ export class Steps {
 
   constructor(parts: StepParts) {
     this.#parts = parts;
-    this.#storms = new StormWatch(parts.context.spec.sim?.workBudget);
+    const { context, nodes } = parts;
+    const replications = (): number => context.operations() * nodes.length;
+    this.#storms = new StormWatch(replications, context.spec.sim?.workBudget);
   }
 
   /** Runs one step, and schedules the next. */

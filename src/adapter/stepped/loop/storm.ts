@@ -5,12 +5,25 @@ import type { Stall } from '../../../system-kind/stall.ts';
 /** A token bucket. Correct nodes send a few messages per step, and more to catch up. */
 const messageBudget = { most: 100_000, perStep: 200 };
 
+/**
+ * Messages multiply if, while the bucket drains, this many steps each exceed the busiest one before
+ * by `factor`. A healed link or a new leader causes only a few such steps. The last must also have
+ * more messages than replicating every operation again explains.
+ */
+const explosion = { records: 4, factor: 1.5, messages: 4000, perOperationAndNode: 20 };
+
 export class StormWatch {
   readonly #workBudget: number;
+  readonly #replications: () => number;
   /** The last time at which the bucket was full, and the steps since then. */
   #full = { timeNs: 0, messages: 0, steps: 0 };
+  /** The steps since then that have exceeded the record before, and the messages of the last. */
+  #records = { count: 0, messages: 0 };
+  #messages = 0;
 
-  constructor(workBudget = 1) {
+  /** `replications` returns the operations so far, times the nodes. */
+  constructor(replications: () => number, workBudget = 1) {
+    this.#replications = replications;
     this.#workBudget = workBudget;
   }
 
@@ -20,10 +33,24 @@ export class StormWatch {
     const sent = messages - full.messages;
     full.steps += 1;
     const excess = sent / this.#workBudget - full.steps * messageBudget.perStep;
-    if (excess <= 0) this.#full = { timeNs: untilNs, messages, steps: 0 };
-    if (excess <= messageBudget.most) return undefined;
+    const inStep = messages - this.#messages;
+    this.#messages = messages;
+    if (excess <= 0) {
+      this.#full = { timeNs: untilNs, messages, steps: 0 };
+      this.#records = { count: 0, messages: 0 };
+      return undefined;
+    }
+    if (excess <= messageBudget.most && !this.#isExploding(inStep)) return undefined;
     const explanation = `the nodes sent ${sent} messages within ${Math.round((untilNs - full.timeNs) / 1e6)} ms`;
     return { rule: 'traffic-is-bounded', explanation, fromNs: full.timeNs, untilNs };
+  }
+
+  #isExploding(inStep: number): boolean {
+    if (inStep < explosion.factor * this.#records.messages) return false;
+    this.#records = { count: this.#records.count + 1, messages: inStep };
+    if (this.#records.count <= explosion.records) return false;
+    const explained = explosion.messages + explosion.perOperationAndNode * this.#replications();
+    return inStep > this.#workBudget * explained;
   }
 }
 
