@@ -1,4 +1,6 @@
-/** Finds the reports in a node's log that only follow from an earlier one, such as a poisoned lock. */
+/**
+ * Finds the reports in a node's log that only follow from an earlier one, such as a poisoned lock.
+ */
 
 import { consequenceIn } from '#packages/core/fatal-lines';
 import { remarksIn } from '#packages/core/history/long';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { workloadOf } from '#src/run/folder/recorded';
 import { isolate } from '#src/run/recovery/isolation';
 import { WorkloadRequests } from '#src/run/recovery/requests/workload-requests';
-import { directly, send } from '#src/run/recovery/retry';
+import { directly, plainProbe, send } from '#src/run/recovery/retry';
 import { buildSpec } from '#src/run/spec/build-spec';
 
 const nodes = ['n1', 'n2', 'n3'];
@@ -61,6 +61,25 @@ describe("a probe's write", () => {
       assert.deepEqual(recovery.allowed([0, 1, 2]), [1, 2]);
     });
   }
+
+  it('gets no long timeout at a further node once the recovery limit has expired', async () => {
+    let nowNs = 0;
+    const call = async (_, timeoutMs) => {
+      nowNs += timeoutMs * 1e6;
+      return { kind: 'unknown', error: 'timeout' };
+    };
+    const sleepUntil = async (ns) => {
+      nowNs = Math.max(nowNs, ns);
+    };
+    const core = {
+      ...recoveryOf('register', 'write', 2, {}).core,
+      clock: { nowNs: () => nowNs, sleepUntil },
+      connect: () => ({ call, close() {} }),
+    };
+    const patience = { opTimeoutMs: 1000, recoveryTimeoutMs: 60_000 };
+    await send({ core, patience }, 'n1', [{ ...plainProbe({}), reach: 'any' }]);
+    assert.ok(nowNs >= 60e9 && nowNs < 65e9, String(nowNs));
+  });
 
   it('counts each time that it is sent to an isolated leader', async () => {
     const recovery = recoveryOf('counter', 'add', 3, { kind: 'info', error: 'timeout' });

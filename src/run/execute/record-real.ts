@@ -44,9 +44,11 @@ import { allNodes, spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { emptyDirectories } from '../storage/empty-directories.ts';
 import { RealDumps } from '../threads/real.ts';
+import { followTraces } from '../triggers/file-events.ts';
 import { canObserve, refuseUnobservable } from '../triggers/observable.ts';
 import { PointObserver } from '../triggers/observer.ts';
 import { observePoints, realEvents, watchesDisks } from '../triggers/real-events.ts';
+import { violationStop, violationWatch } from '../violation-watch.ts';
 import { watchAssertions } from './assertion-times.ts';
 import { clientUse } from './client-use.ts';
 import { RunControl } from './control.ts';
@@ -184,6 +186,9 @@ function environmentOf(
       if (kind.protocol === undefined) {
         opened.defer(watchAssertions(folder, nowNs, appender(folder, control)(growthFile)));
       }
+      // Checking events as they occur would slow down the clients of a measurement.
+      if (kind.protocol === undefined && !spec.closedLoop && !spec.openLoop)
+        opened.defer(stopAtViolation(spec, folder, control));
       const pollsLeaders = kind.events?.(spec.systemOptions).pollsLeaders;
       const { world } = system;
       const watchEvents = realEvents(world, allNodes(spec), folder, control.guard, pollsLeaders);
@@ -213,6 +218,14 @@ function environmentOf(
       control.guard(() => writeTest(folder, { spec, circumstances: known }));
     },
   };
+}
+
+/** Returns a function that ends the watch. */
+function stopAtViolation(spec: TestSpec, folder: string, control: RunControl): () => void {
+  const isViolated = violationWatch(spec);
+  return followTraces(folder, control.guard, (event) => {
+    if (isViolated(event)) control.stop(violationStop);
+  });
 }
 
 function circumstancesOf(spec: TestSpec, system: RunningSystem, timeline: RealTimeline) {

@@ -30,7 +30,9 @@ const bytesPerStep = 4096;
 
 /** The test that a budget bounds. */
 interface BoundedRun extends Pick<Control, 'remark' | 'stop'> {
-  /** Counts the messages before the history, if a run can be checked without finishing its start. */
+  /**
+   * Counts the messages before the history, if a run can be checked without finishing its start.
+   */
   readonly startMessages: (() => number) | undefined;
 }
 
@@ -166,7 +168,9 @@ export class WorkBudget {
 
   #recordStartStorm(sent: number): string {
     const explanation = `message storm: the nodes exchanged ${grouped(sent)} messages while the cluster was starting`;
-    this.#run.remark(stallRemark({ rule: 'traffic-is-bounded', explanation, fromNs: 0, untilNs: 0 }));
+    this.#run.remark(
+      stallRemark({ rule: 'traffic-is-bounded', explanation, fromNs: 0, untilNs: 0 }),
+    );
     this.hasStartStorm = true;
     return explanation;
   }

@@ -37,6 +37,18 @@ describe('a violated invariant', () => {
     });
   }
 
+  it('is not needed to end a storm in the start', async () => {
+    const { edit, dissent } = project('typescript');
+    edit(
+      'raft.ts',
+      /this.io.send\(from, \{ type: 'Appended'.*/,
+      'for (const _ of [1, 2]) this.io.send(from, m);',
+    );
+    edit('dissent.yaml', /^events:.*/ms, 'events: { messages: none }\n');
+    const output = await dissent('test --seed 1 --sim-options {"workBudget":0.03}', 3);
+    assert.match(output, /message storm: .* while the cluster was starting/);
+  });
+
   it("ends a hunt's test before its final phase, in which the nodes would storm", async () => {
     const { cwd, edit, dissent } = project('typescript');
     edit('raft.ts', ...withoutQuorumCheck);

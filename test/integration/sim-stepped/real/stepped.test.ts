@@ -27,6 +27,22 @@ describe('real stepped nodes', () => {
     });
   }
 
+  it('end their test at a violated invariant', async () => {
+    const { cwd, edit, dissent } = project('typescript');
+    edit('raft.ts', 'request?.id}`', 'request && this.io.name}`');
+    const output = await dissent('test --world real --nodes 3 --time 600 --rate 20', 1);
+    assert.match(output, /state-machine-safety/);
+    const { history } = await readRecorded(join(cwd, 'store/latest'));
+    assert.ok(history.every(({ f, value }) => f !== 'phase' || value !== 'end'));
+  });
+
+  it('are not blamed for a breach of the contract before any fault', async () => {
+    const { edit, dissent } = project('typescript');
+    edit('raft.ts', 'request: Request): void {', "$& if (this.commit > 9) this.io.send('', {});");
+    const output = await dissent('test --world real --nodes 3 --time 2 --recovery-timeout 1s', 254);
+    assert.match(output, /without any fault: .*the recipient is unknown/);
+  });
+
   it('are started behind Toxiproxy by the nightly recipe of the README and the manual', async () => {
     const [recipe, inManual] = ['README.md', 'docs/nightly.md'].map(
       (page) => /dissent (chaos .*--minutes 30)/.exec(readFileSync(page, 'utf8'))?.[1],
