@@ -131,9 +131,7 @@ const lastLines: Readonly<Record<number, string>> = {
   [exitCodes.unknown]: 'Nothing wrong was found, but not everything could be checked.',
 };
 
-/**
- * Runs one test. Returns Maelstrom's exit code, which has no separate one for a liveness failure.
- */
+/** Runs one test, and returns its exit code. */
 async function runOnce(flags: Flags, args: readonly string[], shell: Shell): Promise<number> {
   const spec = buildSpec(requestOf(flags, args), flags.seed ?? randomInt(2 ** 31));
   const { signal } = shell;
@@ -151,7 +149,7 @@ async function runOnce(flags: Flags, args: readonly string[], shell: Shell): Pro
     for (const line of proveEvents(folder, flags.events)) shell.line(`  ${line}`);
   if (flags.rate === 0) shell.line('\nWith --rate 0 no request was sent, so none was checked.');
   shell.line(`\n${lastLines[code] ?? 'Analysis invalid!'}`);
-  return code === exitCodes.notRecovered ? exitCodes.violation : code;
+  return code;
 }
 
 /** Runs `--test-count` tests, or until one fails. */

@@ -1,11 +1,11 @@
 /** The file to which a stepped program writes its assertions, outside the simulated runtime. */
 
-import { closeSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, openSync, readSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { type Assertion, assertionIn } from '#checkers/assertions';
 import { splitLines } from '#packages/core/lines';
+import { ownedFolder } from '../../cluster/owned-folder.ts';
 
 const chunk = Buffer.alloc(65_536);
 
@@ -52,7 +52,7 @@ export class AssertionFile extends AssertionReader {
   readonly variables: ReturnType<typeof assertionVariables>;
 
   constructor() {
-    const path = join(mkdtempSync(join(tmpdir(), 'dissent-assertions-')), 'sdk.jsonl');
+    const path = join(ownedFolder('assertions'), 'sdk.jsonl');
     super(path);
     this.variables = assertionVariables(path);
   }

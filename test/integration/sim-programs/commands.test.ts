@@ -241,6 +241,20 @@ describe('commands on simulated programs', () => {
     assert.equal((await dissent(`${command} --time-limit 4 lww-kv`)).exitCode, 1);
   });
 
+  it('a Maelstrom test exits with the code of its results after a liveness failure', async () => {
+    const bin = join(store, 'tiring.mjs');
+    const library = JSON.stringify(resolve('examples/maelstrom/node.js'));
+    const handler = "() => (++id < 20 ? { type: 'generate_ok', id } : new Promise(() => {}))";
+    writeFileSync(
+      bin,
+      `import { on } from ${library};\nlet id = 0;\non('generate', ${handler});\n`,
+    );
+    const { stdout, exitCode } = await dissent(
+      `maelstrom test -w unique-ids --bin ${bin} --world sim --node-count 1 --time-limit 3 --rate 20 --seed 1 --json`,
+    );
+    assert.deepEqual([exitCode, JSON.parse(stdout).exitCode], [3, 3]);
+  });
+
   it('a Maelstrom test prints its messages once, and its report has them on the timeline', async () => {
     const bin = join(store, 'talker.mjs');
     const echo = JSON.stringify(resolve('examples/maelstrom/echo.js'));

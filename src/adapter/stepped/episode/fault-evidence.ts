@@ -24,6 +24,12 @@ const unused = (what: string): Miss => ({
   mayBeChance: true,
 });
 
+const withoutPeers: Miss = {
+  cause: 'in an episode it only affects the messages between nodes, and there is one node',
+  remedy: 'test more nodes',
+  isOptional: true,
+};
+
 /** Counts the messages that these links had yet to deliver, and those sent until the call. */
 function watchLinks(links: readonly Link[]): () => number {
   const before = links.map(
@@ -116,10 +122,12 @@ export function watchFault(
   );
   const total = (): number => around.reduce((sum, { messages }) => sum + messages.length, 0);
   const before = total();
+  // The world also has spare nodes, which may never start.
+  const hasPeers = (): boolean => world.nodes.filter(({ starts }) => starts > 0).length > 1;
   return () => ({
     observation: observed(
       { 'messages sent': total() - before },
-      unused('no message was sent on its links'),
+      hasPeers() ? unused('no message was sent on its links') : withoutPeers,
     ),
   });
 }
