@@ -18,12 +18,14 @@ import { regenerated } from '../../tools/docs/pages.ts';
 
 /** The page of each field that is new since `surface.txt`. */
 const documented: Readonly<Record<string, string>> = {
+  batch: 'formats.md',
   episode: 'formats.md',
   erase: 'write-a-fault.md',
   explored: 'hunt-reference.md',
   independentFaults: 'formats.md',
   indeterminate: 'own-clients.md',
   inferred: 'formats.md',
+  refuted: 'formats.md',
   replace: 'adapter-reference.md',
   replayed: 'nightly.md',
   stableLeader: 'liveness.md',
