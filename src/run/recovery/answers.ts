@@ -93,7 +93,7 @@ class Requester {
         return response?.kind === 'fail' ? response.error : undefined;
       },
     };
-    await this.#sender.attempt(watched, waitMs);
+    await this.#sender.attempt(watched, () => waitMs);
     return response;
   }
 }
