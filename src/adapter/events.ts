@@ -32,6 +32,18 @@ export const awaitsRequest = (
   !matches.has(roleEvents.candidate) &&
   !sim?.bootClocks;
 
+/** The first election rarely takes this many candidacies of each node. */
+const candidaciesPerNode = 3;
+
+/**
+ * Whether nodes that have elected no leader by the end of their start have kept trying. Their
+ * adapter then works, so the test begins, and its rules decide.
+ */
+export const keepCampaigning = (
+  { matches }: Pick<EventRecorder, 'matches'>,
+  nodes: number,
+): boolean => (matches.get(roleEvents.candidate)?.count ?? 0) >= candidaciesPerNode * nodes;
+
 export const electionTimeoutOf = (system: System, { electionTimeoutMs: set }: Options): number =>
   typeof set === 'number' ? set : (system.electionTimeoutMs ?? defaultElectionTimeoutMs);
 

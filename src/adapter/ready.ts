@@ -10,7 +10,7 @@ import { unusedLinks } from '../cluster/network/proven-links.ts';
 import { earlyExitText } from '../cluster/node-process.ts';
 import type { RealCluster } from '../cluster/real-world.ts';
 import { EffectPattern } from '../system-kind/events/patterns.ts';
-import { awaitsRequest, electionTimeoutOf } from './events.ts';
+import { awaitsRequest, electionTimeoutOf, keepCampaigning } from './events.ts';
 import { hasLeads, isLeaderless } from './groups.ts';
 import { adapterError } from './mistakes.ts';
 import type { UserView } from './program.ts';
@@ -47,8 +47,8 @@ function throwIfExited(file: string, cluster: RealCluster<UserView>): void {
 }
 
 /**
- * Waits until every node reports its status and one is the leader. Throws BadInput for a user's
- * system.
+ * Waits until every node reports its status and one is the leader, or their elections keep failing.
+ * Throws BadInput for a user's system.
  */
 export async function untilAllRespond(
   file: string,
@@ -73,6 +73,7 @@ export async function untilAllRespond(
     if (views.size === cluster.nodes.length && (hasLeader || needsNone)) return;
     if (waitedMs > formTimeoutMs) {
       const silent = cluster.nodes.filter((node) => !views.has(node));
+      if (silent.length === 0 && keepCampaigning(program.recorder, views.size)) return;
       const details = silent.map(
         (node) => `\n  ${node}: ${program.lastError(node) ?? 'no response'}`,
       );

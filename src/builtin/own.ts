@@ -195,12 +195,8 @@ const topologyOf = (algorithm: AlgorithmKind) => ({
   }),
 });
 
-/**
- * Creates the system for an algorithm. It replicates the custom state machine `own`, or by default
- * the key-value store.
- */
-export function ownSystem(algorithm: AlgorithmKind, own?: FromFile): SystemKind {
-  const options = z
+const optionsSchemaOf = (algorithm: AlgorithmKind) =>
+  z
     .strictObject<Record<string, z.ZodType>>({
       ...sharedOptions,
       ...schemasOf(algorithm.options),
@@ -209,6 +205,13 @@ export function ownSystem(algorithm: AlgorithmKind, own?: FromFile): SystemKind 
       path: ['electionTimeoutMs'],
       message: 'must be above heartbeatMs',
     });
+
+/**
+ * Creates the system for an algorithm. It replicates the custom state machine `own`, or by default
+ * the key-value store.
+ */
+export function ownSystem(algorithm: AlgorithmKind, own?: FromFile): SystemKind {
+  const options = optionsSchemaOf(algorithm);
   const upgraded: SystemKind['upgraded'] = (before, change) => {
     const first = before as Record<string, unknown>;
     const wanted: Record<string, unknown> = {
@@ -238,6 +241,8 @@ export function ownSystem(algorithm: AlgorithmKind, own?: FromFile): SystemKind 
     ...(own === undefined ? { partsOnHosts: ['processor', 'clock', 'disk'] } : {}),
     ...(algorithm.offers === undefined ? {} : { offers: [...algorithm.offers, 'upgrade'] }),
     ...topologyOf(algorithm),
+    tolerates: () => 'minority',
+    stableLeader: true,
     requests: algorithm.requests ?? storeRequests,
     figures: cornerFigures,
     electionTimeoutMs: (given) => (given as SharedOptions).electionTimeoutMs,

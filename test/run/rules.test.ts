@@ -426,14 +426,26 @@ describe('the rules', () => {
 });
 
 describe('the advice to declare `tolerates`', () => {
-  const reasonWith = (tolerance, system = 'kv') => {
+  const reasonWith = (tolerance, system = 'kv', absent = ['n1']) => {
     const run = runOf({
       declared: { tolerance },
-      probes: [down('n1'), request('outage', 'failed')],
+      probes: [{ ...down('n1'), down: absent }, request('outage', 'failed')],
     });
     const evidence = evidenceIn({ ...run, spec: { ...spec, system, systemFile: 'kv.yaml' } });
     return JSON.stringify(rules.find(({ name }) => name === 'majority-serves').check(evidence));
   };
+
+  it('names a smaller number if several nodes of a minority were down', () => {
+    for (const isDeclared of [false, true])
+      assert.match(
+        reasonWith({ value: 'minority', isDeclared }, 'kv', ['n1', 'n3']),
+        /`tolerates: 1`/,
+      );
+    assert.doesNotMatch(
+      reasonWith({ value: 2, isDeclared: true }, 'kv', ['n1', 'n3']),
+      /tolerates/,
+    );
+  });
 
   it('is not given to a system that holds elections, which is told of the inference', async () => {
     const byDefault = { value: 'minority', isDeclared: false };

@@ -15,6 +15,7 @@ import type { Session } from '../../system-kind/system.ts';
 import { commandAdvice } from '../build-tools.ts';
 import type { Launcher } from '../client-program/launcher.ts';
 import { isClient, programSession } from '../client-program/session.ts';
+import { keepCampaigning } from '../events.ts';
 import { firstException, withException } from '../first-exception.ts';
 import { hasLeads, isLeaderless } from '../groups.ts';
 import { refuseLeftoverData } from '../leftover-data.ts';
@@ -30,7 +31,8 @@ const pollMs = 50;
 const listenGraceMs = 200;
 
 /**
- * Waits until every node reports its status and one is the leader. Throws on a timeout or crash.
+ * Waits until every node reports its status and one is the leader, or their elections keep failing.
+ * Throws on a timeout or crash.
  */
 async function untilServing(system: System, cluster: AdapterCluster): Promise<void> {
   const { world, program } = cluster;
@@ -43,6 +45,7 @@ async function untilServing(system: System, cluster: AdapterCluster): Promise<vo
     const hasLeader = [...views.values()].some(({ role }) => role === 'leader');
     if (silent.length === 0 && (hasLeader || isLeaderless(system))) return;
     if (performance.now() <= deadlineMs) continue;
+    if (silent.length === 0 && keepCampaigning(cluster.events.recorder, views.size)) return;
     const reasons = silent.map((node) => `${node} is not ready: ${program.lastError(node)}`);
     const reason = reasons[0] ?? (hasLeads(system) ? 'no node leads' : noLoggedLeader);
     throw new Error(`after ${timeoutMs / 1000} virtual seconds, ${reason}`);

@@ -59,8 +59,7 @@ function unrestIn({ spec, probes }: Evidence, isUnderLoad: boolean): Unrest[] {
   const elections = periods.reduce((sum, one) => sum + electionsIn(one), 0);
   const renewals = periods.reduce((sum, one) => sum + (one.renewals ?? 0), 0);
   const timeouts = lengths.count * (isUnderLoad ? lengths.underLoad : lengths.idle);
-  const kind = systems.get(spec.system);
-  const isDeclared = kind?.algorithm !== undefined || kind?.stableLeader === true;
+  const isDeclared = systems.get(spec.system)?.stableLeader === true;
   const mustStay = spec.world === 'sim' && (isDeclared || last.elections === undefined);
   const load = isUnderLoad ? 'with one write at a time' : 'without requests';
   const count = `at least ${plural(elections, 'election')} in ${timeouts} election timeouts`;

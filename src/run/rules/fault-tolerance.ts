@@ -32,6 +32,15 @@ function lastOutage({ probes, traits }: Evidence): RecordOf<'outage'> | undefine
   return outage && traits.excuses(outage.down, outage.primary) ? undefined : outage;
 }
 
+/** Flexible quorums need more than a majority, and so tolerate fewer failures than a minority. */
+function adviceFor({ spec, traits }: Evidence, { down }: RecordOf<'outage'>): string {
+  const mayBeFlexible =
+    spec.systemFile !== undefined && traits.tolerance?.value === 'minority' && down.length > 1;
+  return mayBeFlexible
+    ? `; if a quorum of this design is larger than a majority, declare how many failures it survives, such as \`tolerates: ${down.length - 1}\``
+    : traits.toleranceAdvice;
+}
+
 export const majorityServes: Rule = {
   name: 'majority-serves',
   requires: 'While nodes are down that the system `tolerates`, the others serve reads and writes.',
@@ -46,7 +55,7 @@ export const majorityServes: Rule = {
     );
     const after =
       last?.kind === 'futile-transfer' ? `, after a leadership transfer to ${last.node}` : '';
-    return violationBy(unservedIn(evidence.probes, 'outage'), evidence.traits.toleranceAdvice).map(
+    return violationBy(unservedIn(evidence.probes, 'outage'), adviceFor(evidence, outage)).map(
       (one) => ({ ...one, when: duringOutage(outage) + after }),
     );
   },

@@ -68,8 +68,7 @@ const holdsElections = ({ system, systemOptions, world }: TestSpec): boolean =>
  * elections, whose tolerance depends on its options.
  */
 export function toleranceOf(spec: TestSpec): DeclaredTraits['tolerance'] {
-  const kind = systems.get(spec.system);
-  const value = kind?.algorithm === undefined ? kind?.tolerates?.(spec.systemOptions) : 'minority';
+  const value = systems.get(spec.system)?.tolerates?.(spec.systemOptions);
   if (value !== undefined) return { value, isDeclared: true };
   const isUsers = spec.systemFile !== undefined || spec.system === 'maelstrom';
   return isUsers || holdsElections(spec) ? { value: 'minority', isDeclared: false } : undefined;

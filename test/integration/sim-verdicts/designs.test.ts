@@ -72,9 +72,9 @@ describe('designs of Raft and Paxos', () => {
       assert.match(verdict, /k9999999 after the leadership transfer to n\d/);
     });
 
-    it('need not survive a fault that the system excludes', async () => {
+    it('is lost by a node that stores nothing, unless its adapter excludes kills', async () => {
       const request = { schedule: [kill('all', 0, 100)], time: 2 };
-      assert.equal(await verdictOf(design('raft+in-memory'), request), 'passed');
+      await assert.rejects(verdictOf(design('raft+in-memory'), request), /excludes the fault kill/);
       assert.match(await verdictOf(design('raft+bug:stores-nothing'), request), lost);
     });
   });

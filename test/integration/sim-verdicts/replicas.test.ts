@@ -66,6 +66,14 @@ describe('lost requests and lagging replicas', () => {
     it('fail it if one follower stops applying', async () =>
       assert.match(await run(test, 3, follower('this.#id !== 2 || this.#commitIndex < 5')), lags));
 
+    it('fail it if its elections never succeed', async () => {
+      for (const [old, replacement] of [
+        ["type === 'Vote' &&", 'false &&'],
+        ['const granted = isCurrent', '$& && false'],
+      ])
+        assert.match(await run(test, 3, roles, ['src/raft.js', old, replacement]), /did not serve/);
+    });
+
     it('do not blame a witness', async () => {
       const witness: Edit[] = [
         ['src/raft.js', '#campaign() {', '$& if (this.#id === 3) return;'],

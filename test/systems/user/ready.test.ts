@@ -36,7 +36,9 @@ describe('stepped nodes without a leader', () => {
     await untilAllRespond(
       'mine.yaml',
       Object({ events: eventsOf(), startTimeoutMs }),
-      Object({ recorder: { matches: new Set(events) } }),
+      Object({
+        recorder: { matches: new Map(events.map((ev) => [ev, { count: events.length }])) },
+      }),
       Object({ ...cluster, nodes: ['n1'], exits: [], statuses }),
       { signal: new AbortController().signal, options: { electionTimeoutMs: 1 } },
     );
@@ -46,8 +48,11 @@ describe('stepped nodes without a leader', () => {
   it("get requests after ten of the run's election timeouts", async () =>
     assert.ok((await start([], 1000)) <= 2));
 
-  it('do not start if their elections fail', () =>
+  it('do not start if they stop campaigning without a leader', () =>
     assert.rejects(start(['becomeCandidate'], 20), /no node leads/));
+
+  it('start at their timeout if their elections keep failing', async () =>
+    assert.ok((await start(Array(3).fill('becomeCandidate'), 20)) >= 1));
 });
 
 describe('a node that exits during startup', () => {
