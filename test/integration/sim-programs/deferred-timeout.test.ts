@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { huntPlanOf } from '#src/batch/hunt/generate/plan';
 import { hunt } from '#src/batch/hunt/hunt';
 import { openSimulated } from '#src/batch/hunt/simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
@@ -32,9 +33,10 @@ describe('an election timeout that is not declared', () => {
     await using world = await openSimulated(subject, { ...limits, out }, measurement, workers, 1);
     await world.attempt([1]);
     assert.equal(calls, 0);
-    const [attempt] = await world.attempt([3]);
-    assert.equal(attempt?.spec?.time, drawTest({ ...subject, electionTimeoutMs: 150 }, 3).time);
-    assert.notEqual(attempt?.spec?.time, drawTest(subject, 3).time);
+    const seed = huntPlanOf(subject, 'sim').round.indexOf('elections') + 1;
+    const [attempt] = await world.attempt([seed]);
+    assert.equal(attempt?.spec?.time, drawTest({ ...subject, electionTimeoutMs: 150 }, seed).time);
+    assert.notEqual(attempt?.spec?.time, drawTest(subject, seed).time);
   });
 
   it('is in the result of the hunt', async () => {
