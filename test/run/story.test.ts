@@ -46,7 +46,7 @@ describe('the report of a saved failure', () => {
   it('blames no fault that the violation itself triggered', async () => {
     const schedule = [{ ...fault(300, 'power-loss'), on: { event: 'becomeLeader' } }];
     const story = await reported('invariant', 'leads', { schedule, sim: { followsEvents: true } });
-    assert.match(story.under, /power-loss/);
+    assert.match(story.under, /lose power/);
     assert.doesNotMatch(story.headline, /power loss/);
     assert.deepEqual(story.faults, []);
   });

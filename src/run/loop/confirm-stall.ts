@@ -68,6 +68,13 @@ function runInstead(job: ProgramJob, run: RunJob): Promise<ProgramRun> {
 const persisted = perCommand(() => new Set<string>());
 
 /**
+ * By system, seed and rule: the recovery timeout with which a stall has persisted. A test that
+ * repeats that stall with a shorter one is a shrinker's candidate, and only its result is
+ * confirmed.
+ */
+const persistedLimits = perCommand(() => new Map<string, number>());
+
+/**
  * The same for every host, and for the environment of a traced replay, as long as they
  * do not change the run.
  */
@@ -90,7 +97,9 @@ async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promi
   if (stall === undefined || (await isUnsafe(job, first))) return first;
   // The repeats take longer than all that has preceded them.
   if (job.announcesStall) announceSlowTest({ seed: spec.seed, stall: stall.reason });
-  if (stalls.some(isStorm)) return first;
+  const key = `${spec.system} ${spec.seed} ${stall.rule}`;
+  const isRepeat = spec.recoveryTimeoutMs < (persistedLimits().get(key) ?? 0);
+  if (isRepeat || stalls.some(isStorm)) return first;
   if (stall.duringNs && splitsVotes(first.candidacies, stall.duringNs, timeoutMs)) return first;
   const fromNs = switchNsOf(stall, waitMs);
   const short = { ...job, shortStepsFromNs: first.originNs + fromNs };
@@ -103,6 +112,7 @@ async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promi
     isStorm(one) || startOf(one) <= Math.max(fromNs, startOf(stall));
   if (stallsIn(job, second).some(persists)) {
     persisted().add(executionOf(job, first));
+    persistedLimits().set(key, spec.recoveryTimeoutMs);
     return first;
   }
   if (second.ended === 'aborted' && !(await isUnsafe(job, second))) return first;

@@ -406,13 +406,13 @@ export class ProgramTest {
   #onProtocolEvent(event: LogEvent): void {
     if (this.startSteps === undefined) this.#startEvents.push(event);
     if (event.ev === roleEvents.candidate) this.#countCandidacy(event);
-    this.#check(event);
     const step = { node: event.node, source: 'event', text: event.ev } as const;
     if (this.#control.phase === 'recording' && !event.isSecondary) {
       if (this.#offer?.names.includes(event.ev)) this.#onNodeEvent(step);
       else this.#triggers.emit(step);
     }
     this.features?.state.event(event);
+    this.#check(event);
   }
 
   #check(event: LogEvent): void {
