@@ -2,15 +2,18 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-import { BadInput } from '#packages/core/errors';
+import { BadInput, exitCodes } from '#packages/core/errors';
+import { parseSignature } from '#packages/core/failure-identity';
+import { exitCodeOfFailures } from '../../run/analyze/verdict.ts';
 import { readDocument, validated } from '../../run/folder/document.ts';
+import { groupNames } from '../chaos/fault-groups.ts';
 import {
   type Campaign,
   type CampaignHunt,
   type CampaignReplay,
   campaignSchema,
 } from './campaign.ts';
-import { type CampaignShard, shardName, sharesTests } from './campaign-shards.ts';
+import { type CampaignShard, leftOut, shardName, sharesTests } from './campaign-shards.ts';
 import { commonDigest } from './common-digest.ts';
 import { type HuntResult, identityOf, resultOf, sumOf } from './hunt-result.ts';
 
@@ -133,6 +136,21 @@ function joinedReplays(parts: readonly Campaign[]): CampaignReplay[] {
 }
 
 /**
+ * A repro that was found with all faults lies in no shard's groups. Shards that have all groups
+ * between them could have found it, so it counts for the whole.
+ */
+function countedForAllGroups(one: CampaignReplay, parts: readonly Campaign[]): CampaignReplay {
+  const shards = parts.flatMap((part) => (part.testDigest === one.testDigest ? part.shards : []));
+  const isExcused = one.status === 'failed' && one.exitCode === exitCodes.valid;
+  if (!isExcused || one.testDigest === undefined || leftOut(shards, groupNames()).length > 0)
+    return one;
+  return {
+    ...one,
+    exitCode: exitCodeOfFailures([parseSignature(one.signature).detector], 'batch'),
+  };
+}
+
+/**
  * All paths must be relative to one folder. The result is inconclusive without all shards of
  * `groups`. Throws BadInput for no parts, or unrelated ones.
  */
@@ -152,7 +170,7 @@ export function mergeCampaigns(
     ]),
   );
   const expectedGroups = union([groups, ...parts.map((part) => part.expectedGroups ?? [])]);
-  const replayed = joinedReplays(parts);
+  const replayed = joinedReplays(parts).map((one) => countedForAllGroups(one, parts));
   const { testDigest } = first;
   const programDigest = programDigestIn(parts);
   const total = (of: (part: Campaign) => number): number =>

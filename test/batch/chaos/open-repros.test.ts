@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { campaignSheet } from '#reports/campaign/sheet';
 import { campaignConsole } from '#reports/campaign/text';
+import { groupNames } from '#src/batch/chaos/fault-groups';
 import { testDigestOf } from '#src/batch/chaos/options';
 import { replayOpen, reprosToReplay } from '#src/batch/chaos/replay-earlier';
 import { summaryOf } from '#src/batch/chaos/summary/summary';
@@ -81,6 +82,20 @@ describe('the repros of earlier campaigns', () => {
     });
     const { replayed } = replayOf('failed', `../store/1/${simulated}`);
     assert.deepEqual(mergeCampaigns(parts, '').replayed, replayed);
+  });
+
+  it('count for shards that have all groups between them, if they were found with all faults', () => {
+    const replayed = [{ ...replayOf('failed').replayed[0], exitCode: 0, testDigest: 'a' }];
+    const exitCodeWith = (groups: readonly string[], testDigest = 'a') => {
+      const shards = groups.map((name) => [{ seed: 1, index: 1, of: 1, groups: [name] }]);
+      const parts = shards.map((own) => campaign({ shards: own, replayed, testDigest }));
+      return mergeCampaigns(parts, '').replayed[0].exitCode;
+    };
+    const all = groupNames();
+    assert.deepEqual(
+      [exitCodeWith(all), exitCodeWith(all.slice(1)), exitCodeWith(all, 'b')],
+      [1, 0, 0],
+    );
   });
 
   it('are not replaced by a later one that tonight could not have found', async () => {
