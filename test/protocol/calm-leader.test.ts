@@ -67,6 +67,17 @@ describe('a calm cluster', () => {
     );
   });
 
+  it('is inconclusive if other nodes keep taking over, until its adapter decides', async () => {
+    const doubtsOf = async (...given: Parameters<typeof afterCalm>) =>
+      (await afterCalm(...given)).doubts.map(({ suffix }) => suffix).join();
+    const underLoad = (timeouts, writesAt) => rotating(6)(writesAt.length && timeouts, writesAt);
+    for (const leaderAt of [rotating(5), rotating(15), underLoad])
+      assert.match(await doubtsOf(leaderAt), /declare `stableLeader: false`/);
+    assert.equal(await doubtsOf(sameNode), '');
+    assert.equal(await doubtsOf(rotating(5), { adapter: { stableLeader: false } }), '');
+    assert.equal(await doubtsOf(rotating(5), { world: 'real' }), '');
+  });
+
   it('needs more periods with elections on a real host, which may be busy', async () => {
     const real = { world: 'real', adapter: { stableLeader: true } };
     const burst = (timeouts, writesAt) => rotating(1)(Math.min(timeouts, 14), writesAt);

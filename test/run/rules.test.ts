@@ -308,6 +308,14 @@ const table = [
     })),
   ],
   [
+    'rotation-is-declared',
+    'by slow changes of the leader, but not by renewals',
+    ...[1, 0].map((renewals) => ({
+      spec: { world: 'sim', system: 'kv' },
+      ...probed(...[0, 1].map(() => ({ ...idle('n1', 'n2'), elections: 1, renewals }))),
+    })),
+  ],
+  [
     'new-nodes-join',
     'by an exit',
     {},

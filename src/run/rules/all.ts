@@ -2,7 +2,7 @@
 
 import { quorumRemains, someWriteSucceeds } from './activity.ts';
 import { requestsAreAnswered } from './answers.ts';
-import { calmLeaderStays } from './calm-leader.ts';
+import { calmLeaderStays, rotationIsDeclared } from './calm-leader.ts';
 import { calmMajorityServes } from './calm-majority.ts';
 import {
   finalChecksFinish,
@@ -50,6 +50,7 @@ export const rules: readonly Rule[] = [
   replicasServeReads,
   followersServe,
   followersApply,
+  rotationIsDeclared,
   failedOperationsRecover,
   oldDataIsRead,
   someWriteSucceeds,

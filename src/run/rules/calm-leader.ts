@@ -45,6 +45,8 @@ export function whyNoStableLeader(spec: TestSpec): Miss | undefined {
 interface Unrest extends Required<Pick<Violation, 'explanation' | 'fromNs' | 'untilNs'>> {
   /** Whether leadership may rotate like this on purpose. */
   readonly isExcused: boolean;
+  /** Whether another node took over in every period. */
+  readonly isRotation: boolean;
 }
 
 /** A record of an earlier release has only the leaders at both ends. */
@@ -69,6 +71,7 @@ function unrestIn({ spec, probes }: Evidence, isUnderLoad: boolean): Unrest[] {
       fromNs: first.fromNs,
       untilNs: last.untilNs,
       isExcused: !mustStay && (elections - renewals) * shortTenure < timeouts,
+      isRotation: periods.every((one) => electionsIn(one) > (one.renewals ?? 0)),
     },
   ];
 }
@@ -104,4 +107,27 @@ export const calmLeaderStays: Rule = {
         suffix,
       }));
   },
+};
+
+/**
+ * A leader that resigns on purpose and one whose timer deposes it look alike, so only the adapter
+ * can decide. On a real host, the load of the machine may be the cause.
+ */
+export const rotationIsDeclared: Rule = {
+  name: 'rotation-is-declared',
+  requires:
+    'Leadership does not keep passing to other nodes of a calm simulated cluster, even slowly.',
+  assumes: 'A design that rotates its leader has `stableLeader: false`.',
+  otherwise: 'inconclusive',
+  finalChecks: ['idle'],
+  check: (evidence) =>
+    unrestOf(evidence)
+      .filter(
+        ({ isExcused, isRotation }) => isExcused && isRotation && evidence.spec.world === 'sim',
+      )
+      .slice(0, 1)
+      .map(({ explanation }) => ({
+        explanation,
+        suffix: '; if it rotates by design, declare `stableLeader: false`, and otherwise `true`',
+      })),
 };

@@ -42,12 +42,12 @@ describe('the final checks of stepped nodes', () => {
       ));
   }
 
-  it('excuse a leader that resigns on purpose, and name that', async () => {
+  it('ask whether a leader that keeps resigning does so on purpose', async () => {
     const resigns: Edit = [
       'tick(): void {',
       `led = 0; $& if (this.role === 'leader' && ++this.led % 60 === 0) return this.become('follower');`,
     ];
-    assert.match(await run(calm, 0, [resigns]), /liveness idle +excused +rotating-leader/);
+    assert.match(await run(calm, 2, [resigns]), /declare\s+`stableLeader:\s+false`/);
   });
 
   for (const [operation, check, f] of [

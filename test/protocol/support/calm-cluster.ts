@@ -1,7 +1,7 @@
 import { enterCommandScope } from '#packages/core/command-scope';
 import { runFinalChecks } from '#src/run/recovery/final-checks';
 import { evidenceIn } from '#src/run/rules/all';
-import { calmLeaderStays } from '#src/run/rules/calm-leader';
+import { calmLeaderStays, rotationIsDeclared } from '#src/run/rules/calm-leader';
 import { finalClaims } from '#src/run/rules/claims';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { addStepped } from '#src/systems/index';
@@ -62,5 +62,10 @@ export async function afterCalm(
     }),
   );
   const { observation } = finalClaims(evidence).find(({ name }) => name === 'idle');
-  return { goesOn, violations: calmLeaderStays.check(evidence), observation };
+  return {
+    goesOn,
+    violations: calmLeaderStays.check(evidence),
+    doubts: rotationIsDeclared.check(evidence),
+    observation,
+  };
 }
