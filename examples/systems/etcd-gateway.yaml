@@ -28,7 +28,10 @@ client:
     body: '{"key":"{key|base64}","serializable":{serializable}}'
     field: kvs[0].value
     decode: base64
-  write: { POST: /v3/kv/put, body: '{"key":"{key|base64}","value":"{value|base64}"}' }
+  write:
+    POST: /v3/kv/put
+    body: '{"key":"{key|base64}","value":"{value|base64}"}'
+    empty: missing # the gateway omits an empty field
   delete: { POST: /v3/kv/deleterange, body: '{"key":"{key|base64}"}' }
   cas:
     POST: /v3/kv/txn

@@ -143,9 +143,15 @@ export const excuseTable = {
   'empty-is-missing': {
     cause: 'an empty value read like a missing key, so it was checked as a delete',
     remedy: 'add `empty: stored` to `client.write`, or `empty: missing` if that is intended',
+    needsDeclaration: true,
+  },
+  'empty-altered': {
+    cause: 'an acknowledged empty value read as another value, so no more were sent',
+    remedy: 'add `empty: stored` to `client.write`, or `empty: refused` if it takes none',
+    needsDeclaration: true,
   },
   'empty-refused': {
-    cause: 'the server refused or altered an empty value, so no more were sent',
+    cause: 'the server refused an empty value, so no more were sent',
     remedy: 'add `empty: stored` to `client.write`, or `empty: refused` if that is intended',
   },
   'integers-only': {
@@ -159,6 +165,13 @@ export const excuseTable = {
 } as const;
 
 export type ExcuseName = keyof typeof excuseTable;
+
+/**
+ * Whether the excuse sets aside an acknowledged write that did not read back. No test can tell that
+ * design from the bug, so the result is inconclusive until the adapter says which it is.
+ */
+export const needsDeclaration = ({ name }: Pick<Excuse, 'name'>): boolean =>
+  'needsDeclaration' in excuseTable[name];
 
 export interface Excuse {
   readonly name: ExcuseName;
@@ -201,7 +214,7 @@ export function excused(all: readonly Excuse[]): Observation {
   return missed({
     cause: excuses.map(excuseText).join('; '),
     remedy: excuses.map(({ name }) => excuseTable[name].remedy).join('; '),
-    isOptional: true,
+    ...(!excuses.some(needsDeclaration) && { isOptional: true }),
     excuses,
   });
 }

@@ -1,7 +1,13 @@
 /** What a hunt has excused, not tested and tested, in a few lines for a terminal. */
 
 import { isMissed } from '#packages/core/claim';
-import { excusesOf, excuseTable, excuseText, sumOfExcuses } from '#packages/core/excuse';
+import {
+  excusesOf,
+  excuseTable,
+  excuseText,
+  needsDeclaration,
+  sumOfExcuses,
+} from '#packages/core/excuse';
 import { plain, plural, shorten } from '../kit/text.ts';
 import { coveredText, dimensionsOf } from './coverage.ts';
 import type { HuntSummary } from './types.ts';
@@ -28,7 +34,10 @@ const excusesMax = 3;
 
 /** Each may hide a bug, so all are named. */
 export function excusedLines({ claims = [] }: HuntSummary): string[] {
-  const excuses = sumOfExcuses(claims.flatMap(({ observation }) => excusesOf(observation)));
+  // The verdict states those that prevent a pass.
+  const excuses = sumOfExcuses(claims.flatMap(({ observation }) => excusesOf(observation))).filter(
+    (one) => !needsDeclaration(one),
+  );
   const rest = excuses.splice(excuses.length > excusesMax ? excusesMax - 1 : excusesMax);
   const lines = excuses.map((one) => {
     const names = claims

@@ -33,6 +33,7 @@ export const claimRows = (claims: readonly Claim[], gaps: readonly Claim[]): str
   );
 
 function gapText([first, ...others]: readonly [Claim, ...Claim[]]): string {
+  if (isExcused(first)) return `this may be a bug or the design: ${evidenceText(first)}`;
   const names = [first, ...others].map(({ name }) => name).join(', ');
   const [s, was] = others.length === 0 ? ['', 'was'] : ['s', 'were'];
   const what = {

@@ -496,7 +496,13 @@ const rows: Record<
 };
 
 /** `test/integration/sim-verdicts/inferences.test.ts` tests these on a server. */
-const inferences = ['empty-is-missing', 'empty-refused', 'integers-only', 'rejected-value'];
+const inferences = [
+  'empty-is-missing',
+  'empty-altered',
+  'empty-refused',
+  'integers-only',
+  'rejected-value',
+];
 
 describe('excuses', () => {
   for (const name of Object.keys(excuseTable).filter((one) => !inferences.includes(one))) {

@@ -19,6 +19,8 @@ type Cas = NonNullable<DescribedClient['cas']>;
 const mentions = ({ text }: Response, value: number | string): boolean =>
   [...filters.values()].some((encode) => text?.includes(encode(String(value))));
 
+const isEmptySuccess = ({ isError, text }: Response): boolean => !isError && text === '';
+
 /** Unlikely to occur in a response by chance. */
 const probeValue = 738_204_951;
 
@@ -78,9 +80,12 @@ export class Keys {
     // Another client may have found out meanwhile.
     this.#seen.emptyForm ??= found;
     const form = this.#seen.emptyForm;
-    const isMissing = form === 'missing' || form === 'missing-json';
+    const isMissing = form === 'missing' || form === 'always-empty' || form === 'missing-json';
     if (value === null && !isMissing) return this.update(key, null).then(() => null);
     if (form === 'unsendable') throw new Inapplicable(emptyValueErrors.unsendable);
+    if (form === 'altered') throw new Inapplicable(emptyValueErrors.altered);
+    if (form === 'always-empty' && value !== null)
+      throw new Inapplicable(emptyValueErrors.alwaysEmpty);
     if (form === 'refused')
       throw new Inapplicable(emptyValueErrors[declared ? 'declaredRefused' : 'refused']);
     if (isMissing && value !== null)
@@ -98,7 +103,7 @@ export class Keys {
     if (isTyped(this.#requests.read)) return asJson;
     const key = this.#seen.probeKey(beside);
     const read = () => this.#exchange.read(this.#requests, key, true);
-    const missing = (await read()).value;
+    const missing = await read();
     // A server that parses values, and so may crash on no bytes, does not preserve this escape.
     const escaped = '"\\u0061"';
     await this.#exchange.update(this.#requests, key, 'a', { text: escaped });
@@ -115,8 +120,9 @@ export class Keys {
     }
     const stored = (await read()).value;
     // The former value means that the write was lost, which the workload should see.
-    if (stored !== null && stored !== '' && stored !== 'a') return 'refused';
-    if (missing === '' || stored === null) return 'missing';
+    if (stored !== null && stored !== '' && stored !== 'a') return 'altered';
+    if (missing.value === '' || isEmptySuccess(missing.response)) return 'always-empty';
+    if (stored === null) return 'missing';
     if (deletion === undefined) return 'bytes';
     await this.#exchange.delete(deletion, key);
     return (await read()).value === null ? 'bytes' : 'missing';

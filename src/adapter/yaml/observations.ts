@@ -30,12 +30,22 @@ const persistent = { count: 10, ms: 3000 };
  *
  * - `bytes`: as no bytes at all.
  * - `missing`: the same, but it then reads like a missing key.
+ * - `always-empty`: the same, and the server has no other response for a missing key.
  * - `json`: as `""`, which it parses.
  * - `missing-json`: the same, but the adapter declares that it then reads like a missing key.
  * - `unsendable`: it would store the quotes, and a request without them is malformed.
- * - `refused`: it rejects no bytes, or stores something else for them.
+ * - `refused`: it rejects no bytes.
+ * - `altered`: it stores something else for them.
  */
-export type EmptyForm = 'bytes' | 'missing' | 'json' | 'missing-json' | 'unsendable' | 'refused';
+export type EmptyForm =
+  | 'bytes'
+  | 'missing'
+  | 'always-empty'
+  | 'json'
+  | 'missing-json'
+  | 'unsendable'
+  | 'refused'
+  | 'altered';
 
 export class Observations {
   /** The operations whose `field` some response has had. */

@@ -25,6 +25,7 @@ export function valueClaims(run: {
   const has = (wanted: string): boolean => history.some(({ error }) => error === wanted);
   return [
     has(emptyValueErrors.readsAsMissing) && claimOf('empty-values', 'empty-is-missing'),
+    has(emptyValueErrors.altered) && claimOf('empty-values', 'empty-altered'),
     has(emptyValueErrors.refused) && claimOf('empty-values', 'empty-refused'),
     requestsOf(probes, 'repeat').some(({ isSubstitute }) => isSubstitute) &&
       claimOf('unusual-values', 'rejected-value'),

@@ -22,7 +22,13 @@ const timeoutMs = 3000;
 /** A read may be stale, or meet an election. */
 const retries = { count: 5, pauseMs: 200 };
 
-async function roundTrips(session: Session, node: string, value: unknown): Promise<boolean> {
+/** Whether a read returns the value, or else the part of it that is `expected`. */
+async function roundTrips(
+  session: Session,
+  node: string,
+  value: unknown,
+  expected = JSON.stringify(value),
+): Promise<boolean> {
   const marker: Marker<unknown> | undefined = session.marker;
   // Only integers are proposed for write-once keys.
   if (marker === undefined || marker.readOf) return false;
@@ -31,8 +37,8 @@ async function roundTrips(session: Session, node: string, value: unknown): Promi
     for (let attempt = 0; attempt < retries.count; attempt += 1) {
       await connection.call(marker.write(value as number), timeoutMs);
       const read = await connection.call(marker.read, timeoutMs);
-      if (read.kind === 'ok' && JSON.stringify([read.result]).includes(JSON.stringify(value)))
-        return true;
+      const found = read.kind === 'ok' ? JSON.stringify([read.result]) : '';
+      if (found.toLowerCase().includes(expected.toLowerCase())) return true;
       await new Promise((resolve) => setTimeout(resolve, retries.pauseMs));
     }
     return false;
@@ -41,13 +47,20 @@ async function roundTrips(session: Session, node: string, value: unknown): Promi
   }
 }
 
+/**
+ * A store of integers refuses a string, or makes a number of it. One that returns some of its
+ * letters stores strings, so the workload must see if it damages them.
+ */
+const takesStrings = (session: Session, node: string): Promise<boolean> =>
+  roundTrips(session, node, text, 'Padd');
+
 async function nativeTakesStrings(system: Clients, node: string, name: string): Promise<boolean> {
   const kind = shippedWorkloads.get(name);
   const options = kind?.options.safeParse({ valueSize: text.length });
   if (kind === undefined || options?.success !== true) return false;
   const workload = kind.create(options.data, { concurrency: 1, nodes: system.world.nodes });
   await using session = await system.session?.(nativeWorkload(workload, Object(options.data)));
-  return session !== undefined && (await roundTrips(session, node, text));
+  return session !== undefined && (await takesStrings(session, node));
 }
 
 export interface ValueTypes {
@@ -59,7 +72,7 @@ export interface ValueTypes {
 
 async function keyValueTypes(system: Session, node: string): Promise<ValueTypes['keyValue']> {
   if (!(await roundTrips(system, node, 7351))) return 'unknown';
-  if (await roundTrips(system, node, text)) return 'strings';
+  if (await takesStrings(system, node)) return 'strings';
   return (await roundTrips(system, node, [73, 51])) ? 'lists' : 'integers';
 }
 

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gapsOfHunt, isExcused } from '#packages/core/claim';
 import { excusesOf } from '#packages/core/excuse';
 import { owedClaims } from '#src/batch/hunt/situations/claims';
 import { drawTest } from '#src/batch/hunt/strategies';
@@ -40,21 +41,30 @@ describe('an inference about values', () => {
     const system = await declaring(declared);
     const spec = buildSpec({ system, systemOptions: { mode }, ...load, ...request }, 1);
     const { verdict, claims } = await runInMemory(spec);
-    return [verdict.kind, ...namesIn(claims)].join(' ');
+    const kind =
+      verdict.kind === 'passed' && gapsOfHunt(claims).some(isExcused)
+        ? 'inconclusive'
+        : verdict.kind;
+    return [kind, ...namesIn(claims)].join(' ');
   }
 
   const emptyValues = { workloadOptions: { emptyValues: true, erasureOneIn: 2 } };
 
   for (const [mode, excuse, intended] of [
     ['drops-empty', 'empty-is-missing', 'missing'],
-    ['alters-empty', 'empty-refused', 'refused'],
+    ['alters-empty', 'empty-altered', 'refused'],
   ]) {
-    it(`excuses a store that ${mode} as ${excuse}`, async () => {
-      assert.equal(await outcomeOf(mode, {}, emptyValues), `passed ${excuse}`);
+    it(`is inconclusive for a store that ${mode}, until its adapter decides`, async () => {
+      assert.equal(await outcomeOf(mode, {}, emptyValues), `inconclusive ${excuse}`);
       assert.equal(await outcomeOf(mode, { empty: intended }, emptyValues), 'passed');
       assert.equal(await outcomeOf(mode, { empty: 'stored' }, emptyValues), 'failed');
     });
   }
+
+  it('passes a store that refuses empty values, or has no missing keys', async () => {
+    assert.equal(await outcomeOf('refuses-empty', {}, emptyValues), 'passed empty-refused');
+    assert.equal(await outcomeOf('no-missing', {}, emptyValues), 'passed');
+  });
 
   it('excuses nothing of a store that keeps all values', async () => {
     const request = { ...emptyValues, oddValues: true };
@@ -63,17 +73,18 @@ describe('an inference about values', () => {
     assert.equal(await outcomeOf('correct', declared, request), 'passed');
   });
 
-  it('excuses a store that refuses long keys as rejected-value', async () => {
+  it('excuses a store that refuses long keys as rejected-value, but none that ignores them', async () => {
     const request = { oddValues: true, workloadOptions: { activeKeys: 8 } };
     assert.equal(await outcomeOf('refuses-long', {}, request), 'passed rejected-value');
     assert.equal(await outcomeOf('refuses-long', { values: 'strings' }, request), 'undecided');
+    assert.equal(await outcomeOf('ignores-long', {}, request), 'undecided');
   });
 
-  it('excuses a store that cuts strings as integers-only', async () => {
-    async function probed(declared) {
+  it('excuses a store of numbers as integers-only, but none that damages strings', async () => {
+    async function probed(declared, mode = 'parses-numbers') {
       const subject = {
         system: await declaring(declared),
-        systemOptions: { mode: 'cuts-strings' },
+        systemOptions: { mode },
       };
       const { supported } = await simulatedTrial(drawTest(subject, 1));
       return [supported.stringWorkloads, namesIn(owedClaims({ ...subject, ...supported }, 'sim'))];
@@ -82,6 +93,9 @@ describe('an inference about values', () => {
     assert.deepEqual(await probed({ values: 'integers' }), [[], []]);
     assert.deepEqual(await probed({ values: 'strings' }), [['register'], []]);
     const padded = { workloadOptions: { valueSize: 64 } };
-    assert.equal(await outcomeOf('cuts-strings', { values: 'strings' }, padded), 'failed');
+    for (const mode of ['cuts-strings', 'upper-case']) {
+      assert.deepEqual(await probed({}, mode), [['register'], []]);
+      assert.equal(await outcomeOf(mode, {}, padded), 'failed');
+    }
   });
 });

@@ -71,14 +71,14 @@ describe('a YAML client', () => {
     });
   }
 
-  for (const [server, handlers, stored] of [
-    ['returns no bytes for a missing key', { GET: (text) => [200, text] }, ''],
+  for (const [server, handlers, stored, error = 'readsAsMissing'] of [
+    ['returns no bytes for a missing key', { GET: (text) => [200, text] }, '', 'alwaysEmpty'],
     ['takes no bytes for a delete', { PUT: (_, body) => [200, '', body || undefined] }, undefined],
     ['keeps empty tombstones', { DELETE: () => [200, '', ''] }, ''],
   ] as const) {
     it(`writes the empty value only as null to a server that ${server}`, async () => {
       const { last, table } = await open(deleting, handlers);
-      await assert.rejects(last(write, empty), { message: emptyValueErrors.readsAsMissing });
+      await assert.rejects(last(write, empty), { message: emptyValueErrors[error] });
       assert.equal(table.get('/k'), '1');
       assert.equal(await last(registerCall({ f: 'write', key, value: null }), read), null);
       assert.equal(table.get('/k'), stored);

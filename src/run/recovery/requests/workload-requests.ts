@@ -1,6 +1,7 @@
 /** Derives probes from the operations of a finished workload. */
 
 import type { Outcome } from '#packages/core/client/connection';
+import { timeoutTag } from '#packages/core/client/connection';
 import type { Completion, History, Invocation, Operation } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
 import { isAbort, isUnsupportedCas } from '#packages/core/history/refusal';
@@ -146,15 +147,23 @@ export class WorkloadRequests {
     const accepts = last.invoke.f === repeatableWrites[0] ? isResponse : isResponseOrAbort;
     const writes: Accepts = (completion, outcome) =>
       accepts(completion, outcome) && !isNoOp(completion);
-    const own = [this.probe(last, accepts), this.probe(lastAcknowledged ?? first, writes)];
-    return [...own, ...this.#withPlainValue(last)];
+    // A system that limits its values rejects the others. One that never responds has lost them.
+    let isAnswered = false;
+    const again: Accepts = (completion, outcome) => {
+      isAnswered = completion.error?.includes(timeoutTag) !== true;
+      return accepts(completion, outcome);
+    };
+    const substitutes: Accepts = (completion, outcome) =>
+      isAnswered && isResponse(completion, outcome);
+    const own = [this.probe(last, again), this.probe(lastAcknowledged ?? first, writes)];
+    return [...own, ...this.#withPlainValue(last, substitutes)];
   }
 
   /**
    * A system may reject large or odd values, unless it declares that it stores strings or has
    * accepted others of the same size.
    */
-  #withPlainValue(write: Pair): readonly Probe[] {
+  #withPlainValue(write: Pair, accepts: Accepts): readonly Probe[] {
     const { spec } = this.#run;
     const { valueSize, paddedShare, ...workloadOptions } = spec.workloadOptions;
     const isAccepted = (op: Operation): boolean =>
@@ -165,6 +174,6 @@ export class WorkloadRequests {
         : paddedShare !== undefined || !this.#history.some(isAccepted);
     if (!mayBeRejected || systems.get(spec.system)?.values === 'strings') return [];
     const plain = workloadOf({ spec: { ...spec, workloadOptions, oddValues: false } });
-    return [{ ...this.probe(write, isResponse, plain), isSubstitute: true }];
+    return [{ ...this.probe(write, accepts, plain), isSubstitute: true }];
   }
 }
