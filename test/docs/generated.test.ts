@@ -6,7 +6,7 @@ import { entries } from '#src/cli/commands';
 import { generators, regenerated } from '../../tools/docs/pages.ts';
 
 describe('the generated references', () => {
-  // public-fields.test.ts checks the API reference, because loading the types takes seconds.
+  // api-reference.test.ts checks the API reference, because loading the types takes seconds.
   for (const page of Object.keys(generators).filter((one) => one !== 'docs/api.md')) {
     it(`are current in ${page}`, async () => {
       assert.ok((await regenerated(page)) === readFileSync(page, 'utf8'), 'run `npm run docs`');
