@@ -87,6 +87,11 @@ export interface CheckResult {
   readonly reason?: string;
   readonly anomalies?: readonly Anomaly[];
   /**
+   * The violated protocol rules that a correct system could also show. They leave the verdict
+   * inconclusive, unless harm has followed.
+   */
+  readonly leads?: readonly Anomaly[];
+  /**
    * The verdict is inconclusive because nothing in the history could have shown an anomaly. More
    * time would not help.
    */

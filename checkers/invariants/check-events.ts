@@ -8,6 +8,7 @@ export interface EventMonitor<Event> {
   result(): {
     readonly anomalies: readonly Anomaly[];
     readonly reason: string | undefined;
+    readonly leads?: readonly Anomaly[];
     readonly details: object;
   };
 }
@@ -29,9 +30,12 @@ export function checkEvents<Event>(
     monitor.observe(event);
     checked += 1;
   }
-  const { anomalies, reason = '', details } = monitor.result();
-  if (anomalies.length > 0) return { valid: false, reason, anomalies, checked, ...details };
-  if (!outOfTime) return { valid: true, checked, ...details };
+  const { anomalies, reason = '', leads = [], details } = monitor.result();
+  const found = { checked, ...(leads.length > 0 && { leads }), ...details };
+  if (anomalies.length > 0) return { valid: false, reason, anomalies, ...found };
   const late = `out of time after ${checked} events; raise --check-timeout`;
-  return { valid: 'unknown', reason: late, checked, ...details };
+  const doubt = leads[0]?.explanation ?? (outOfTime ? late : undefined);
+  return doubt === undefined
+    ? { valid: true, ...found }
+    : { valid: 'unknown', reason: doubt, ...found };
 }

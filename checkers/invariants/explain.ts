@@ -1,6 +1,7 @@
 /** Explains a conflict: its lines or messages, what happened between them, and other causes. */
 
 import { plain } from 'porcupine-ts/plain';
+import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import type { Anomaly } from '../checker.ts';
 import { protocolRules } from '../protocol/all.ts';
 import { withPlainValue } from './applied-line.ts';
@@ -98,7 +99,8 @@ function assumedIn({ name, events }: Conflict, all: readonly Assumption[]): stri
   const isKnown = (label: string): boolean => all.some(({ type }) => type === label);
   const isCited = (type: string | undefined): boolean =>
     messages.some(({ label }) => (type === undefined ? !isKnown(label) : label === type));
-  return all.flatMap(({ kind, type, text }) => (kind === counts || isCited(type) ? text : []));
+  const relied = events.some(({ isFromMessage }) => isFromMessage) ? 'appendEntries' : counts;
+  return all.flatMap(({ kind, type, text }) => (kind === relied || isCited(type) ? text : []));
 }
 
 /** The other events of the cited nodes, from the first cited event to the last. */
@@ -155,17 +157,21 @@ function contextSteps(
   return between;
 }
 
-/** `assumptions`: the mapping of messages, if it is inferred. */
-export function anomalyOf(
-  conflict: Conflict,
-  context: readonly LogEvent[],
-  disturbances: readonly Disturbance[],
-  originNs: number,
-  assumptions: readonly Assumption[] = [],
-): Anomaly {
+/** What a run adds to the explanation of its conflicts. */
+export interface RunContext {
+  /** The starts, elections and snapshots of its nodes. */
+  readonly context: readonly LogEvent[];
+  readonly disturbances: readonly Disturbance[];
+  readonly originNs: number;
+  /** The mapping of messages, if it is inferred. */
+  readonly assumptions?: readonly Assumption[] | undefined;
+}
+
+/** Returns the anomaly whose explanation is only the proof of the conflict. */
+function provenAnomaly(conflict: Conflict, run: RunContext): Anomaly {
+  const { context, disturbances, originNs, assumptions = [] } = run;
   const { name, explanation, events, basis } = conflict;
   const assumes = assumedIn(conflict, assumptions).map(plain);
-  const second = events.at(-1) as LogEvent;
   const time = (ns: number): string => `${((ns - originNs) / 1e9).toFixed(3)} s`;
   const between = contextSteps(events, context, disturbances, time);
   const cited = events
@@ -179,18 +185,36 @@ export function anomalyOf(
   ];
   // The violating step comes last, so the earliest context is the least useful.
   const brief = proof(between.slice(0, Math.max(0, proof([]).length - briefLinesMax)));
-  const lines = [
-    ...proof([]),
-    ...(assumes.length > 0 ? [assumptionHeading, ...assumes.map((one) => `- ${one}`)] : []),
-    ...causesOf(conflict, second, disturbances),
-  ];
   return {
     name,
     ...(conflict.variant && { signature: `${name} (${conflict.variant})` }),
-    explanation: lines.map(plain).join('\n'),
+    explanation: proof([]).map(plain).join('\n'),
     brief: brief.slice(0, briefLinesMax).map(plain),
     operations: [],
     ...(assumes.length > 0 && { assumes }),
     events: events.map((event) => ({ ...event, timeNs: event.timeNs - originNs })),
   };
+}
+
+const readingLines = (heading: string, { assumes }: Anomaly): string[] =>
+  assumes ? [heading, ...assumes.map((one) => `- ${one}`)] : [];
+
+export function anomalyOf(conflict: Conflict, run: RunContext): Anomaly {
+  const anomaly = provenAnomaly(conflict, run);
+  const causes = causesOf(conflict, conflict.events.at(-1) as LogEvent, run.disturbances);
+  const lines = [anomaly.explanation, ...readingLines(assumptionHeading, anomaly), ...causes];
+  return { ...anomaly, explanation: lines.join('\n') };
+}
+
+/** Explains a lead: its step, how Dissent read it, and the lines that confirm or dismiss it. */
+export function leadOf(conflict: Conflict, run: RunContext): Anomaly {
+  const anomaly = provenAnomaly(conflict, run);
+  const [name, { safeDesign }] = [withoutInvariantId(conflict.name), conflict];
+  const lines = [
+    `a lead without harm (${name}): ${anomaly.brief?.join('\n')}`,
+    ...readingLines('Dissent has guessed what these messages mean:', anomaly),
+    ...(safeDesign === undefined ? [] : [`This is safe in some designs: ${safeDesign}.`]),
+    `If this step is a bug, add \`confirmedRules: [${name}]\` to \`events\`; if not, \`skipRules: [${name}]\`.`,
+  ];
+  return { ...anomaly, explanation: lines.join('\n') };
 }

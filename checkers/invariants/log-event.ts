@@ -19,6 +19,8 @@ export interface Captured {
   readonly value?: string | undefined;
   /** One of several consensus groups in a process. */
   readonly group?: string | undefined;
+  /** Set for a role that a stepped node did not report, but that its message implied. */
+  readonly isFromMessage?: true | undefined;
 }
 
 /** The message that gave an event. */
@@ -47,6 +49,8 @@ export interface RuleTally {
 export interface RuleViolation {
   readonly rule: string;
   readonly text: string;
+  /** Describes a safe design that takes this step, if there is one. */
+  readonly safeDesign?: string;
   /** How much earlier the violating message was sent, if a mapping had not yet matched then. */
   readonly ageNs?: number;
   /** The messages that prove it, each with how much earlier it was sent. */
@@ -61,6 +65,16 @@ export interface Assumption {
   readonly type: string | undefined;
   /** As an adapter would have it. */
   readonly text: string;
+}
+
+/** What the adapter says about violations that a correct system could also show. */
+export interface LeadPolicy {
+  /** Whether the mapping of messages is inferred, or saved and not yet confirmed. */
+  readonly isInferred: boolean;
+  /** The rules and invariants whose violation always fails. */
+  readonly confirmed: readonly string[];
+  /** The rules and invariants that the design does not follow. */
+  readonly skipped: readonly string[];
 }
 
 /** What `events.messages` saw in a run. */
@@ -146,6 +160,8 @@ export interface LogEvent extends TraceEvent, Matched {
   readonly summary?: MessageSummary;
   /** In `started`. */
   readonly declared?: readonly DeclaredPattern[];
+  /** In `started`. */
+  readonly leadPolicy?: LeadPolicy;
   /** In `started`: an undisturbed node has this long to persist what it logs. */
   readonly persistMs?: number;
   /** In `started`: the `seq` of the votes and promises that the previous process has sent. */

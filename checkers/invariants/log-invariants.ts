@@ -12,7 +12,8 @@ import { DecidedSlots } from './decided-slots.ts';
 import { Deliveries } from './deliveries.ts';
 import { type Disturbance, lastCalmStart } from './disturbances.ts';
 import { type Fact, factsOf, invariantName, type Rule } from './facts.ts';
-import type { LogEvent, RuleViolation } from './log-event.ts';
+import { standingOf } from './leads.ts';
+import type { LeadPolicy, LogEvent, RuleViolation } from './log-event.ts';
 import { Tally } from './observations.ts';
 import { isBelow } from './rank.ts';
 import { Rollbacks } from './rollbacks.ts';
@@ -33,6 +34,8 @@ export interface Conflict {
   readonly basis?: string | undefined;
   /** How a correct system could have caused it, if the usual causes do not apply. */
   readonly causes?: readonly string[];
+  /** Describes a safe design that takes this step, if there is one. */
+  readonly safeDesign?: string | undefined;
 }
 
 type Kept = Fact & { readonly basis?: string };
@@ -109,6 +112,8 @@ function firstContradicted(facts: readonly Fact[], later: Fact): Fact | undefine
 export class LogInvariants {
   /** The first of each invariant, and the first of its other violations after a variant. */
   readonly conflicts: Conflict[] = [];
+  /** The same for the violations that are only leads. */
+  readonly leads: Conflict[] = [];
   /** The invariants to which any event was subject. */
   readonly checked = new Set<string>();
   /** By invariant. */
@@ -124,6 +129,7 @@ export class LogInvariants {
   readonly #rollbacks = new Rollbacks();
   readonly #deliveries = new Deliveries();
   readonly #nodes = new Map<string, NodeState>();
+  #policy: LeadPolicy | undefined;
 
   constructor(disturbances: readonly Disturbance[]) {
     this.#disturbances = disturbances;
@@ -134,6 +140,7 @@ export class LogInvariants {
     this.#checkDelivery(event);
     const { ev } = event;
     const node = this.#stateOf(event.node);
+    this.#policy ??= event.leadPolicy;
     if (ev === 'started') this.#restart(node, event);
     if (ev === 'started' || ev === 'snapshotInstalled') {
       this.#rollbacks.observe(event, [...node.applied.values()]);
@@ -184,7 +191,13 @@ export class LogInvariants {
 
   /** The messages of a node whose disk was damaged prove nothing. */
   #violate({ violation, ...event }: LogEvent): void {
-    const { rule: name, text, evidence, ageNs: lateNs = 0 } = violation as RuleViolation;
+    const {
+      rule: name,
+      text,
+      evidence,
+      safeDesign,
+      ageNs: lateNs = 0,
+    } = violation as RuleViolation;
     const earlier = evidence.map(({ ageNs, ...one }) => ({
       ...event,
       ...one,
@@ -197,8 +210,23 @@ export class LogInvariants {
       this.exempt.set(one.node, erasure.kind);
       return this.#excuse(name, excuse('damaged-disk', erasure.kind));
     }
-    if (!this.conflicts.some((known) => known.name === name))
-      this.conflicts.push({ name, explanation: `${text}${inGroup(event)}`, events });
+    this.#listFor({ name, events, safeDesign })?.push({
+      name,
+      explanation: `${text}${inGroup(event)}`,
+      events,
+      safeDesign,
+    });
+  }
+
+  /** Returns the list that gets a violation, unless it is dismissed or has a like one already. */
+  #listFor(found: Omit<Conflict, 'explanation'>): Conflict[] | undefined {
+    const standing = standingOf(found, this.#policy);
+    if (standing === 'dismissed') return undefined;
+    const list = standing === 'lead' ? this.leads : this.conflicts;
+    const isKnown = list.some(
+      ({ name, variant }) => name === found.name && (!variant || found.variant),
+    );
+    return isKnown ? undefined : list;
   }
 
   /** Returns whether there was an earlier fact to compare with, as do the methods that it calls. */
@@ -301,11 +329,12 @@ export class LogInvariants {
   #report(earlier: Kept, fact: Fact): void {
     const { rule, event } = fact;
     const name = nameOf(fact);
-    const { events, role, variant }: SecondVote =
+    const { events, role, variant, safeDesign }: SecondVote =
       rule.value === 'candidate'
         ? this.#secondVotes.classify(earlier.event, event)
         : { events: [earlier.event, event], role: '' };
-    if (this.conflicts.some((known) => known.name === name && (!known.variant || variant))) return;
+    const list = this.#listFor({ name, events, variant, safeDesign });
+    if (list === undefined) return;
     if (this.#decided.excuses(fact)) return this.#excuse(name, excuse('decided-slot'));
     if (event.mayBeStale && rule.value === 'candidate')
       return this.#excuse(name, excuse('stale-grant', event.node));
@@ -314,11 +343,12 @@ export class LogInvariants {
     const erasure = rule.per !== 'cluster' && this.#erasureOfMachine(event);
     if (erasure) return this.#excuse(name, excuse('damaged-disk', erasure.kind));
     const explanation = `${rule.explain(events[0], event)}${role}${tieNote(earlier, fact)}${inGroup(event)}`;
-    this.conflicts.push({
+    list.push({
       name,
       rule,
       explanation,
       events,
+      safeDesign,
       ...(variant && { variant }),
       basis: earlier.basis,
     });

@@ -8,7 +8,7 @@ import type { Observation } from '#packages/core/observation';
 import { protocolRules } from '../protocol/all.ts';
 import type { EventMonitor } from './check-events.ts';
 import { disturbancesIn, type EffectOf } from './disturbances.ts';
-import { anomalyOf } from './explain.ts';
+import { anomalyOf, leadOf } from './explain.ts';
 import { applyOrder, invariantName } from './facts.ts';
 import type { LogEvent } from './log-event.ts';
 import { LogInvariants } from './log-invariants.ts';
@@ -68,10 +68,11 @@ export function logMonitor(
       const sizes = { nodes: nodes.size, leaders: leaders.size };
       const evidence = { tallies, counts, messages, exempt, excuses, ...sizes };
       const observations = observationsOf(declared ?? [], evidence);
+      const assumptions = messages?.inferred?.assumptions;
+      const run = { context, disturbances, originNs, assumptions };
       return {
-        anomalies: conflicts.map((one) =>
-          anomalyOf(one, context, disturbances, originNs, messages?.inferred?.assumptions),
-        ),
+        anomalies: conflicts.map((one) => anomalyOf(one, run)),
+        leads: invariants.leads.map((one) => leadOf(one, run)),
         reason: conflicts[0] && plain(conflicts[0].explanation),
         details: {
           eventCounts: Object.fromEntries(counts),

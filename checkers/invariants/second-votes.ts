@@ -13,6 +13,7 @@ export interface SecondVote {
   /** Continues the explanation. */
   readonly role: string;
   readonly variant?: 'defeated candidate';
+  readonly safeDesign?: string;
 }
 
 const termOf = ({ node, group, ballot }: LogEvent): string => `${node}\n${group}\n${ballot}`;
@@ -40,6 +41,7 @@ export class SecondVotes {
       events: [first, second],
       role: ', as a candidate that had not won',
       variant: 'defeated candidate',
+      safeDesign: 'a candidate that gives up may withdraw its own vote',
     };
   }
 }

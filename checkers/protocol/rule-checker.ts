@@ -54,7 +54,8 @@ function eventOf({ rule, step, found }: Violated, nowNs: number): Matched {
       arrivals.map((one) => ({ ...cite(one.step), transitNs: one.timeNs - one.step.timeNs })),
     );
   const text = `${found.text} (${rule.source})`;
-  const violation = { rule: rule.name, text, evidence, ageNs: nowNs - step.timeNs };
+  const design = 'safeDesign' in rule.standing && !found.isAlone && rule.standing;
+  const violation = { rule: rule.name, text, evidence, ageNs: nowNs - step.timeNs, ...design };
   return {
     ev: 'ruleViolated',
     isSecondary: true,
@@ -88,7 +89,10 @@ export class RuleChecker {
   readonly #isMappingSound: () => boolean;
   /** By each kind of message that was sent: the enabled rules that check it. */
   readonly #byKind = new Map<MessageKey, readonly Enabled[]>();
-  /** By rule and node, because a damaged disk excuses only its own node. */
+  /**
+   * By rule and node, because a damaged disk excuses only its own node. A lead must not hide a
+   * later violation that is none.
+   */
   readonly #violated = new Set<string>();
   /** The violations that a wrong mapping could explain, until that mapping has matched. */
   #held: Violated[] = [];
@@ -168,7 +172,9 @@ export class RuleChecker {
     const { rule, step, found } = violated;
     const field = [step, ...found.evidence].find((one) => one?.unexplained)?.unexplained;
     if (field !== undefined) this.#excuse(tally, excuse('unexplained-field', field));
-    else if (this.#violated.size < this.#violated.add(`${rule.name} ${step.from}`).size)
+    else if (
+      this.#violated.size < this.#violated.add(`${rule.name} ${step.from} ${found.isAlone}`).size
+    )
       this.#held.push(violated);
   }
 

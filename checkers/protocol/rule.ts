@@ -19,6 +19,8 @@ export interface Violation {
   /** The earlier messages that prove it. */
   readonly evidence: readonly (Step | undefined)[];
   readonly arrivals?: readonly Arrival[];
+  /** Set if the node counted only itself, which no fault-tolerant system of quorums allows. */
+  readonly isAlone?: boolean;
 }
 
 /** Undefined if the message says nothing that the rule could contradict. */
@@ -34,8 +36,10 @@ export interface RuleDescription {
   readonly appliesWith?: readonly string[];
   /** It concludes from the absence of these messages, so their mapping must have matched. */
   readonly counts?: MessageKey;
-  /** How a correct system could appear to violate it. */
+  /** How a wrong mapping could make a correct system appear to violate it. */
   readonly causes: readonly string[];
+  /** Either a safe design that violates it, whose violations are then leads, or why none does. */
+  readonly standing: { readonly safeDesign: string } | { readonly necessity: string };
 }
 
 export interface ProtocolRule<State> extends RuleDescription {
@@ -47,6 +51,10 @@ export interface ProtocolRule<State> extends RuleDescription {
 /** Such as `2 of 5 voters (n1, n3)`. */
 export const outOf = (nodes: readonly string[], voters: number): string =>
   `${nodes.length} of ${voters} voters (${nodes.toSorted().join(', ')})`;
+
+export const otherQuorums: RuleDescription['standing'] = {
+  safeDesign: 'flexible or weighted quorums may be smaller than a majority',
+};
 
 export const unknownVoters =
   'Some of the nodes are no voters, or the system changes its membership by itself.';

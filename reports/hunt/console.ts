@@ -7,6 +7,7 @@ import { coverageLines, excusedLines, listed } from './coverage-lines.ts';
 import { inferredTexts } from './depth.ts';
 import { nearMatchLines, simplestFirst } from './entries.ts';
 import { failureLinesAfter } from './failure-lines.ts';
+import { leadLines } from './lead-lines.ts';
 import { sourceLines } from './source.ts';
 import type { HuntSummary } from './types.ts';
 
@@ -144,7 +145,12 @@ export function huntSummary(result: HuntSummary, printed: readonly string[] = []
   const above = result.failures.length > 1 ? [] : printed;
   const blocks = simplestFirst(result.failures).map((one) => failureLinesAfter(one, above));
   const passed = result.valid === true ? ['✓ Passed'] : [];
-  return [...blocks.flatMap((lines) => [...lines, '']), ...passed, ...verdictLines(result)];
+  const leads = result.failures.length === 0 ? (result.leads ?? []).map(leadLines) : [];
+  return [
+    ...[...blocks, ...leads].flatMap((lines) => [...lines, '']),
+    ...passed,
+    ...verdictLines(result),
+  ];
 }
 
 /** A failure ends most tests early, so their coverage would say little. */
@@ -169,6 +175,7 @@ const whyUnknown = ({
   ...covered
 }: Omit<HuntSummary, 'valid' | 'failures'>): string => {
   if (interrupted === true) return 'the hunt was interrupted';
+  if (covered.leads?.length) return 'a lead remains';
   if (undecided > 0) return 'some runs were inconclusive';
   if (runs <= idle && !hasKnown(covered)) return 'no run could have revealed one';
   const isLacking = runs <= idle || missingEvidence(covered).length > 0;
@@ -190,10 +197,13 @@ function verdict({ valid, failures, ...result }: HuntSummary): string {
 /** The most inconclusive seeds that are listed. */
 const undecidedLinesMax = 5;
 
-function undecidedLines({ undecided, undecidedSeeds = [] }: HuntSummary, most: number): string[] {
+/** Leads have their own lines. */
+function undecidedLines(result: HuntSummary, most: number): string[] {
+  const { undecided, undecidedSeeds = [] } = result;
   if (!undecided) return [];
   const count = `${plural(undecided, 'test')} inconclusive`;
   const seeds = undecidedSeeds
+    .filter(({ isLead }) => !isLead)
     .slice(0, most)
     .map((one) => `seed ${one.seed}: ${plain(one.reason)}`);
   const head = seeds.length < undecided ? `${count}, such as` : `${count}:`;

@@ -74,6 +74,19 @@ function failureSections({ failures, signatures = [] }: HuntReportData, linkTo: 
   ];
 }
 
+function leadSections({ leads = [] }: HuntReportData): Section[] {
+  return tableSection(
+    { id: 'leads', title: 'Leads', notes: ['A correct system could also take these steps.'] },
+    ['step', 'first seed', 'tests', 'continuations without harm'],
+    leads.map(({ explanation, seed, tests, continuations }) => [
+      explanation.split('\n').map((line) => code(line)),
+      String(seed),
+      grouped(tests),
+      grouped(continuations),
+    ]),
+  );
+}
+
 function claimSections({ claims = [] }: HuntReportData): Section[] {
   const gaps: readonly Claim[] = gapsOfHunt(claims);
   return tableSection(
@@ -98,6 +111,7 @@ export const huntSheet = (data: HuntReportData, linkTo: LinkTo): Sheet => ({
   figures: dimensionsOf(data).map((one) => [coveredText(one), one.title]),
   sections: [
     ...failureSections(data, linkTo),
+    ...leadSections(data),
     ...coverageSections(data),
     ...sourceSections(data),
     ...claimSections(data),

@@ -23,6 +23,14 @@ export interface CrashPointRow {
   readonly covered: readonly string[];
 }
 
+/** A violated rule that left tests inconclusive, because no harm followed. */
+export interface LeadRow {
+  readonly tests: number;
+  readonly seed: number;
+  readonly continuations: number;
+  readonly explanation: string;
+}
+
 export interface SeedRow {
   readonly seed: number;
   readonly verdict: 'passed' | 'idle' | 'undecided' | 'failed' | 'known';
@@ -66,8 +74,13 @@ export interface HuntSummary {
   /** Tests in which no response could have revealed an anomaly. */
   readonly idle: number;
   readonly undecidedSeeds?:
-    | readonly { readonly seed: number; readonly reason: string }[]
+    | readonly {
+        readonly seed: number;
+        readonly reason: string;
+        readonly isLead?: boolean | undefined;
+      }[]
     | undefined;
+  readonly leads?: readonly LeadRow[] | undefined;
   readonly seconds: number;
   readonly seedsPerSecond: number;
   readonly virtualSeconds: number;

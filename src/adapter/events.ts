@@ -8,6 +8,7 @@ import {
   type EventSources,
   roleEvents,
 } from '../system-kind/events/recorder.ts';
+import { ruleSettingsIn } from '../system-kind/events/rule-settings.ts';
 import { mappedIn, unmappedIn } from '../system-kind/messages/mapping.ts';
 import type { EventOffer } from '../system-kind/protocol.ts';
 import { hasLeads } from './groups.ts';
@@ -53,7 +54,7 @@ export const logSourcesOf = (
   patterns: patternsOf(system.events),
   mapped: mappedIn(system.events),
   unmapped: unmappedIn(system.events),
-  skipRules: typeof system.events === 'object' ? system.events.skipRules : undefined,
+  ...ruleSettingsIn(system.events),
   toleratesMinority: system.tolerates === 'minority',
   parsesRoles: system.roleIn !== undefined,
 });

@@ -187,7 +187,12 @@ async function run(
     keepsLogs = flags.out !== undefined || (hasFailed && failed?.suspect !== 'node');
     if (flags.saveMapping) shell.line(savedMapping(kind, checks, hasFailed));
     if (failed) await reportBug(shell, failed, flags.out);
-    return outcome;
+    const reasons = checks.flatMap(({ name, isLead }) => (isLead ? name : []));
+    if (outcome.exitCode !== exitCodes.valid || reasons.length === 0) return outcome;
+    return {
+      result: { ...outcome.result, valid: 'unknown', reasons },
+      exitCode: exitCodes.unknown,
+    };
   } finally {
     const logs = join(folder, 'nodes');
     if (keepsLogs && existsSync(logs)) shell.line(`The logs of the first run are in ${logs}`);

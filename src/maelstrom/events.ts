@@ -15,6 +15,7 @@ import { patternsOf } from '../system-kind/events/patterns.ts';
 import { presets } from '../system-kind/events/presets.ts';
 import { realRecorder } from '../system-kind/events/real-events.ts';
 import type { EventRecorder, EventSources } from '../system-kind/events/recorder.ts';
+import { ruleSettingsIn } from '../system-kind/events/rule-settings.ts';
 import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
 import { type Inferred, sourcesWith } from '../system-kind/messages/inferred.ts';
 import { mappedIn, unmappedIn } from '../system-kind/messages/mapping.ts';
@@ -57,7 +58,7 @@ export function eventSourcesIn(
     mapped: mappedIn(events),
     unmapped: unmappedIn(events),
     file,
-    skipRules: typeof events === 'object' ? events.skipRules : undefined,
+    ...ruleSettingsIn(events),
     toleratesMinority: tolerates === 'minority',
   };
   const sources = sourcesWith(declared, inferred);

@@ -98,6 +98,11 @@ export interface QuickRunner extends Disposable {
 }
 
 /** Runs episodes in an ordinary process, without a record and without a verdict. */
+/** An episode that seems to fail. */
+export type Found = Required<
+  Pick<Episode, 'seed' | 'profile' | 'actions' | 'absent' | 'suspicion'>
+>;
+
 export interface Explorer {
   /** Runs the episode's `search`. `found` is an episode that seems to fail. */
   search(
@@ -107,10 +112,17 @@ export interface Explorer {
     readonly explored: Explored;
     /** For a variation without a suspect: the seed of the episode with the most kinds of effect. */
     readonly richest?: number | undefined;
-    readonly found?: Required<
-      Pick<Episode, 'seed' | 'profile' | 'actions' | 'absent' | 'suspicion'>
-    >;
+    readonly found?: Found;
   }>;
+  /**
+   * Continues the episode's `actions` from their lead, until a continuation seems to fail. `wanted`
+   * is their number for a module; a program whose steps cost more gets fewer.
+   */
+  pursue(
+    test: Named,
+    episode: Episode,
+    wanted: number,
+  ): Promise<{ readonly continuations: number; readonly found?: Found | undefined }>;
   /** As `LoopCluster.activity`, for the latest search. */
   activity(): string | undefined;
   quickRunner(test: Named, episode: Episode): QuickRunner;

@@ -12,7 +12,10 @@ describe('the advice on two conflicting lines', () => {
       timeNs: 0,
       line: 'event: led 1',
     }));
-    return anomalyOf({ name: '', rule: {}, explanation: '', events }, [], [], 0).explanation;
+    return anomalyOf(
+      { name: '', rule: {}, explanation: '', events },
+      { context: [], disturbances: [], originNs: 0 },
+    ).explanation;
   }
 
   it('is about patterns only if the user wrote them, whatever the lines look like', () => {

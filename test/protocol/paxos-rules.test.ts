@@ -239,6 +239,16 @@ describe('the rule decision-quorum', () => {
     },
   );
 
+  contrast(
+    'allows a leader to ask only some acceptors in an unmapped message',
+    ({ prepare, send, decide }, isBug) => {
+      prepare('n5', 3, { n3: 0, n4: 0 })('b', ['n3']);
+      const respond = send('n5', 'n4', 'keep', {});
+      if (!isBug) respond({});
+      decide('n5', 'n2', 'b');
+    },
+  );
+
   contrast('counts a repeated acceptance once', ({ propose, decide }, isBug) => {
     propose('a', ['n2', isBug ? 'n2' : 'n3']);
     decide('n1', 'n2', 'a');

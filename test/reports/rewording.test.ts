@@ -118,7 +118,10 @@ describe('the selection of evidence', () => {
       untilNs: 9e9,
     }));
     const conflict = { name: 'one-vote', explanation: 'n1 voted twice', events };
-    const { brief } = anomalyOf({ ...conflict, causes: ['Check the mapping.'] }, [], kills, 0);
+    const { brief } = anomalyOf(
+      { ...conflict, causes: ['Check the mapping.'] },
+      { context: [], disturbances: kills, originNs: 0 },
+    );
     const failure = { by: 'invariant', name: 'one-vote', explanation: 'Reworded.', brief };
     const repro = { origin: { seed: 1 }, spec: { schedule: [] }, failure };
     assert.deepEqual(
@@ -128,7 +131,10 @@ describe('the selection of evidence', () => {
       ['voted twice', 'vote 0', 'kill2', 'kill3', 'kill4', 'vote 9'],
     );
     assert.equal(
-      anomalyOf({ ...conflict, causes: ['Check the mapping.'] }, [], [], 0).brief.length,
+      anomalyOf(
+        { ...conflict, causes: ['Check the mapping.'] },
+        { context: [], disturbances: [], originNs: 0 },
+      ).brief.length,
       3,
     );
   });

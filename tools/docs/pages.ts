@@ -10,6 +10,7 @@ import { corners } from '#src/builtin/consensus/invariants/index';
 import { stacks } from '../../test/integration/sim-native/stacks/all.ts';
 import { apiReference } from './api.ts';
 import { cliReference } from './cli.ts';
+import { leadTable } from './leads.ts';
 import { table } from './markdown.ts';
 import { optionsReference } from './options.ts';
 import { ruleTables } from './rules.ts';
@@ -39,6 +40,7 @@ export const generators: Readonly<Record<string, () => string | Promise<string>>
   'src/builtin/consensus/invariants/README.md': coveragePoints,
   'docs/connect.md': waysTable,
   'docs/verdicts.md': ruleTables,
+  'docs/leads.md': leadTable,
   'docs/native-kernel.md': systemCalls,
   'docs/simulate-native.md': () =>
     table(

@@ -2,7 +2,7 @@
 
 import { precedes } from '../../invariants/rank.ts';
 import type { Sufficiency } from '../elections.ts';
-import { type Finding, outOf, type ProtocolRule, unknownVoters } from '../rule.ts';
+import { type Finding, otherQuorums, outOf, type ProtocolRule, unknownVoters } from '../rule.ts';
 import type { Step } from '../step.ts';
 import type { PaxosState } from './state.ts';
 
@@ -26,6 +26,7 @@ export const completePromise: ProtocolRule<PaxosState> = {
     '`promise` also matches a refusal, or a response that carries the chosen value.',
     'A promise is split into several messages.',
   ],
+  standing: { necessity: 'a proposer learns of a chosen value only from such reports' },
   check(step, state) {
     const { from, to, ballot, slot, reports } = step;
     // A refusal may name the ballot of another proposer.
@@ -60,6 +61,7 @@ export const proposalQuorum: ProtocolRule<PaxosState> = {
   needs: ['prepare', 'promise', 'accept'],
   counts: 'promise',
   causes: ['Promises also travel in a message that is not mapped.', unknownVoters],
+  standing: otherQuorums,
   check(step, state) {
     const { from, ballot, slot } = step;
     const { elections } = state;
@@ -79,6 +81,7 @@ export const proposalQuorum: ProtocolRule<PaxosState> = {
     return {
       text: `${from} proposed in ballot ${ballot}${forSlot(slot)} with the promises of only ${outOf(supporters, voters)}`,
       evidence: [election.first, ...election.grants.values()],
+      isAlone: supporters.length === 1,
     };
   },
 };
@@ -115,10 +118,8 @@ export const highestValue: ProtocolRule<PaxosState> = {
   on: ['accept'],
   needs: [reported, 'accept.value'],
   counts: 'promise',
-  causes: [
-    '`accept.value` includes a field that each proposer sets anew.',
-    'A proposal transforms the previous value, as in CASPaxos.',
-  ],
+  causes: ['`accept.value` includes a field that each proposer sets anew.'],
+  standing: { safeDesign: 'a proposal may transform the previous value, as in CASPaxos' },
   check(step, state) {
     const { from, ballot, slot = '', value } = step;
     const { elections } = state;
@@ -167,10 +168,14 @@ function checkDecision(node: string, slot: string, state: PaxosState): Finding {
     state.mayHaveProposedAfter({ from: node, slot }, ballot)
   )
     return undefined;
-  const acceptors = outOf(state.acceptors(best, node), state.voters(best.first.from));
+  const acceptors = state.acceptors(best, node);
+  const voters = state.voters(best.first.from);
+  const size = acceptors.length + state.askedOtherwise(best.first, acceptors).length;
+  if (state.elections.sufficiency('replication', size, voters) !== 'none') return undefined;
   return {
-    text: `${node} decided slot ${slot}, but no ballot had a quorum: only ${acceptors} had accepted in ballot ${best.first.ballot}`,
+    text: `${node} decided slot ${slot}, but no ballot had a quorum: only ${outOf(acceptors, voters)} had accepted in ballot ${best.first.ballot}`,
     evidence: [best.first, ...best.acceptances.values()],
+    isAlone: acceptors.length === 1,
   };
 }
 
@@ -181,6 +186,7 @@ export const decisionQuorum: ProtocolRule<PaxosState> = {
   needs: ['prepare', 'accept.slot', 'accepted', 'decide|accept.commit'],
   counts: 'accepted',
   causes: ['Acceptances also travel in a message that is not mapped.', unknownVoters],
+  standing: otherQuorums,
   check({ from }, state) {
     const findings = state.announced.map((slot) => checkDecision(from, slot, state));
     return (

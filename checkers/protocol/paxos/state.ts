@@ -83,6 +83,19 @@ export class PaxosState {
     return [...nodes];
   }
 
+  /** Returns the further acceptors to which an unmapped message may have made the same proposal. */
+  askedOtherwise({ from, ballot, slot }: Step, known: readonly string[]): string[] {
+    const election = this.uncertainty.isAssuming && this.elections.of(from, ballot, slot);
+    if (!election) return [];
+    const { number } = election.first;
+    return [...election.asked].filter(
+      (node) =>
+        !known.includes(node) &&
+        this.uncertainty.mayHaveHeard(node, number, from) &&
+        this.uncertainty.mayHaveHeard(from, number, node),
+    );
+  }
+
   replication(proposal: Proposal, learner?: string): Sufficiency {
     const { length } = this.acceptors(proposal, learner);
     return this.elections.sufficiency('replication', length, this.voters(proposal.first.from));

@@ -13,6 +13,9 @@ export const contiguousEntries: ProtocolRule<RaftState> = {
   needs: indexes,
   appliesWith: indexes,
   causes: [otherIndex],
+  standing: {
+    necessity: 'the check of the previous entry proves nothing about the log after a gap',
+  },
   check({ from, to, ballot, prevIndex, lastIndex, gap }, state) {
     if (gap === undefined) return lastIndex === prevIndex ? undefined : 'holds';
     const [previous, next] = gap;

@@ -1,7 +1,7 @@
 /** The rules of a leader's commit index. For the sections, see `election-rules.ts`. */
 
 import type { Sufficiency } from '../elections.ts';
-import { type Finding, outOf, type ProtocolRule, unknownVoters } from '../rule.ts';
+import { type Finding, otherQuorums, outOf, type ProtocolRule, unknownVoters } from '../rule.ts';
 import type { Step } from '../step.ts';
 import { otherIndex } from './election-rules.ts';
 import type { Leadership, RaftState } from './state.ts';
@@ -46,6 +46,7 @@ export const commitQuorum: ProtocolRule<RaftState> = {
   name: 'commit-quorum',
   source: 'Raft, 5.3',
   causes: [unmappedResponses, otherIndex, unknownVoters],
+  standing: otherQuorums,
   check(step, state) {
     const found = byQuorum(step, state);
     if (found !== 'none') return found;
@@ -66,6 +67,7 @@ export const commitQuorum: ProtocolRule<RaftState> = {
       text: `${from} committed index ${commit} in term ${ballot}, but only ${outOf(holders, state.elections.count(own.voters))} had confirmed that entry${notes.join('')}`,
       evidence: evidenceFor(own, commit),
       arrivals: discounted,
+      isAlone: holders.length <= 1,
     };
   },
 };
@@ -74,7 +76,8 @@ export const commitOwnTerm: ProtocolRule<RaftState> = {
   ...ofCommits,
   name: 'commit-own-term',
   source: 'Raft, 5.4.2',
-  causes: [unmappedResponses, 'Votes compare the term in which a log was last accepted.'],
+  causes: [unmappedResponses],
+  standing: { safeDesign: 'votes may compare the term in which a log was last accepted' },
   check(step, state) {
     const { from, ballot, commit = 0 } = step;
     const found = justification(step, state, (one) => {
@@ -102,6 +105,7 @@ export const commitWithinMatch: ProtocolRule<RaftState> = {
   appliesWith: ['appendEntries.followerCommit'],
   counts: 'appended',
   causes: ['Followers check their log before they commit: map the field as `commit`.'],
+  standing: { necessity: 'the follower commits whatever its own log has up to that index' },
   check({ from, to, ballot, followerCommit = 0 }, state) {
     if (followerCommit <= state.initial) return undefined;
     const { first, followers } = state.leadership(from, ballot) as Leadership;

@@ -3,7 +3,7 @@
  * Understandable Consensus Algorithm (Extended Version)".
  */
 
-import { outOf, type ProtocolRule, unknownVoters } from '../rule.ts';
+import { otherQuorums, outOf, type ProtocolRule, unknownVoters } from '../rule.ts';
 import type { Step } from '../step.ts';
 import type { RaftState } from './state.ts';
 
@@ -32,6 +32,7 @@ export const electionQuorum: ProtocolRule<RaftState> = {
   needs: ['requestVote', 'vote', 'appendEntries'],
   counts: 'vote',
   causes: ['Votes also travel in a message that is not mapped.', unknownVoters],
+  standing: otherQuorums,
   check(step, state) {
     const { from, ballot } = step;
     const { elections } = state;
@@ -55,6 +56,7 @@ export const electionQuorum: ProtocolRule<RaftState> = {
     return {
       text: late ? `${text}; its last vote was for term ${late.ballot}` : text,
       evidence: [election?.first, ...(election?.grants.values() ?? []), late],
+      isAlone: supporters.length === 1,
     };
   },
 };
@@ -64,7 +66,8 @@ export const upToDateVote: ProtocolRule<RaftState> = {
   source: 'Raft, 5.4.1',
   on: ['vote'],
   needs: ['requestVote.lastIndex', 'vote', 'appendEntries.entries', 'appended.when'],
-  causes: [otherIndex, 'A new leader fetches the entries that it lacks.'],
+  causes: [otherIndex],
+  standing: { safeDesign: 'a new leader may fetch the entries that it lacks from its voters' },
   check({ from, to, ballot }, state) {
     const held = state.mustHave(from, Number(ballot));
     const requests = state.elections.of(to, ballot)?.requests.get(from) ?? [];
@@ -85,6 +88,7 @@ export const candidateLog: ProtocolRule<RaftState> = {
   on: ['requestVote', 'preVote'],
   needs: ['requestVote.lastIndex', 'appendEntries.entries'],
   causes: [otherIndex, 'Entries also travel in a message that is not mapped.'],
+  standing: { necessity: 'voters compare their logs with the one that the candidate states' },
   check(step, state) {
     const { kind, from, ballot, lastIndex = 0, lastTerm = 0 } = step;
     if (!state.hasShownLog || lastIndex <= state.initial || lastTerm <= 0) return undefined;

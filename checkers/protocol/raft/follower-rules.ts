@@ -17,6 +17,7 @@ export const acknowledgedMatch: ProtocolRule<RaftState> = {
     otherIndex,
     'Entries also travel in a message that is not mapped.',
   ],
+  standing: { necessity: 'the leader counts the acknowledgement towards a quorum' },
   check(step, state) {
     const { from, to, request } = step;
     const [leadership, index = 0] = [state.leadershipFor(step), state.acknowledgedBy(step, true)];
@@ -141,6 +142,7 @@ export const acknowledgedDurable: ProtocolRule<RaftState> = {
     '`rejected` also matches a follower that is only busy, or its `lastIndex` is only a hint.',
     'A follower may accept a part of an append: map `appended.index`.',
   ],
+  standing: { necessity: 'the entry may be committed, with this copy as a part of its quorum' },
   check(step, state) {
     if (step.kind === 'appended') return checkRetention(step, state);
     return (step.kind === 'rejected' ? checkRejection : checkCandidacy)(step, state);

@@ -67,7 +67,13 @@ export type Effect = { readonly node: string } & (
   | { readonly type: 'refuse'; readonly id: number; readonly leader?: unknown }
   | { readonly type: 'indeterminate'; readonly id: number; readonly text?: string | null }
   | { readonly type: 'client' }
-  | { readonly type: 'role'; readonly role: (typeof roles)[number]; readonly term: number }
+  | {
+      readonly type: 'role';
+      readonly role: (typeof roles)[number];
+      readonly term: number;
+      /** Set by Dissent for a role that it took from a message. */
+      readonly isFromMessage?: true;
+    }
   | {
       readonly type: 'apply';
       readonly index: number;

@@ -43,7 +43,10 @@ export function eventLine(effect: EventEffect): string {
 }
 
 function capturedOf(effect: EventEffect): Captured {
-  if (effect.type === 'role') return effect.role === 'leader' ? { ballot: `${effect.term}` } : {};
+  if (effect.type === 'role') {
+    const { role, term, isFromMessage } = effect;
+    return role === 'leader' ? { ballot: `${term}`, ...(isFromMessage && { isFromMessage }) } : {};
+  }
   if (effect.type === 'members') return {};
   const index = `${effect.index}`;
   return effect.type === 'apply' ? { index, value: abridged(effect.value) } : { index };

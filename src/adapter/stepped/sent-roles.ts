@@ -51,7 +51,9 @@ function roleReaderOf(mapped: readonly Mapped[]): RoleReader {
     const [first] = matching;
     if (!first || matching.some((one) => one.mapped.kind === 'preVote')) return undefined;
     const [role, term] = [senders[first.mapped.kind], Number(first.match(fields)?.ballot)];
-    return role && Number.isSafeInteger(term) ? { type: 'role', node, role, term } : undefined;
+    return role && Number.isSafeInteger(term)
+      ? { type: 'role', node, role, term, isFromMessage: true }
+      : undefined;
   }
   return (node, known, body) =>
     unbatched(opened(body.value))

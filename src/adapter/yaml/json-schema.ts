@@ -3,7 +3,7 @@
  */
 
 import { z } from 'zod';
-import { protocolRules } from '#checkers/protocol/all';
+import { ruleNames } from '#checkers/invariants/leads';
 import { schemaBehind } from '#packages/core/shape';
 import { eventKinds } from '../../system-kind/events/events.ts';
 import { presets } from '../../system-kind/events/presets.ts';
@@ -100,8 +100,11 @@ function eventsSchema(): z.ZodType {
       .array(z.union([z.string(), z.strictObject(selector)]))
       .describe('The types of unmapped messages that carry no state of the protocol.'),
     skipRules: z
-      .array(z.enum([...protocolRules.keys()]))
+      .array(z.enum(ruleNames))
       .describe('The protocol rules that the design does not follow.'),
+    confirmedRules: z
+      .array(z.enum(ruleNames))
+      .describe('The protocol rules whose violation is a failure, even if no harm follows.'),
   };
   return z.union([preset, z.strictObject(fields).partial()]);
 }

@@ -17,6 +17,7 @@ import { bugOf, familiesOf, isVague } from '../hunt/grouping.ts';
 import type { HuntSubject } from '../hunt/subject.ts';
 import { commonDigest } from './common-digest.ts';
 import { coverageFields, type HuntCoverage, sumOfCoverage } from './hunt-coverage.ts';
+import { leadsSchema, sumOfLeads } from './hunt-leads.ts';
 
 export const failureSchema = z.strictObject({
   /** The seed that generated the failing test. */
@@ -99,9 +100,13 @@ const countFields = {
         reason: z.string(),
         /** The command that repeats it, if its seed alone may not. */
         replay: z.string().optional(),
+        /** Whether the reason is one of `leads`. */
+        isLead: z.boolean().optional(),
       }),
     )
     .optional(),
+  /** The violated rules that left tests inconclusive, because no harm followed. */
+  leads: leadsSchema.optional(),
   virtualSeconds: z.number(),
   /** How often each coverage point was reached, over all runs. */
   coverage: z.record(z.string(), z.number()),
@@ -181,6 +186,7 @@ export function sumOf(a: HuntCounts, b: HuntCounts): HuntCounts {
   const undecidedSeeds = [...(a.undecidedSeeds ?? []), ...(b.undecidedSeeds ?? [])];
   undecidedSeeds.sort((one, other) => one.seed - other.seed);
   const harnessErrors = (a.harnessErrors ?? 0) + (b.harnessErrors ?? 0);
+  const leads = sumOfLeads(a.leads, b.leads);
   const guidance = [...(a.guidance ?? []), ...(b.guidance ?? [])];
   return {
     runs: a.runs + b.runs,
@@ -190,6 +196,7 @@ export function sumOf(a: HuntCounts, b: HuntCounts): HuntCounts {
     ...(undecidedSeeds.length === 0
       ? {}
       : { undecidedSeeds: undecidedSeeds.slice(0, undecidedListedMax) }),
+    ...(leads.length > 0 && { leads }),
     virtualSeconds: a.virtualSeconds + b.virtualSeconds,
     coverage: sumOfCounts(a.coverage, b.coverage),
     failures: [...a.failures.filter((one) => !isReplaced(one, b)), ...b.failures],

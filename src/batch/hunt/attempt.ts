@@ -52,6 +52,8 @@ export interface Attempt<O extends Outcome = Outcome> {
   readonly features?: readonly Feature[] | undefined;
   readonly sightings?: readonly Sighting[] | undefined;
   readonly suspicions?: readonly Suspicion[] | undefined;
+  /** How often the search continued from its lead. */
+  readonly continuations?: number | undefined;
   readonly explored?: Explored | undefined;
   readonly fallbacks?: Fallbacks | undefined;
   /** With `coversLines`: what its worker has reached so far. */

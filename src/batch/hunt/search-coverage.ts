@@ -7,10 +7,12 @@ import { asOptional, type Claim, isMissed, sumOfClaims, withSeed } from '#packag
 import { hadEffect } from '#packages/core/metrics/coverage';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
+import { leadsIn } from '../../run/leads.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { finalChecks } from '../../system-kind/tolerance.ts';
 import { algorithmOf } from '../../systems/index.ts';
 import { type OperationCounts, type SeedLine, signaturesOf } from '../formats/hunt-coverage.ts';
+import type { Leads } from '../formats/hunt-leads.ts';
 import { type HuntCounts, noCounts } from '../formats/hunt-result.ts';
 import type { Attempt } from './attempt.ts';
 import { hasCrashPoints } from './crash-points/search.ts';
@@ -147,6 +149,9 @@ export const eachCounted = (space: SearchSpace, count: number): HuntCounts['test
   );
 
 function verdictIn({ verdict }: Attempt): Pick<SeedLine, 'verdict' | 'detail'> {
+  // A lead's first and last lines have its step, and what confirms or dismisses it.
+  const lines = leadsIn(verdict)[0]?.explanation.split('\n');
+  if (lines) return { verdict: 'undecided', detail: `${lines[0]} ${lines.at(-1)}` };
   if (verdict.kind === 'undecided') return { verdict: verdict.kind, detail: verdict.reason };
   if (verdict.kind !== 'failed') return { verdict: verdict.kind };
   const detail = symptomsIn(verdict)[0]?.signature;
@@ -162,6 +167,16 @@ const testedIn = (claims: readonly Claim[], kind: Claim['kind']): Record<string,
   Object.fromEntries(
     claims.filter((one) => one.kind === kind).map((one) => [one.name, Number(!isMissed(one))]),
   );
+
+/** Only the first lead of a test is pursued. */
+const leadRows = ({ verdict, seed, continuations = 0 }: Attempt): Leads =>
+  leadsIn(verdict).map(({ signature, explanation }, i) => ({
+    signature,
+    tests: 1,
+    seed,
+    continuations: i === 0 ? continuations : 0,
+    explanation,
+  }));
 
 /** The counts of one seed, without its repro. A test that shows nothing covers nothing. */
 export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
@@ -186,6 +201,7 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
   const sequences = space['sequences']?.length === 0 ? [] : (line.sequences ?? []);
   const invariants = testedIn(claims, 'invariant');
   const isIdle = verdict === 'idle' || isCutShort;
+  const leads = leadRows(attempt);
   const isConclusive = !isIdle && verdict !== 'undecided';
   return {
     ...noCounts,
@@ -193,8 +209,11 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
     idle: Number(isIdle),
     ...(verdict === 'undecided' && {
       undecided: 1,
-      undecidedSeeds: [{ seed, reason, ...(replay && { replay }) }],
+      undecidedSeeds: [
+        { seed, reason, ...(replay && { replay }), ...(leads.length > 0 && { isLead: true }) },
+      ],
     }),
+    ...(leads.length > 0 && { leads }),
     ...(attempt.harnessError !== undefined && { harnessErrors: 1 }),
     virtualSeconds,
     coverage,

@@ -12,6 +12,7 @@ import type { FaultFigures } from '#packages/core/metrics/types';
 import { systems } from '../../systems/index.ts';
 import type { Circumstances } from '../folder/folder.ts';
 import { workloadOf } from '../folder/recorded.ts';
+import { withLeads, withoutLeadDoubt } from '../leads.ts';
 import { finalClaims } from '../rules/claims.ts';
 import { withoutCoincidences } from '../rules/coincidences.ts';
 import { minSuccesses } from '../rules/min-successes.ts';
@@ -116,12 +117,14 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
   const found = findings(run, options).filter((finding) => isSelected(finding, by));
   const kept = await unlessUnsupported(run, checkers, found);
   const first = verdictOf(kept.checkers, kept.findings);
-  const named = await withSymptoms(first, run, kept.checkers, kept.findings);
+  const results = first.kind === 'failed' ? withoutLeadDoubt(kept.checkers) : kept.checkers;
+  const named = await withSymptoms(first, run, results, kept.findings);
   const isExcused = kept.findings.some(({ kind }) => kind === 'unsupported-call');
   const verdict = withEarliest(named, run, by?.includes('crash') !== false && !isExcused);
   return {
-    verdict,
-    ...kept,
+    verdict: withLeads(verdict, results),
+    checkers: results,
+    findings: kept.findings,
     claims: sumOfClaims(claimsOfSystem(claims, run.spec, checkers['invariants'])),
   };
 }

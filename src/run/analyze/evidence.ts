@@ -10,6 +10,7 @@ import { remarksIn } from '#packages/core/history/long';
 import type { Measured } from '#packages/core/metrics/measure';
 import { duration, plain } from '#reports/kit/text';
 import type { Focus } from '#reports/run/event-window';
+import { causeSteps } from '#reports/run/lead-cause';
 import type { EvidenceStep, Harm, LivenessEvidence, Results } from '#reports/run/results';
 import type { RunEvents } from '#reports/run/types';
 import { isPeerMessage } from '#reports/sequence/steps';
@@ -247,6 +248,7 @@ export async function explainRun(
       outliers: stall?.rule === 'nodes-end-alike' ? outliersIn(recorded) : [],
     }),
     ...ofStall.steps,
+    ...causeSteps(results, harm.betweenMs?.[1]),
     ...(threads ? threadSteps(threads) : []),
   ].sort((a, b) => a.timeMs - b.timeMs);
   const steps = withBackgroundFaults(observed, spec, list);

@@ -49,7 +49,7 @@ function identityOf(checker: string, anomaly: Anomaly): FailureIdentity {
 const signatureInHistory = (anomaly: Anomaly): string =>
   identityOf(anomaly.name === 'lost-write' ? 'lost-writes' : 'linearizable', anomaly).signature;
 
-function symptomsOf(checker: string, result: CheckResult): Symptom[] {
+export function symptomsOf(checker: string, result: CheckResult): Symptom[] {
   const { reason = '', anomalies = [] } = result;
   const by = checker === 'invariants' ? 'invariant' : 'checker';
   const unlisted = (what: string): Symptom => ({

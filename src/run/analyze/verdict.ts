@@ -52,7 +52,12 @@ export type Verdict =
   /** Nothing failed, but no response in the history could have shown an anomaly. */
   | { readonly kind: 'idle' }
   /** Inconclusive, for example because a checker ran out of time. */
-  | { readonly kind: 'undecided'; readonly reason: string }
+  | {
+      readonly kind: 'undecided';
+      readonly reason: string;
+      /** The violated rules that a correct system could also show, and that no harm followed. */
+      readonly leads?: readonly Symptom[];
+    }
   | {
       readonly kind: 'failed';
       readonly by: FoundBy;
@@ -130,8 +135,8 @@ export function verdictOf(checkers: CheckResults, found: readonly Finding[]): Ve
   const unknown = open.find(([, { provesNothing }]) => provesNothing !== true);
   const isIdle = open.length > 0 || found.some(({ kind }) => kind === 'idle');
   if (unknown === undefined) return { kind: isIdle ? 'idle' : 'passed' };
-  const [name, { reason = 'it does not know' }] = unknown;
-  return { kind: 'undecided', reason: `${name}: ${reason}` };
+  const [name, { reason = 'it does not know', leads }] = unknown;
+  return { kind: 'undecided', reason: leads ? reason : `${name}: ${reason}` };
 }
 
 function byChecker(name: string, { reason = '', anomalies }: CheckResult): Verdict {

@@ -26,6 +26,8 @@ export interface AdapterCheck {
   readonly code?: ErrorCode;
   /** A remark, which neither passes nor fails. */
   readonly isOpen?: true;
+  /** A remark that reports a lead, and so leaves the command inconclusive. */
+  readonly isLead?: true;
   readonly details?: readonly string[];
   /** What to do about it. */
   readonly next?: string;

@@ -54,9 +54,14 @@ export const eventChecks = (
         .map((one) => checkOf(one, matches.get(one.event)))
     : [];
 
-/** Returns the check that the declared invariants hold, or none if there are no invariants. */
+/** Returns the check that the declared invariants hold, if there are any, or else their leads. */
 export function invariantChecks(result: CheckResult | undefined): AdapterCheck[] {
   const names = (result?.['invariants'] ?? []) as readonly string[];
+  if (result?.leads && result.valid !== false)
+    return result.leads.map(({ explanation }) => {
+      const [name = '', ...details] = explanation.split('\n');
+      return { name, details, isOpen: true, isLead: true };
+    });
   if (names.length === 0 && result?.valid !== false) return [];
   const name = `the invariants hold: ${names.map(withoutInvariantId).join(', ')}`;
   const details = result?.anomalies?.[0]?.explanation.split('\n');

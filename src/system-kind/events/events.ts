@@ -48,6 +48,8 @@ export interface Events extends TrafficSettings, Partial<Readonly<Record<EventKe
   readonly optional?: readonly string[];
   /** The names of protocol rules that the design does not follow, such as `commit-own-term`. */
   readonly skipRules?: readonly string[];
+  /** The names of protocol rules whose violation is a failure, even if no harm follows. */
+  readonly confirmedRules?: readonly string[];
   /** Custom invariants by name: a `key` has one `value`. */
   readonly unique?: Readonly<Record<string, EventPattern>>;
   /** Custom invariants by name: a `value` never decreases. */
@@ -100,6 +102,8 @@ export const customKinds: Readonly<Record<'unique' | 'monotonic', Groups>> = {
   monotonic: { required: ['value'], optional: ['key'], example: 'epoch (?<value>\\d+)' },
 };
 
+type TextField = Exclude<keyof Captured, 'isFromMessage'>;
+
 /** Raft's and Paxos's names for a group are synonyms. */
-export const fieldOfGroup = (name: string): keyof Captured =>
-  (name === 'term' ? 'ballot' : name === 'slot' ? 'index' : name) as keyof Captured;
+export const fieldOfGroup = (name: string): TextField =>
+  (name === 'term' ? 'ballot' : name === 'slot' ? 'index' : name) as TextField;

@@ -2,7 +2,13 @@
 
 import { rejectionIn } from '#checkers/invariants/deliveries';
 import { invariantName } from '#checkers/invariants/facts';
-import type { Captured, DeclaredPattern, LogEvent, Matched } from '#checkers/invariants/log-event';
+import type {
+  Captured,
+  DeclaredPattern,
+  LeadPolicy,
+  LogEvent,
+  Matched,
+} from '#checkers/invariants/log-event';
 import { precedes } from '#checkers/invariants/rank';
 import { memoizedByIdentity } from '#packages/core/memoized';
 import type { TraceWriter } from '#packages/core/trace-writer';
@@ -35,6 +41,7 @@ export interface EventSources {
   /** Only without `events.messages`: see `unmappedIn`. */
   readonly unmapped?: TrafficSettings | undefined;
   readonly skipRules?: readonly string[] | undefined;
+  readonly confirmedRules?: readonly string[] | undefined;
   /** See `Inferred`. */
   readonly contradicted?: readonly string[] | undefined;
   /** Whether the events of messages neither trigger faults nor tell who leads. */
@@ -74,6 +81,12 @@ const declaredPattern = memoizedByIdentity((pattern: Pattern): DeclaredPattern =
 const declaredMapping = memoizedByIdentity((mapped: Mapped): DeclaredPattern => {
   const invariants = yieldOf(mapped).invariants.map(invariantName);
   return [mapped.key, '', { invariants, isOptional: mapped.isOptional, isPreset: false }];
+});
+
+const leadPolicyOf = ({ mapped, confirmedRules, skipRules }: EventSources): LeadPolicy => ({
+  isInferred: mapped?.[0]?.isInferred === true,
+  confirmed: confirmedRules ?? [],
+  skipped: skipRules ?? [],
 });
 
 /** A trace never keeps or changes the object that it gets, so that needs no copy. */
@@ -128,7 +141,8 @@ export class EventRecorder {
     const trace = this.#options.openTrace(node, incarnation);
     this.#traces.set(node, trace);
     const declared = [...patterns.map(declaredPattern), ...mapped.map(declaredMapping)];
-    trace.event({ ev: 'started', ...(declared.length > 0 && { persistMs, declared }) });
+    const leadPolicy = leadPolicyOf(this.#options);
+    trace.event({ ev: 'started', ...(declared.length > 0 && { persistMs, declared, leadPolicy }) });
     if (mapped.length > 0 && this.#reader === undefined)
       trace.event({
         ev: 'messagesRead',

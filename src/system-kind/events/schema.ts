@@ -1,7 +1,7 @@
 /** Validates `events` and `logs`. */
 
 import { types } from 'node:util';
-import { protocolRules } from '#checkers/protocol/all';
+import { ruleNames } from '#checkers/invariants/leads';
 import { messageOf } from '#packages/core/errors';
 import { aName, shown } from '#packages/core/shape';
 import { mappedIn } from '../messages/mapping.ts';
@@ -130,10 +130,10 @@ function customProblems(
   });
 }
 
-const skipProblems = (given: unknown): Problem[] =>
+const ruleListProblems = (key: string, given: unknown): Problem[] =>
   Array.isArray(given)
-    ? given.flatMap((name, i) => oneOf(['skipRules', i], name, [...protocolRules.keys()]))
-    : [[['skipRules'], `is ${shown(given)}; allowed: a list of rules, such as [commit-own-term]`]];
+    ? given.flatMap((name, i) => oneOf([key, i], name, ruleNames))
+    : [[[key], `is ${shown(given)}; allowed: a list of rules, such as [commit-own-term]`]];
 
 function problemsOf(events: unknown): Problem[] {
   const names = Object.keys(presets);
@@ -147,9 +147,9 @@ function problemsOf(events: unknown): Problem[] {
     if (given === undefined) return [];
     if (key === 'preset') return oneOf([key], given, names);
     if (key === 'messages') return messageProblems(given);
-    if (key === 'skipRules') return skipProblems(given);
     if (key === 'unconfirmed') return oneOf([key], given, [true, false]);
     if (key === 'batch') return batchProblems(given);
+    if (key === 'skipRules' || key === 'confirmedRules') return ruleListProblems(key, given);
     if (key === 'pairing') return pairingProblems(given);
     if (key === 'stateless') return statelessProblems(given);
     if (key === 'unique' || key === 'monotonic') return customProblems(key, given, taken);
@@ -169,6 +169,7 @@ function problemsOf(events: unknown): Problem[] {
         'pairing',
         'stateless',
         'skipRules',
+        'confirmedRules',
       ],
     );
   });

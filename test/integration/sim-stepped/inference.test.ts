@@ -19,9 +19,10 @@ describe('a hunt without a mapping', () => {
     return project;
   }
 
-  it('finds a violation of a rule, shows its assumption, and stores it in the repro', async () => {
+  it('finds a violation of a confirmed rule, shows its assumption, and stores it in the repro', async () => {
     const { cwd, edit, dissent } = create('single-decree');
     edit('paxos.ts', ' || ballot !== proposal.ballot) return', ') return');
+    edit('dissent.yaml', /$/, 'events: { confirmedRules: [proposal-quorum, decision-quorum] }\n');
     const output = await dissent(`${hunt} 100`, 1);
     assert.match(output, /inferred: the mapping of Paxos's messages \(prepare, promise, accept/);
     assert.match(

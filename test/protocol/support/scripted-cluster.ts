@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { checkEvents } from '#checkers/invariants/check-events';
+import { ruleNames } from '#checkers/invariants/leads';
 import { logMonitor } from '#checkers/invariants/log-monitor';
 import { patternsOf } from '#src/system-kind/events/patterns';
 import { EventRecorder } from '#src/system-kind/events/recorder';
@@ -9,8 +10,9 @@ import { eventProblems } from '#src/system-kind/events/schema';
 import { inferredMappings } from '#src/system-kind/messages/inferred';
 import { mappedIn } from '#src/system-kind/messages/mapping';
 
+/** Every rule is confirmed by default, so that a violation is an anomaly. */
 export function scriptedCluster(declared, size = 3) {
-  const { skipRules, stateless, pairing, toleratesMinority } = declared;
+  const { skipRules, confirmedRules = ruleNames, stateless, pairing, toleratesMinority } = declared;
   const messages = JSON.parse(JSON.stringify(declared.messages));
   assert.deepEqual(eventProblems({ messages, skipRules, stateless, pairing }), []);
   const events = [];
@@ -20,6 +22,7 @@ export function scriptedCluster(declared, size = 3) {
     mapped: declared.isInferred ? inferredMappings(declared) : mappedIn(declared),
     reported: declared.reported,
     skipRules,
+    confirmedRules,
     toleratesMinority,
     persistMs: 1000,
     nowNs: () => timeNs,

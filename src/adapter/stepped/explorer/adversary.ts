@@ -18,6 +18,7 @@ import { Plan } from './plan.ts';
 import type { Policy } from './policy.ts';
 import { blackout, type Probe } from './probes.ts';
 import type { Profile } from './profile.ts';
+import { Pursuit } from './pursuit.ts';
 import { Replacement } from './replacement.ts';
 import { backlogPerBeat, Requests, readOf } from './requests.ts';
 import { Retries } from './retries.ts';
@@ -82,6 +83,9 @@ export class Adversary implements Policy {
   #deliveries = 0;
   #followUps = 0;
   readonly #left = { ...mostReactions };
+  /** The length of the trace when this adversary took over. */
+  readonly #firstAction: number;
+  #pursuit: Pursuit | undefined;
 
   constructor(world: World, profile: Profile, seed: number, lengthMs: number) {
     this.#world = world;
@@ -94,6 +98,15 @@ export class Adversary implements Policy {
     this.#replacement = world.setup.episode.replaces && new Replacement(this.#means);
     this.#lengthMs = lengthMs;
     this.#deposeAtMs = 4 * world.setup.electionTimeoutMs;
+    this.#firstAction = world.trace.length;
+  }
+
+  /** Takes over an episode at a lead, and ends it with a `Pursuit`. */
+  pursue(culprit: string | undefined): void {
+    this.#pursuit = new Pursuit(this.#means, culprit);
+    this.#endMs = Infinity;
+    this.#duePursuit();
+    this.follow(undefined);
   }
 
   /** Whether a calm phase should follow. */
@@ -103,8 +116,17 @@ export class Adversary implements Policy {
 
   next(): Action | undefined {
     const plan = this.#plan;
-    if (plan.length === 0 && !this.#planDelivery() && !this.#planStride()) return undefined;
+    if (plan.length === 0) this.#duePursuit()?.beforeDelivery();
+    while (plan.length === 0) if (!this.#planDelivery() && !this.#planStride()) return undefined;
     return plan.take();
+  }
+
+  /** Returns the pursuit once it has begun, which then makes all moves and requests. */
+  #duePursuit(): Pursuit | undefined {
+    const pursuit = this.#pursuit;
+    if (pursuit === undefined || this.#world.elapsedMs < pursuit.startMs) return undefined;
+    [this.#mail.isEased, this.#isIdle] = [true, true];
+    return pursuit;
   }
 
   react(action: Action, effects: readonly Effect[]): void {
@@ -182,10 +204,12 @@ export class Adversary implements Policy {
   #planStride(): boolean {
     const world = this.#world;
     const plan = this.#plan;
-    if (this.#isOver()) return false;
-    const beats = this.#strideBeats();
     this.#deliveries = 0;
     this.#followUps = 0;
+    const pursuit = this.#duePursuit();
+    if (pursuit) return !this.#hasTooManyActions() && pursuit.advance();
+    if (this.#isOver()) return false;
+    const beats = this.#strideBeats();
     plan.pass(beats);
     plan.healDue(world.elapsedMs + beats * plan.beatMs);
     const needsCalm = this.#retries?.needsCalm || this.#replacement?.needsCalm;
@@ -197,16 +221,21 @@ export class Adversary implements Policy {
 
   /** A node that is slow to serve gets time without faults, until its first update succeeds. */
   #isOver(): boolean {
-    const { elapsedMs, trace, clients, setup } = this.#world;
+    const { elapsedMs, clients, setup } = this.#world;
     const timeouts = elapsedMs / setup.electionTimeoutMs;
     if (clients.updates > 0) this.#endMs ??= elapsedMs + this.#lengthMs;
     const hostile = Math.min(firstUpdate.hostile, this.#lengthMs / setup.electionTimeoutMs / 2);
     const isEased = this.#endMs === undefined && timeouts >= hostile;
     if (isEased && !this.#mail.isEased) this.#plan.healAll();
     this.#mail.isEased = isEased;
-    const beats = (this.#lengthMs + 2 * setup.electionTimeoutMs) / this.#plan.beatMs;
-    if (trace.length > limits.actionsPerBeat * beats) return true;
+    if (this.#hasTooManyActions()) return true;
     return this.#endMs === undefined ? timeouts > firstUpdate.eased : elapsedMs >= this.#endMs;
+  }
+
+  #hasTooManyActions(): boolean {
+    const { trace, setup } = this.#world;
+    const beats = (this.#lengthMs + 2 * setup.electionTimeoutMs) / this.#plan.beatMs;
+    return trace.length - this.#firstAction > limits.actionsPerBeat * beats;
   }
 
   /** Nodes with timers may wait for several in a row, each of which takes a stride. */

@@ -22,12 +22,19 @@ export class Plan {
   /** The direction of the rolling upgrade. */
   rollsBack = false;
   readonly #actions: Action[] = [];
-  #injected: Injected[] = [];
+  #injected: Injected[];
 
   constructor(world: World, dice: Dice) {
     this.world = world;
     this.dice = dice;
     this.beatMs = beatMsOf(world.setup);
+    // A continuation inherits the faults that are in effect.
+    const untilMs = world.elapsedMs + world.setup.electionTimeoutMs;
+    this.#injected = [...world.faults.values()].map(({ id, spec }) => ({
+      id,
+      kind: spec.kind,
+      untilMs,
+    }));
   }
 
   get length(): number {

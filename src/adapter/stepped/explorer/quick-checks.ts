@@ -14,14 +14,17 @@ export class QuickChecks implements Witness {
   /** Names the kind of the first failure. */
   suspicion: string | undefined;
   readonly #workload: string;
+  readonly #seeksHarm: boolean;
   readonly #keys = new Map<string, KeyCheck>();
   readonly #invoked = new Map<number, unknown>();
   readonly #leaders = new Map<number, WorldNode>();
   readonly #applied = new Map<number, string>();
   #time = 0;
 
-  constructor(workload: string) {
+  /** `seeksHarm`: whether the episode continues from a lead, and so must not rely on a mapping. */
+  constructor(workload: string, seeksHarm: boolean) {
     this.#workload = workload;
+    this.#seeksHarm = seeksHarm;
   }
 
   suspect(name: string): void {
@@ -32,6 +35,7 @@ export class QuickChecks implements Witness {
     if (effect.type === 'panic') this.suspect('crash');
     else if (effect.type === 'snapshot' && effect.foreign) this.suspect('order');
     else if (effect.type === 'role' && effect.role === 'leader') {
+      if (effect.isFromMessage && this.#seeksHarm) return;
       if (!agrees(this.#leaders, effect.term, node)) this.suspect('leaders');
     } else if (effect.type === 'apply') {
       if ((effect.expected ?? effect.index) !== effect.index) this.suspect('order');

@@ -7,6 +7,7 @@ import { Mistake } from '../../mistakes.ts';
 import type { Effect, Input } from '../contract.ts';
 import { Adversary } from './adversary.ts';
 import { Calm } from './calm.ts';
+import { type Branch, Continuation } from './continuation.ts';
 import { EpisodeRun } from './episode.ts';
 import { fatalOutputTest } from './fatal-output.ts';
 import { absentIn } from './outage.ts';
@@ -27,6 +28,9 @@ export const fatalLine = 'fatal line';
 /** Begins the suspicion of an episode with a false assertion. Its ID follows. */
 export const falseAssertion = 'assertion ';
 
+/** Begins the suspicion of an episode that has a lead, and no failure. The rule's name follows. */
+export const leadOnly = 'lead ';
+
 /** What to run: these actions, or else the adversary's. */
 export interface Task {
   readonly seed: number;
@@ -38,6 +42,8 @@ export interface Task {
   /** If omitted, the adversary decides whether a calm phase follows. */
   readonly endsCalm?: boolean | undefined;
   readonly measuresVariety?: boolean;
+  /** With `actions`, which end at a lead: how an adversary continues them. */
+  readonly branch?: Branch;
 }
 
 export interface Result {
@@ -50,6 +56,14 @@ export interface Result {
     readonly actions: readonly Action[];
     readonly absent: readonly string[];
   };
+  /** The first lead, with the number of actions up to its step. */
+  readonly lead?: Lead | undefined;
+}
+
+interface Lead {
+  readonly name: string;
+  readonly culprit: string;
+  readonly actions: number;
 }
 
 /** What the episodes of a search have in common. */
@@ -73,13 +87,14 @@ export class QuickEpisode {
   readonly #endsCalm: () => boolean;
   readonly #isFatal: (text: string) => boolean;
   #hasFatalLine = false;
+  #lead: Lead | undefined;
   readonly #kinds = new Set<string>();
   #calm:
     | { readonly policy: Calm; readonly from: number; readonly absent: readonly string[] }
     | undefined;
 
   constructor({ setup, workload, rules }: Shared, task: Task) {
-    const checks = new QuickChecks(setup.workload);
+    const checks = new QuickChecks(setup.workload, task.branch !== undefined);
     const log: Witness = { effect: (_, one) => one.type === 'log' && this.printed(one.text) };
     const witnesses: Witness[] = [checks, log];
     const world = new World(setup, task.seed, workload, witnesses);
@@ -87,15 +102,17 @@ export class QuickEpisode {
     // A rule goes first, because it names the wrong step before a quick check sees its result.
     if (task.hasRules ?? profile?.hasRules)
       witnesses.unshift(
-        rulesWitness(
-          rules,
-          setup,
-          () => world.nowNs,
-          (name) => checks.suspect(name),
-        ),
+        rulesWitness(rules, setup, () => world.nowNs, {
+          onViolation: (name) => checks.suspect(name),
+          onLead: (name, culprit) => {
+            this.#lead = { name, culprit, actions: world.trace.length };
+          },
+        }),
       );
     const adversary = profile && new Adversary(world, profile, task.seed, setup.episode.ms);
-    const policy = adversary ?? replayOf(task.actions ?? []);
+    const { actions = [], branch } = task;
+    const policy =
+      adversary ?? (branch ? new Continuation(world, actions, branch) : replayOf(actions));
     this.#isFatal = fatalOutputTest(setup);
     this.#task = task;
     this.#checks = checks;
@@ -142,17 +159,30 @@ export class QuickEpisode {
   }
 
   result(): Result {
-    const { inputs, trace } = this.#run.world;
-    const variety = this.#kinds.size;
+    const [suspect, { inputs }, lead] = [this.#suspect(), this.#run.world, this.#lead];
+    return {
+      inputs,
+      variety: this.#kinds.size,
+      ...(suspect && { suspect }),
+      ...(lead && { lead }),
+    };
+  }
+
+  #suspect(): Result['suspect'] {
+    const [{ world }, calm, lead] = [this.#run, this.#calm, this.#lead];
     const { seed, profile } = this.#task;
+    const upTo = (count: number, name: string, absent: readonly string[] = []) => ({
+      seed,
+      profile,
+      name,
+      actions: world.trace.slice(0, count),
+      absent,
+    });
     const name = this.#checks.suspicion ?? (this.#hasFatalLine ? fatalLine : undefined);
-    if (name !== undefined)
-      return { inputs, variety, suspect: { seed, profile, name, actions: trace, absent: [] } };
-    if (!this.#calm || !(this.#calm.policy.hasStalled || votersDisagree(this.#run.world)))
-      return { inputs, variety };
-    const { from, absent } = this.#calm;
-    const suspect = { seed, profile, name: stall, actions: trace.slice(0, from), absent };
-    return { inputs, variety, suspect };
+    if (name !== undefined) return upTo(Infinity, name);
+    if (calm && (calm.policy.hasStalled || votersDisagree(world)))
+      return upTo(calm.from, stall, calm.absent);
+    return lead && upTo(lead.actions, leadOnly + lead.name);
   }
 
   #countKinds(effects: readonly Effect[]): void {

@@ -37,6 +37,10 @@ interface Slot {
 
 const prefixOf = ({ setup }: World): string => episodeWorkloads[setup.workload]?.prefix ?? '';
 
+/** Returns the lowest natural number above all of these. */
+const numberAfter = (values: readonly unknown[]): number =>
+  values.reduce<number>((next, one) => Math.max(next, Number(one) + 1 || 0), 0);
+
 /** The `n`th update of a key, from 0, unless it is a register's `cas` or erasure. */
 function updateOf(workload: string, key: string, n: number): Op {
   if (workload === 'register') return { f: 'write', key, value: n };
@@ -65,7 +69,7 @@ export class Requests {
   readonly #options: Options;
   readonly #updatesMax: number;
   readonly #slots: readonly Slot[];
-  #keys = 0;
+  #keys: number;
 
   constructor(world: World, dice: Dice) {
     const { workload, workloadOptions } = world.setup;
@@ -76,7 +80,18 @@ export class Requests {
     this.#dice = dice;
     this.#options = options;
     this.#updatesMax = isGrowing ? Math.min(lifetime, growingUpdatesMax) : lifetime;
-    this.#slots = Array.from({ length: options.activeKeys ?? 1 }, () => this.#newSlot());
+    // A continuation must not repeat an update, so it takes new keys, or new values of the only
+    // key.
+    const earlier = world.trace.flatMap((one) => (one.do === 'invoke' ? one.op : []));
+    const { hasOneKey } = world.setup;
+    const updates = hasOneKey ? numberAfter(earlier.flatMap(({ value }) => value)) : 0;
+    this.#keys = hasOneKey
+      ? 0
+      : numberAfter(earlier.map(({ key }) => key.slice(prefixOf(world).length)));
+    this.#slots = Array.from({ length: options.activeKeys ?? 1 }, () => ({
+      ...this.#newSlot(),
+      updates,
+    }));
   }
 
   /** A read or an update, as the workload's options mix them. */

@@ -16,18 +16,25 @@ export interface Rules {
   readonly continuesPast: readonly string[];
 }
 
-/** Returns a witness that calls `onViolation` with the name of each rule that is violated. */
+export interface RuleListener {
+  onViolation(name: string): void;
+  /** Called once, with the first lead and the node that took its step. */
+  onLead(name: string, culprit: string): void;
+}
+
+/** Returns a witness that tells the listener of each rule that is violated. */
 export function rulesWitness(
   { sources, continuesPast }: Rules,
   { nodes, spares, electionTimeoutMs, inferred }: Setup,
   nowNs: () => number,
-  onViolation: (name: string) => void,
+  { onViolation, onLead }: RuleListener,
 ): Witness {
   const all = [...nodes, ...spares];
   const invariants = new LogInvariants([
     { kind: 'any', nodes: all, fromNs: -Infinity, untilNs: Infinity, effect: 'delays' },
   ]);
   let reported = 0;
+  let hasLead = false;
   const events = new EventList({
     nowNs,
     lateNs: () => 0,
@@ -36,6 +43,9 @@ export function rulesWitness(
       for (const { name } of invariants.conflicts.length > reported ? invariants.conflicts : [])
         if (name !== applyOrder && !continuesPast.includes(name)) onViolation(name);
       reported = invariants.conflicts.length;
+      const lead = hasLead ? undefined : invariants.leads[0];
+      if (lead) onLead(lead.name, event.node);
+      hasLead ||= lead !== undefined;
     },
   });
   const recorder = new EventRecorder({

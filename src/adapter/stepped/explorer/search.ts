@@ -4,10 +4,10 @@
 
 import { mix, mixName } from '../../../sim/mix.ts';
 import type { Action, Episode } from '../../../system-kind/episode.ts';
-import type { Explorer, Named } from '../../../system-kind/step-loop.ts';
+import type { Explorer, Found, Named } from '../../../system-kind/step-loop.ts';
 import type { SteppedSystem } from '../system.ts';
 import { type Abilities, Host } from './host.ts';
-import { fatalLine, type Result, stall, type Task } from './quick-episode.ts';
+import { fatalLine, leadOnly, type Result, stall, type Task } from './quick-episode.ts';
 import { setupOf } from './setup-of.ts';
 
 /** A variant of a shrunk episode costs about a tenth of a new one. */
@@ -67,8 +67,9 @@ function tasksOf(episode: Episode, affordable: number, { hasTimers }: Abilities)
   ]);
 }
 
-/** A test excuses many stalls and fatal lines. */
-const isUnsafe = (name: string): boolean => name !== stall && name !== fatalLine;
+/** A test excuses many stalls and fatal lines, and a lead does not fail it. */
+const isUnsafe = (name: string): boolean =>
+  name !== stall && name !== fatalLine && !name.startsWith(leadOnly);
 
 /** Whether a suspect of this name makes the rest of the search unnecessary. */
 function ends({ seed, suspicion }: Episode, name: string): boolean {
@@ -76,17 +77,17 @@ function ends({ seed, suspicion }: Episode, name: string): boolean {
   return isUnsafe(name) && seed % completeOneIn !== 0;
 }
 
-/** Runs the tasks in growing batches, until one has a suspect that `ends` the search. */
+/** Runs the tasks in growing batches, until the name of a suspect `isLast`. */
 async function resultsOf(
   host: Host,
   tasks: readonly Task[],
-  episode: Episode,
+  isLast: (name: string) => boolean,
   firstSize: number,
 ): Promise<Result[]> {
   const results: Result[] = [];
   for (let size = firstSize; results.length < tasks.length; size *= 2) {
     const names = results.flatMap(({ suspect }) => suspect?.name ?? []);
-    if (names.some((name) => ends(episode, name))) break;
+    if (names.some(isLast)) break;
     const batch = tasks
       .slice(results.length, results.length + size)
       .map((task) => (names.includes(stall) ? { ...task, endsCalm: false } : task));
@@ -97,7 +98,9 @@ async function resultsOf(
   return results;
 }
 
-/** Each kind of suspicion is as likely to be chosen, but stalls and fatal lines come last. */
+/**
+ * Each kind of suspicion is as likely to be chosen, but stalls, fatal lines and leads come last.
+ */
 function chosenIn(results: readonly Result[], seed: number): Result['suspect'] {
   const suspects = results.flatMap(({ suspect }) => suspect ?? []);
   const names = [...new Set(suspects.map(({ name }) => name))];
@@ -126,12 +129,38 @@ function richestOf(tasks: readonly Task[], results: readonly Result[]): number |
   return tasks[varieties.indexOf(Math.max(1, ...varieties))]?.seed;
 }
 
+/** One in this many continuations ends with a calm phase, which costs as much as the rest. */
+const calmOneIn = 8;
+
+/**
+ * Returns tasks that branch at the episode's lead, or at its end if its final phase had the lead.
+ */
+async function continuationsOf(host: Host, episode: Episode, count: number): Promise<Task[]> {
+  const { seed, profile = seed, actions: all = [] } = episode;
+  const replay = { seed, profile, actions: all, hasRules: true, endsCalm: false };
+  const [{ lead } = { lead: undefined }] = await host.run([replay]);
+  const actions = all.slice(0, lead?.actions);
+  return Array.from({ length: count }, (_, i) => ({
+    seed,
+    profile,
+    actions,
+    branch: { key: mixName(seed, `continuation/${i}`), culprit: lead?.culprit },
+    endsCalm: i % calmOneIn === calmOneIn - 1,
+  }));
+}
+
+const foundIn = ({ name, ...found }: NonNullable<Result['suspect']>): Found => ({
+  ...found,
+  suspicion: name,
+});
+
 function hostOf(stepped: SteppedSystem, test: Named): Host {
   const { env, sim } = test.spec;
   return new Host(stepped, setupOf(stepped, test), env, sim?.continuesPast ?? []);
 }
 
 export function explorerOf(stepped: SteppedSystem): Explorer {
+  const firstSize = firstBatch['module' in stepped.program ? 'module' : 'command'];
   let searching: Host | undefined;
   return {
     activity: () => searching?.activity(),
@@ -142,12 +171,7 @@ export function explorerOf(stepped: SteppedSystem): Explorer {
       const abilities = await host.abilities();
       const count = Math.ceil(wanted * shareOf(stepped, abilities));
       const tasks = tasksOf(episode, count, abilities).slice(0, episode.search?.limit);
-      const results = await resultsOf(
-        host,
-        tasks,
-        episode,
-        firstBatch['module' in stepped.program ? 'module' : 'command'],
-      );
+      const results = await resultsOf(host, tasks, (name) => ends(episode, name), firstSize);
       const inputs = results.reduce((sum, one) => sum + one.inputs, 0);
       const alike = results.filter(({ suspect }) => suspect && suspect.name === episode.suspicion);
       const isNarrow = alike.length > 0 || episode.search?.only;
@@ -155,11 +179,18 @@ export function explorerOf(stepped: SteppedSystem): Explorer {
       const explored = {
         episodes: results.length,
         inputs,
-        suspects: Number(suspect !== undefined),
+        suspects: Number(suspect !== undefined && !suspect.name.startsWith(leadOnly)),
       };
       if (suspect === undefined) return { explored, richest: richestOf(tasks, results) };
-      const { name, ...found } = suspect;
-      return { explored, found: { ...found, suspicion: name } };
+      return { explored, found: foundIn(suspect) };
+    },
+    async pursue(test, episode, wanted) {
+      using host = hostOf(stepped, test);
+      const count = Math.ceil(wanted * Math.sqrt(shareOf(stepped, await host.abilities())));
+      const tasks = await continuationsOf(host, episode, count);
+      const results = await resultsOf(host, tasks, isUnsafe, firstSize);
+      const suspect = await shortened(host, chosenIn(results, episode.seed));
+      return { continuations: results.length, found: suspect && foundIn(suspect) };
     },
     quickRunner(test, { seed, profile = seed, absent }) {
       const host = hostOf(stepped, test);

@@ -8,6 +8,7 @@ import { eventsInHistory } from '#reports/run/history-events';
 import type { FinishedRun } from '../../../run/analyze/check.ts';
 import { failedWith } from '../../../run/analyze/signature.ts';
 import { type Symptom, symptomsIn, type Verdict } from '../../../run/analyze/verdict.ts';
+import { confirming } from '../../../run/leads.ts';
 
 /** The conditions that can restrict a known failure. */
 export const conditionNames = [
@@ -186,6 +187,13 @@ export async function withKnown(
   known: readonly KnownFailure[] = [],
 ): Promise<Verdict> {
   if (known.length === 0) return verdict;
+  if (verdict.kind === 'undecided' && verdict.leads) {
+    const all = await Promise.all(verdict.leads.map((one) => marked(one, run, known)));
+    const leads = all.filter((one) => one.known === undefined);
+    return leads.length > 0
+      ? { ...verdict, leads }
+      : confirming({ ...verdict, leads: all }, () => true);
+  }
   const symptoms = await Promise.all(symptomsIn(verdict).map((one) => marked(one, run, known)));
   const first = symptoms.find((one) => one.known === undefined) ?? symptoms[0];
   return first === undefined ? verdict : { ...verdict, ...failedWith(first, symptoms) };

@@ -4,6 +4,7 @@ import { gapsOfRun } from '#packages/core/claim';
 import { gapTexts } from '#reports/kit/claim-text';
 import { whyUnchecked } from '../../../run/analyze/claims.ts';
 import type { Verdict } from '../../../run/analyze/verdict.ts';
+import { confirming } from '../../../run/leads.ts';
 import type { Outcome, SimulatedOutcome } from '../../../run/outcome.ts';
 import { requestsOf } from '../../../run/rules/probes.ts';
 import { claimsOfTest } from '../test-claims.ts';
@@ -19,12 +20,14 @@ export interface ReplayEvidence {
 
 /**
  * Returns the run's verdict, in which `idle` becomes `passed` if a probe's write was served and the
- * repro's failure is not a checker's. Only a checker needs the clients' own writes.
+ * repro's failure is not a checker's. Only a checker needs the clients' own writes. A repro whose
+ * failure is a violated rule confirms that rule.
  */
 export function verdictFor(
   { failure }: Repro,
   { verdict, probes = [] }: Outcome & Partial<Pick<SimulatedOutcome, 'probes'>>,
 ): Verdict {
+  if (verdict.kind === 'undecided') return confirming(verdict, ({ name }) => name === failure.name);
   if (verdict.kind !== 'idle' || failure.by === 'checker') return verdict;
   const isWritable = requestsOf(probes, 'healed').some(
     ({ isRead, outcome }) => !isRead && outcome === 'served',

@@ -84,8 +84,9 @@ export async function revisedInference(
   const { inferred = {} } = spec;
   if (inferred.roles && !given.inferred?.roles) return inferred;
   if (!summary?.inferred) return undefined;
-  if (verdict.kind === 'failed')
-    return invariants?.anomalies?.[0]?.assumes && corrected(spec, inferred);
+  const violation = invariants?.leads?.[0] ?? invariants?.anomalies?.[0];
+  if (violation?.assumes) return corrected(spec, inferred);
+  if (verdict.kind === 'failed') return undefined;
   return hasNewShape(spec.system, summary.inferred.outlines)
     ? extendedBy(spec, inferred)
     : undefined;
