@@ -3,7 +3,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { protocolRules } from '#checkers/protocol/all';
+import { pursueLead } from '#src/batch/hunt/pursue-lead';
 import { drawTest } from '#src/batch/hunt/strategies';
+import { symptomsIn } from '#src/run/analyze/verdict';
+import { leadsIn } from '#src/run/leads';
 import { runInMemory } from '#src/run/run-in-memory';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadDesigns } from '../../fixtures/designs/adapter.ts';
@@ -86,6 +89,36 @@ describe('protocol rules', () => {
       assert.fail('no seed violated it');
     });
   }
+
+  it('give a lead for a server, whose continuations reach harm', async () => {
+    const design = 'raft+messages+bug:votes-for-any-log';
+    const system = await loadDesigns([design], join(store(), 'design'), []);
+    // n4 falls behind, and then reaches only n5, whose vote does not elect it.
+    const schedule = [
+      isolate(0, 900, 'n4'),
+      isolate(800, 1200, 'n4,n5'),
+      fault(1900, 1000, 'n4', 'kill'),
+    ];
+    const request = {
+      system,
+      systemOptions: { design },
+      schedule,
+      nodes: 5,
+      time: 3,
+      rate: 30,
+      sim,
+    };
+    const run = async (spec) => ({ spec, outcome: await runInMemory(spec) });
+    for (let seed = 1; seed <= 20; seed += 1) {
+      const first = await run(buildSpec({ ...request, world: 'sim' }, seed));
+      if (leadsIn(first.outcome.verdict).length === 0) continue;
+      const { harmful } = await pursueLead(first, { kinds: ['partition'], effort: 'full', run });
+      const [{ name, brief }] = symptomsIn(harmful.outcome.verdict);
+      assert.notEqual(name, 'up-to-date-vote');
+      return assert.match(brief[0], /^likely cause \(up-to-date-vote\)/);
+    }
+    assert.fail('no seed had a lead without harm');
+  });
 
   it('get the order of ballots from a tie that `adapter` provokes', async () => {
     const adapter = join(import.meta.dirname, '../../fixtures/verdicts/low-wins.yaml');
