@@ -12,8 +12,7 @@ describe('the troubleshooting page', () => {
       cell.match(/[\w-]+/g),
     );
     const required = rules.filter(
-      ({ otherwise, limit }) =>
-        otherwise === 'liveness failure' && limit?.to !== 'simulated built-in algorithms',
+      ({ otherwise, needs }) => otherwise === 'liveness failure' && !needs?.includes('node memory'),
     );
     assert.deepEqual(new Set(listed), new Set(required.map(({ name }) => name)));
   });

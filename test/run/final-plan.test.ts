@@ -23,7 +23,7 @@ const cases: [string, string, object, object, object][] = [
       operations: 'exact',
       promptsNewLeader: false,
       probesAfterTimeout: true,
-      steps: `${start} ${probes} convergence idle-leader final-checks inspection answers`,
+      steps: `${start} service-again old-data members convergence idle-leader final-checks inspection refusing-nodes failed-operations read-back answers`,
     },
   ],
   [

@@ -134,6 +134,14 @@ function probesOf(test: Test): Probes {
 
 const when = (condition: boolean, ...steps: StepName[]): StepName[] => (condition ? steps : []);
 
+/** The steps that repeat the workload's requests, or write its keys. */
+const ofWorkload: readonly StepName[] = [
+  'workload-write',
+  'refusing-nodes',
+  'failed-operations',
+  'read-back',
+];
+
 function stepsOf({ spec }: Test, extent: Extent, probes: Probes): StepName[] {
   const { evidence } = probes;
   const forRule = (rule: Rule, step: StepName) => when(isCheckable(rule, evidence), step);
@@ -146,7 +154,7 @@ function stepsOf({ spec }: Test, extent: Extent, probes: Probes): StepName[] {
     return ['one-write', ...recovered, 'members', ...voters, 'final-checks', ...answers];
   // A system with a key for probes has two requests: a write and a read.
   const hasProbeKey = probes.isWriteOnce || probes.requests.length >= 2;
-  return [
+  const steps: StepName[] = [
     'service',
     ...recovered,
     ...when(!hasProbeKey, 'workload-write'),
@@ -163,7 +171,14 @@ function stepsOf({ spec }: Test, extent: Extent, probes: Probes): StepName[] {
     ...voters,
     'final-checks',
     ...when(spec.finalChecks !== undefined, 'members', ...voters),
-    ...given('node memory', 'inspection'),
+  ];
+  if (!evidence.includes('node memory')) return [...steps, ...answers];
+  // Further writes may cause a compaction, which would hide what an inspection looks for.
+  const isLate = (step: StepName): boolean => ofWorkload.includes(step);
+  return [
+    ...steps.filter((step) => !isLate(step)),
+    'inspection',
+    ...steps.filter(isLate),
     ...answers,
   ];
 }
