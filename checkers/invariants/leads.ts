@@ -7,6 +7,7 @@
 import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import { protocolRules } from '../protocol/all.ts';
 import type { LeadPolicy, LogEvent } from './log-event.ts';
+import { appliedOnce } from './repeats.ts';
 
 /** The invariants that a mapping of messages can violate, by the names that adapters use. */
 const messageInvariants: readonly string[] = [
@@ -21,7 +22,11 @@ const messageInvariants: readonly string[] = [
 ];
 
 /** The names that `events.confirmedRules` and `events.skipRules` accept. */
-export const ruleNames: readonly string[] = [...protocolRules.keys(), ...messageInvariants];
+export const ruleNames: readonly string[] = [
+  ...protocolRules.keys(),
+  ...messageInvariants,
+  appliedOnce,
+];
 
 interface Suspected {
   readonly name: string;

@@ -16,6 +16,7 @@ import { standingOf } from './leads.ts';
 import type { LeadPolicy, LogEvent, RuleViolation } from './log-event.ts';
 import { Tally } from './observations.ts';
 import { isBelow } from './rank.ts';
+import { Repeats } from './repeats.ts';
 import { Rollbacks } from './rollbacks.ts';
 import { type SecondVote, SecondVotes } from './second-votes.ts';
 import { WonTerms } from './won-terms.ts';
@@ -128,6 +129,7 @@ export class LogInvariants {
   readonly #secondVotes = new SecondVotes();
   readonly #rollbacks = new Rollbacks();
   readonly #deliveries = new Deliveries();
+  readonly #repeats = new Repeats();
   readonly #nodes = new Map<string, NodeState>();
   #policy: LeadPolicy | undefined;
 
@@ -141,6 +143,7 @@ export class LogInvariants {
     const { ev } = event;
     const node = this.#stateOf(event.node);
     this.#policy ??= event.leadPolicy;
+    this.#checkRepeat(event);
     if (ev === 'started') this.#restart(node, event);
     if (ev === 'started' || ev === 'snapshotInstalled') {
       this.#rollbacks.observe(event, [...node.applied.values()]);
@@ -250,6 +253,17 @@ export class LogInvariants {
       this.conflicts.every(({ name, variant }) => name !== found.name || variant !== found.variant)
     )
       this.conflicts.push({ ...found, causes: [] });
+  }
+
+  /** A library may also deliver entries again by design, so the adapter can dismiss either kind. */
+  #checkRepeat(event: LogEvent): void {
+    const found = this.#repeats.observe(event);
+    if (found === undefined || this.#policy?.skipped.includes(found.name)) return;
+    if (this.conflicts.some(({ name }) => name === found.name)) return;
+    this.#listFor(found)?.push({ ...found, causes: [] });
+    // The failure cites the repeat itself, so the lead is no separate cause.
+    const lead = this.leads.findIndex(({ name }) => name === found.name);
+    if (lead >= 0 && found.safeDesign === undefined) this.leads.splice(lead, 1);
   }
 
   #checkRollback(fact: Fact): void {

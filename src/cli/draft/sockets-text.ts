@@ -20,8 +20,6 @@ events:
   # leader: 'event: leader in term (?<term>\d+)'
   # candidate: 'event: candidate in term (?<term>\d+)'
   # follower: 'event: follower in term'
-logs:
-  fatal: ['event: applied twice']     # remove it if the library may commit a command twice by design
 
 # The requests of the glue.
 ready: { send: [PING] }

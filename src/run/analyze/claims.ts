@@ -3,6 +3,7 @@
 import type { Checker, CheckResult } from '#checkers/checker';
 import { isOfDelivery } from '#checkers/invariants/deliveries';
 import { applyOrder } from '#checkers/invariants/facts';
+import { appliedOnce } from '#checkers/invariants/repeats';
 import { observationOf } from '#checkers/observe';
 import { messageTypeIn } from '#nemesis/message-type';
 import { type Claim, combined, gapsOfRun, isExcused, isMissed } from '#packages/core/claim';
@@ -109,7 +110,7 @@ export function whyUnchecked(
     claims.find((one) => one.kind === kind && one.name === wanted);
   if (by === 'invariant') {
     // A state machine checks its deliveries itself, whenever it applies entries.
-    const claimed = isOfDelivery(name) ? applyOrder : name;
+    const claimed = isOfDelivery(name) || name === appliedOnce ? applyOrder : name;
     // The invariants of a built-in algorithm are checked together.
     const claim = named(by, withoutInvariantId(claimed)) ?? named('checker', 'invariants');
     // The bug may have been that a node applied an index again.

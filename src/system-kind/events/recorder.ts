@@ -10,6 +10,7 @@ import type {
   Matched,
 } from '#checkers/invariants/log-event';
 import { precedes } from '#checkers/invariants/rank';
+import { repeatIn } from '#checkers/invariants/repeats';
 import { memoizedByIdentity } from '#packages/core/memoized';
 import type { TraceWriter } from '#packages/core/trace-writer';
 import { type Mapped, showsLeaders, type TrafficSettings, yieldOf } from '../messages/mapping.ts';
@@ -168,7 +169,7 @@ export class EventRecorder {
   /** A complete line of the node's current process. */
   line(node: string, text: string, origin?: Pick<LogEvent, 'lateNs' | 'source'>): void {
     if (this.#splices.isProof(node, text)) this.#traces.get(node)?.event({ ev: 'spliced' });
-    const rejection = rejectionIn(text);
+    const rejection = rejectionIn(text) ?? repeatIn(text);
     if (rejection) return this.#record(node, rejection, origin);
     const events = eventsIn(this.#ofLines, text, (ev, ending) =>
       this.#splices.isSuspect(node, ev, ending),
