@@ -33,8 +33,11 @@ const actionSchema = z.discriminatedUnion('do', [
     from: participant,
     by: z.int().min(0),
     nth: z.int().min(0),
-    /** If that message was not sent, the latest one of this shape arrives instead. */
-    shape: z.int(),
+    /**
+     * If that message was not sent, the latest one of this shape arrives instead, or of any if
+     * omitted.
+     */
+    shape: z.int().optional(),
     /** It is a client's message that has arrived before, or whose connection has broken. */
     late: z.literal(true).optional(),
     queued,

@@ -43,8 +43,6 @@ export interface EventSources {
   readonly unmapped?: TrafficSettings | undefined;
   readonly skipRules?: readonly string[] | undefined;
   readonly confirmedRules?: readonly string[] | undefined;
-  /** See `Inferred`. */
-  readonly contradicted?: readonly string[] | undefined;
   /** Whether the events of messages neither trigger faults nor tell who leads. */
   readonly onlyChecksMessages?: boolean;
   /** Where they are declared. */

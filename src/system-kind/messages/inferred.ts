@@ -38,7 +38,7 @@ export interface Refutation {
 export interface Inferred extends TrafficSettings {
   /** As `events.messages`, which replaces it. */
   readonly messages?: MessageMappings | undefined;
-  /** The rules that this mapping violates even without faults, and that are therefore skipped. */
+  /** Only stored results have it: the rules that their hunt skipped. It has no effect on a test. */
   readonly contradicted?: readonly string[] | undefined;
   /** The corrections of `messages`, or of the adapter's unconfirmed mapping, in their order. */
   readonly refuted?: readonly Refutation[] | undefined;
@@ -127,7 +127,6 @@ export function sourcesWith(sources: EventSources, inferred: Inferred | undefine
   return {
     ...sources,
     mapped: withCorrections(inferredMappings(withWritten(inferred, sources.unmapped)), inferred),
-    contradicted: inferred.contradicted,
     onlyChecksMessages: !inferred.roles,
   };
 }

@@ -51,15 +51,6 @@ export function unplacedRules(): Record<string, Miss> {
   return Object.fromEntries(blind.map(({ name }) => [name, miss]));
 }
 
-/** The rules that an inferred mapping violates without any fault. */
-export function contradictedRules(names: readonly string[] = []): Record<string, Miss> {
-  const miss = {
-    cause: 'the inferred mapping violates it even without faults, through a bug or a wrong guess',
-    remedy: 'review the mapping that `dissent adapter --save-mapping` saves',
-  };
-  return Object.fromEntries(names.map((name) => [name, miss]));
-}
-
 /** By rule. */
 export function uncheckedRules(
   all: readonly Mapped[],

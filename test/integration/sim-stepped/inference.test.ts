@@ -90,7 +90,7 @@ describe('a hunt without a mapping', () => {
     });
   });
 
-  it('passes a correct node that contradicts an invariant, and says why it has no rules', async () => {
+  it('passes a correct node that tells every peer of its vote, and maps no vote', async () => {
     const { edit, dissent } = unmappedRaft();
     edit(
       'raft.ts',
@@ -98,10 +98,7 @@ describe('a hunt without a mapping', () => {
       "for (const to of this.peers) this.io.send(to, { type: 'Vote', term, granted, winner: from });",
     );
     edit('raft.ts', '&& m.granted)', '&& m.granted && m.winner === this.io.name)');
-    assert.match(
-      await dissent(`${hunt} 2`),
-      /rules of Raft or Paxos; an inferred mapping violates/,
-    );
+    assert.match(await dissent(`${hunt} 2`), /Raft's messages \(requestVote, appendEntries/);
   });
 
   it('saves no mapping that a run without faults violates', async () => {

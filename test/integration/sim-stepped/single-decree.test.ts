@@ -30,8 +30,9 @@ describe('a single-decree Paxos', () => {
     edit('paxos.ts', 'proposal.value = reported.value;', '');
     const output = await dissent('hunt --runs 10 --workers 1 --shrink-budget 0', 1);
     assert.match(output, /signature: .*agreement/);
-    // It does so even without faults, which a wrong mapping could explain too.
-    assert.match(output, /skipped, because .*: highest-value/);
+    // It violates that rule even without faults, which must not switch the rule off.
+    assert.match(output, /highest-value/);
+    assert.doesNotMatch(output, /skipped, because/);
     assert.doesNotMatch(output, /never stored/);
     await dissent(`replay ${globSync('store/hunt/*.repro.json', { cwd })[0]}`, 1);
   });

@@ -78,6 +78,19 @@ describe('a pre-vote', () => {
   });
 });
 
+describe('a vote', () => {
+  it('is not mapped if it goes to every peer', () => {
+    const told = raft().flatMap((one) => {
+      const [from, to, body] = one;
+      const bystander = ['n1', 'n2', 'n3'].find((node) => node !== from && node !== to);
+      return Object(body).type === 'Vote' ? [one, [from, bystander, body] as const] : [one];
+    });
+    const { vote, text } = propose(told);
+    assert.equal(vote, undefined);
+    assert.match(text, /omitted vote: .*asked for no vote/);
+  });
+});
+
 describe('a match index', () => {
   for (const name of ['lastLogIndex', 'nextIndex', 'index']) {
     it(`is a sum that repeats the append, rather than ${name}`, () => {

@@ -87,7 +87,7 @@ function find(
   let alike: Message | undefined;
   for (let i = messages.length - 1; i >= next; i -= 1) {
     const message = messages[i] as Message;
-    if (message.shape !== shape) continue;
+    if (message.shape !== (shape ?? message.shape)) continue;
     if (message.by === by && message.nth === nth) return message;
     alike ??= message;
   }

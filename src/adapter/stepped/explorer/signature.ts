@@ -39,7 +39,7 @@ function partOf(effect: Effect, node: WorldNode, { clients }: World, rewinds: Re
 }
 
 function inputOf(action: Action): number {
-  if (action.do === 'deliver') return action.shape;
+  if (action.do === 'deliver') return action.shape ?? 0;
   if (action.do === 'invoke') return hashOf(action.op.f);
   return hashOf(action.do === 'operate' ? action.f : action.do);
 }

@@ -1,6 +1,5 @@
 /** Infers the mapping of a hunt from a run without faults, and from one with failovers. */
 
-import { protocolRules } from '#checkers/protocol/all';
 import { perCommand } from '#packages/core/command-scope';
 import { BadInput, HarnessFailure, Undecided } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
@@ -17,7 +16,7 @@ import { liveFormatOf } from '../../programs/message-watch.ts';
 import { buildSpec, type TestRequest } from '../../spec/build-spec.ts';
 import type { TestSpec } from '../../spec/spec.ts';
 import type { LiveFormat } from '../live.ts';
-import { conflictsUnder, type Proposal, proposalFor } from '../propose/propose.ts';
+import { type Proposal, proposalFor } from '../propose/propose.ts';
 import { Positions } from '../propose/raft-positions.ts';
 import { calmOf, failoverSpec, type PlanOf, refinedProposal } from './runs.ts';
 
@@ -84,10 +83,7 @@ function matchIndexesOf({ mappings, samples }: Proposal): string[] {
     : [];
 }
 
-/**
- * A run without faults that contradicts a guess more likely shows a wrong guess than a bug. So such
- * a rule is skipped, and such an invariant rejects the mapping.
- */
+/** A mapping is kept even if a run without faults violates it, because that may be a bug. */
 async function infer(request: TestRequest, trial: Captured | undefined): Promise<Inference> {
   const kind = systems.get(request.system) as SystemKind;
   const [run, format] = [runnerOf(kind, request), await formatOf(request.system)];
@@ -95,17 +91,10 @@ async function infer(request: TestRequest, trial: Captured | undefined): Promise
   const { best } = await refinedProposal(kind, proposalFor(calm, format), format, run);
   const { mappings: messages, traffic, assumesTieOrder } = best;
   if (Object.keys(messages).length === 0) return { obstacle: obstacleOf(best) };
-  const contradicted = conflictsUnder(best, calm, format);
-  const invariant = contradicted.find((name) => !protocolRules.has(name));
-  if (invariant !== undefined) {
-    const remedy = 'review the mapping that `dissent adapter --save-mapping` saves';
-    return { obstacle: `an inferred mapping violates ${invariant} even without faults; ${remedy}` };
-  }
   const options = kind.options.parse(request.systemOptions ?? {});
   const inferred = withoutUndefined({
     messages,
     ...traffic,
-    contradicted: contradicted.length > 0 ? contradicted : undefined,
     assumesTieOrder: assumesTieOrder || undefined,
     roles: needsRoles(kind, options, best) || undefined,
   });

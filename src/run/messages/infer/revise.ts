@@ -1,6 +1,7 @@
 /** Decides after each test of a hunt whether more can be inferred from it. */
 
-import type { MessageSummary } from '#checkers/invariants/log-event';
+import type { Anomaly } from '#checkers/checker';
+import type { LogEvent, MessageSummary } from '#checkers/invariants/log-event';
 import { perCommand } from '#packages/core/command-scope';
 import { pickFields } from '#packages/core/fields';
 import { getOrCreate } from '#packages/core/maps';
@@ -10,6 +11,7 @@ import type { SimulatedOutcome } from '../../outcome.ts';
 import type { TestSpec } from '../../spec/spec.ts';
 import { offerIn } from '../../triggers/offer.ts';
 import type { Proposal } from '../propose/propose.ts';
+import { withResponseDelivered } from './delivered.ts';
 
 /** Each attempt repeats its test, so the next one waits until this many times as many have run. */
 const spacing = 3;
@@ -53,7 +55,11 @@ async function extendedBy(spec: TestSpec, inferred: Inferred): Promise<Inferred 
  * pre-votes do. The test may be the first to show a tie, or it may refute a reading. Its proposal
  * corrects nothing else, because a bug may mislead the inference.
  */
-async function corrected(spec: TestSpec, inferred: Inferred): Promise<Inferred | undefined> {
+async function corrected(
+  spec: TestSpec,
+  inferred: Inferred,
+  violation: Anomaly,
+): Promise<Inferred | undefined> {
   const { inferMapping, disagree, extended, refutationsIn } = await load();
   const { system, systemOptions, workload, workloadFile } = spec;
   const request = { system, systemOptions, ...(workloadFile === undefined && { workload }) };
@@ -68,6 +74,9 @@ async function corrected(spec: TestSpec, inferred: Inferred): Promise<Inferred |
   const { refuted = [] } = inferred;
   const untried = matchIndexes.filter((index) => !refuted.some(({ was }) => was.index === index));
   const found = refutationsIn(mapped, run, untried);
+  const response = violation.name === 'acknowledged-match' && violation.events?.at(-1);
+  for (const test of response ? withResponseDelivered(spec, response as LogEvent) : [])
+    if (found.length === 0) found.push(...refutationsIn(mapped, await proposalOf(test), untried));
   return found.length > 0 ? { ...inferred, refuted: [...refuted, ...found] } : undefined;
 }
 
@@ -85,7 +94,7 @@ export async function revisedInference(
   if (inferred.roles && !given.inferred?.roles) return inferred;
   if (!summary?.inferred) return undefined;
   const violation = invariants?.leads?.[0] ?? invariants?.anomalies?.[0];
-  if (violation?.assumes) return corrected(spec, inferred);
+  if (violation?.assumes) return corrected(spec, inferred, violation);
   if (verdict.kind === 'failed') return undefined;
   return hasNewShape(spec.system, summary.inferred.outlines)
     ? extendedBy(spec, inferred)

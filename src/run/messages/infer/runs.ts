@@ -103,7 +103,9 @@ async function proposalOfFirstBuild<Run extends Trial>(
 ): Promise<{ readonly best: Proposal; readonly last: Run }> {
   const better = (earlier: Proposal, { captured }: Run): Proposal => {
     const later = proposalFor(captured?.writes ?? [], format);
-    return sizeOf(later) >= sizeOf(earlier) ? later : earlier;
+    // The later run may have shown that a type is not what it seemed.
+    const isVoteRefuted = earlier.mappings.vote !== undefined && later.notes.has('vote');
+    return sizeOf(later) + Number(isVoteRefuted) >= sizeOf(earlier) ? later : earlier;
   };
   const failovers = await run(failoversOf);
   const second = better(first, failovers);

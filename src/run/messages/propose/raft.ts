@@ -1,6 +1,7 @@
 /** Guesses Raft's messages from their usual names, or else from their part in an election. */
 
 import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
+import { meets } from '../../../system-kind/messages/values.ts';
 import { respondsTo, usualFlagIn } from './behaviour.ts';
 import type { NoteField } from './matches.ts';
 import { latestRequests, withPreVoteNames } from './polls.ts';
@@ -133,6 +134,22 @@ function responseTo(
   return undefined;
 }
 
+/** Whether many granted votes go to nodes that are no candidates in their term. */
+function reachesBystanders(
+  votes: MessageType,
+  when: MessageMapping['when'],
+  campaign: MessageType,
+): boolean {
+  const granted = votes.samples.filter(
+    ({ message }) => !message.request && meets(message.fields, when),
+  );
+  const [candidates, inTerm] = [sendersOf(campaign), inTermOf(votes)];
+  const unasked = termIn(votes)
+    ? granted.filter((one) => !candidates.has(inTerm(one, one.message.to)))
+    : [];
+  return 4 * unasked.length > granted.length;
+}
+
 function electionMappings(
   campaign: MessageType,
   append: MessageType | undefined,
@@ -152,7 +169,10 @@ function electionMappings(
       consentIn(votes) ??
       usualFlagIn(votes, granted, isReal) ??
       usualStatusIn(votes, granted, termIn(votes));
-    return consent && { ...consent, ...isReal };
+    const when = consent && { ...consent, ...isReal };
+    if (when === undefined || !reachesBystanders(votes, when, campaign)) return when;
+    note('vote', `${votes.name} also goes to nodes that asked for no vote`);
+    return null;
   };
   return {
     requestVote: { ...selected(campaign, real), group: groupIn(campaign), term: termIn(campaign) },
