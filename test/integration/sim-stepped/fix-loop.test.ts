@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readRepro } from '#src/batch/hunt/repro/repro';
 import { useProjects } from './support.ts';
 
 describe('the fix loop of a node with two bugs', () => {
@@ -28,10 +29,14 @@ describe('the fix loop of a node with two bugs', () => {
   });
 
   it('fails for an open bug, saves it only once, and continues past it', async () => {
-    const text = await project.dissent('hunt --runs 4 --workers 1', 1);
+    // In some seeds, the bug violates only another invariant.
+    const text = await project.dissent('hunt --runs 4 --failures 4 --workers 1', 1);
     assert.ok(text.includes(`(invariant: up-to-date-vote); its repro: ${repro}`), text);
     assert.match(text, /^4 tests in /m);
-    assert.equal(repros().length, 1);
+    const signatures = repros().map(
+      (name) => readRepro(join(project.cwd, 'repros', name)).failure.signature,
+    );
+    assert.equal(signatures.filter((one) => one.includes('up-to-date-vote')).length, 1);
   });
 
   it('lists a new failure before an open bug', async () => {
