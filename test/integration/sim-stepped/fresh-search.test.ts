@@ -23,12 +23,12 @@ function step({ type, body }) {
 export default (inputs) =>
   inputs.flatMap((input) => step(input).map((effect) => ({ node: input.node, ...effect })));`;
 
-const adapter = (excluded = 'kill') => `name: fresh
+const adapter = `name: fresh
 stepped: { module: node.mjs }
 repros: repros
 electionTimeoutMs: 200
 tolerates: none
-excludeFaults: [${excluded}]`;
+excludeFaults: [kill]`;
 
 /** The repro's test writes no empty value, so its variations do not either. */
 const writes = {
@@ -48,7 +48,7 @@ describe('the fresh search of a replay', () => {
 
   before(async () => {
     project = projects();
-    put('dissent.yaml', adapter());
+    put('dissent.yaml', adapter);
     use('original');
     await project.dissent(`${hunt} --workload-options {"emptyValues":false}`, 1);
     [repro] = globSync('repros/*.repro.json', { cwd: project.cwd });
@@ -121,6 +121,7 @@ describe('a repro that no longer applies', () => {
   it('is refused at once without its invariant, or if its fault is excluded', async () => {
     const { cwd, edit, dissent } = projects('typescript');
     edit('raft.ts', 'm.term === term && isUpToDate && [', 'm.term === term && [');
+    edit('dissent.yaml', /^events:/m, '$&\n  confirmedRules: [up-to-date-vote]');
     await dissent(hunt, 1);
     const [repro] = globSync('store/hunt/*.repro.json', { cwd });
     edit('raft.ts', 'm.term === term && [', 'm.term === term && isUpToDate && [');
