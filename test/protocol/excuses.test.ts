@@ -771,6 +771,19 @@ describe('a confirmed stall', () => {
     );
   });
 
+  it("is not confirmed again by a shrinker's candidate, but by its result", async () => {
+    const spec = Object({ ...buildSpec({ system: 'raft' }, 4), sim: { stepLoop: {} } });
+    const stalled = { ...(await probedVoters({ n1: 5, n2: 5, n3: 4 }, {})), originNs: 0 };
+    async function runsOf(changes: object): Promise<number> {
+      const run = mock.fn(async () => Object({ ...stalled, endNs: 1e12 }));
+      await runConfirmingStalls({ spec: { ...spec, ...changes }, stopsAtCrash: true }, run);
+      return run.mock.callCount();
+    }
+    const brief = { time: 1, recoveryTimeoutMs: spec.recoveryTimeoutMs / 2 };
+    assert.deepEqual([await runsOf({}), await runsOf(brief), await runsOf({ time: 1 })], [2, 1, 2]);
+    assert.equal(await runsOf({ ...brief, seed: 5 }), 2);
+  });
+
   it('is not confirmed again by the repeat of an episode, whose test has changed', async () => {
     const spec = Object({ ...buildSpec({ system: 'raft' }, 3), sim: { stepLoop: {} } });
     const shortened = { ...spec, time: 1 };
