@@ -11,7 +11,7 @@ import { Dice } from './dice.ts';
 import type { WorldNode } from './node.ts';
 import { Plan } from './plan.ts';
 import type { Policy } from './policy.ts';
-import { readOf, spareUpdate } from './requests.ts';
+import { firstUnusedSpare, readOf, spareUpdate } from './requests.ts';
 import { beatsPerTimeout } from './setup.ts';
 import type { World } from './world.ts';
 
@@ -26,10 +26,11 @@ export class Calm implements Policy {
   readonly #steps: Generator<void, void>;
   readonly #untilMs: number;
   readonly #lastAction: number;
-  #updates = 0;
+  #updates: number;
 
   constructor(world: World, absent: readonly string[]) {
     this.#world = world;
+    this.#updates = firstUnusedSpare(world);
     this.#plan = new Plan(world, new Dice(0));
     this.#clientMail = world.own && new ClientMail(this.#plan, world.own);
     this.#clientMail?.postInFlight();

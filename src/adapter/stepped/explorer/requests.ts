@@ -37,9 +37,24 @@ interface Slot {
 
 const prefixOf = ({ setup }: World): string => episodeWorkloads[setup.workload]?.prefix ?? '';
 
-/** Returns the lowest natural number above all of these. */
-const numberAfter = (values: readonly unknown[]): number =>
-  values.reduce<number>((next, one) => Math.max(next, Number(one) + 1 || 0), 0);
+/**
+ * Returns the first number from `lowest` on that the episode has not used yet: as a key, or as a
+ * value if there is only one key. The prefix of a continuation has used some.
+ */
+function firstUnused(world: World, lowest: number): number {
+  const used = world.trace
+    .flatMap((action) => (action.do === 'invoke' ? action.op : []))
+    .flatMap(({ key, value }) =>
+      world.setup.hasOneKey ? value : key.slice(prefixOf(world).length),
+    )
+    .map(Number)
+    .filter((one) => one >= lowest && one < lowest + firstSpare);
+  return used.reduce((next, one) => Math.max(next, one + 1), lowest);
+}
+
+/** Returns the first `n` that `spareUpdate` has not had in this episode. */
+export const firstUnusedSpare = (world: World): number =>
+  firstUnused(world, firstSpare) - firstSpare;
 
 /** The `n`th update of a key, from 0, unless it is a register's `cas` or erasure. */
 function updateOf(workload: string, key: string, n: number): Op {
@@ -80,14 +95,9 @@ export class Requests {
     this.#dice = dice;
     this.#options = options;
     this.#updatesMax = isGrowing ? Math.min(lifetime, growingUpdatesMax) : lifetime;
-    // A continuation must not repeat an update, so it takes new keys, or new values of the only
-    // key.
-    const earlier = world.trace.flatMap((one) => (one.do === 'invoke' ? one.op : []));
-    const { hasOneKey } = world.setup;
-    const updates = hasOneKey ? numberAfter(earlier.flatMap(({ value }) => value)) : 0;
-    this.#keys = hasOneKey
-      ? 0
-      : numberAfter(earlier.map(({ key }) => key.slice(prefixOf(world).length)));
+    const unused = firstUnused(world, 0);
+    const updates = world.setup.hasOneKey ? unused : 0;
+    this.#keys = world.setup.hasOneKey ? 0 : unused;
     this.#slots = Array.from({ length: options.activeKeys ?? 1 }, () => ({
       ...this.#newSlot(),
       updates,
