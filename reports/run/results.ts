@@ -98,6 +98,8 @@ export interface EvidenceStep {
   readonly isLeadUp?: true;
   /** It characterizes a stall, so even the shortest summary keeps it. */
   readonly isDecisive?: true;
+  /** The rule that it violates, if it is the step of a lead. */
+  readonly lead?: string;
 }
 
 /** The requests of one node's clients during a liveness failure. */

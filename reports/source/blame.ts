@@ -1,6 +1,7 @@
 /** Finds the steps of a traced replay in which a failure became visible. */
 
 import type { LogEvent } from '#checkers/invariants/log-event';
+import { blamedLead } from '../run/lead-cause.ts';
 import type { ReportData } from '../run/types.ts';
 import { holdsLock, waitsForLock } from '../threads/groups.ts';
 import { requestMoments } from './request.ts';
@@ -48,6 +49,9 @@ export function momentsOf({
         effects: ['panic'],
       },
     ];
+  const lead = blamedLead(results);
+  if (lead?.node && lead.to)
+    return [{ node: lead.node, timeMs: lead.timeMs, effects: ['send'], to: lead.to }];
   const followed = requestMoments(steps);
   if (followed.length > 0) return followed;
   const cited = (anomalies[0]?.events ?? []).map(

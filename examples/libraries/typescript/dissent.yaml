@@ -7,6 +7,8 @@ options: { batch: 64 }
 hunt:
   options: { batch: [2, 64] }
 events:
+  # Some safe designs violate these rules, but this one must not.
+  confirmedRules: [election-quorum, up-to-date-vote, commit-quorum, commit-own-term]
   messages:
     requestVote: { type: RequestVote, term: term, lastIndex: lastIndex, lastTerm: lastTerm }
     vote: { type: Vote, when: { granted: true }, term: term }

@@ -248,7 +248,7 @@ export async function explainRun(
       outliers: stall?.rule === 'nodes-end-alike' ? outliersIn(recorded) : [],
     }),
     ...ofStall.steps,
-    ...causeSteps(results, harm.betweenMs?.[1]),
+    ...causeSteps(results, harm),
     ...(threads ? threadSteps(threads) : []),
   ].sort((a, b) => a.timeMs - b.timeMs);
   const steps = withBackgroundFaults(observed, spec, list);

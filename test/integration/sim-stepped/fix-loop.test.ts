@@ -17,8 +17,6 @@ describe('the fix loop of a node with two bugs', () => {
   before(() => {
     project = projects('typescript');
     project.edit('dissent.yaml', 'options:', 'repros: repros\noptions:');
-    const confirmed = '$&\n  confirmedRules: [up-to-date-vote, election-quorum]';
-    project.edit('dissent.yaml', /^events:/m, confirmed);
     project.edit('raft.ts', ...votes);
   });
 

@@ -121,7 +121,6 @@ describe('a repro that no longer applies', () => {
   it('is refused at once without its invariant, or if its fault is excluded', async () => {
     const { cwd, edit, dissent } = projects('typescript');
     edit('raft.ts', 'm.term === term && isUpToDate && [', 'm.term === term && [');
-    edit('dissent.yaml', /^events:/m, '$&\n  confirmedRules: [up-to-date-vote]');
     await dissent(hunt, 1);
     const [repro] = globSync('store/hunt/*.repro.json', { cwd });
     edit('raft.ts', 'm.term === term && [', 'm.term === term && isUpToDate && [');

@@ -30,6 +30,15 @@ describe('a lead', () => {
       await dissent(`replay ${globSync('store/hunt/*.repro.json', { cwd })[0]}`, 1);
     });
 
+  it('gets the source lines, instead of its harm', async () => {
+    const { dissent } = editedRaft('', bugs['up-to-date-vote']);
+    const output = await dissent('hunt --workers 1 --nodes 3 --nemesis partition --runs 20', 1);
+    assert.match(
+      output,
+      /^ +([\d.]+ s) +likely cause .*^ +\1 +n\d sent (Vote|Append) to n\d at raft\.ts/ms,
+    );
+  });
+
   // A candidate that has not won gives its own vote to a rival, and stops counting votes.
   const concession = [
     "['', from].includes(this.votedFor)",
@@ -45,7 +54,7 @@ describe('a lead', () => {
       output,
       /\d{3} continuations reached no harm\n.*`skipRules: \[promise-respected\]`/,
     );
-    edit('dissent.yaml', /$/, '  skipRules: [promise-respected]\n');
+    edit('dissent.yaml', / {2}confirmedRules.*\n/, '  skipRules: [promise-respected]\n');
     await dissent(`${hunt} 3`);
     edit('dissent.yaml', 'skipRules', 'confirmedRules');
     assert.match(await dissent(`${hunt} 3`, 1), /signature: invariant: I26 promise-respected/);

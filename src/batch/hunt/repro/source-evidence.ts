@@ -6,6 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { readHistory } from '#packages/core/history/index';
 import type { History } from '#packages/core/history/operation';
+import { blamedLead } from '#reports/run/lead-cause';
 import type { ReportData } from '#reports/run/types';
 import { momentsOf } from '#reports/source/blame';
 import { quotedMessages } from '#reports/source/exchange';
@@ -54,7 +55,7 @@ async function trace(
         outlineOf((await readHistory(join(folder, runFiles.history))).history),
       );
   if (!isSame) return unavailable('the traced program took a different execution');
-  const name = data.results.failure?.name ?? '';
+  const name = blamedLead(data.results)?.lead ?? data.results.failure?.name ?? '';
   const lines = sourceLines({
     name,
     moments: momentsOf(data),
