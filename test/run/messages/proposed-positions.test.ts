@@ -149,6 +149,23 @@ describe('proposed positions in a log', () => {
     assert.deepEqual([accept?.type, accepted?.type, accepted?.slot], ['Propose', 'Accept', 'slot']);
   });
 
+  it('include the parts of a ballot, even if one has the name of a ballot', () => {
+    const pairs = [1, 2].flatMap((n) => {
+      const rnd = { n, pid: 1 };
+      return [
+        [
+          { type: 'Prepare', ballot: rnd },
+          { type: 'Promise', ballot: rnd },
+        ],
+        [
+          { type: 'Accept', rnd, slot: 1, value: 'x' },
+          { type: 'Accepted', rnd, slot: 1 },
+        ],
+      ];
+    });
+    assert.deepEqual(propose(pairs, false).accepted?.ballot, ['rnd.n', 'rnd.pid']);
+  });
+
   it('include what a promise reports, unless nobody proposed it', () => {
     const of = (report, place: object = { slot: 1 }) =>
       propose(

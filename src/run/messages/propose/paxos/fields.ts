@@ -115,7 +115,12 @@ export function ballotAt(
   parts: readonly string[],
 ): Paths {
   if (field === undefined || parts.length === 0) return field;
-  return parts.map((part) => marked(fields, `${field.replace(/\?$/, '')}.${part}`) as string);
+  const path = field.replace(/\?$/, '');
+  // A part such as `pid` may itself have the name of a ballot.
+  const own = parts.find((part) => path.endsWith(`.${part}`));
+  const isPart = own !== undefined && fields.every((one) => !isStructure(one.get(path)));
+  const whole = isPart ? path.slice(0, -own.length - 1) : path;
+  return parts.map((part) => marked(fields, `${whole}.${part}`) as string);
 }
 
 /** The field that holds a type's ballot, which may be a structure. */
