@@ -1,4 +1,4 @@
-/** Shows the lead that preceded a failure as its cause. */
+/** Shows a lead that preceded a failure as its cause. */
 
 import type { Anomaly } from '#checkers/checker';
 import type { LogEvent } from '#checkers/invariants/log-event';

@@ -33,6 +33,7 @@ describe('the consensus workload', () => {
     const history = events.map(({ operation }) => operation);
     const late = workload.finalOperations?.(history) ?? [];
     assert.equal(late.length, 4);
-    assert.ok(late.every(({ value }) => Number(value) < 0));
+    const proposed = new Set(history.map(({ value }) => value));
+    assert.ok(late.every(({ value }) => !proposed.has(value)));
   });
 });

@@ -17,7 +17,7 @@ import type { Recovery } from './recovery.ts';
 import { type Probe, plainProbe, sender } from './retry.ts';
 import { wasTargetOf } from './workload-probes.ts';
 
-/** The probe ends after this many answers in a row: a multiple of the history's mean, in bounds. */
+/** The probe ends after this many responses in a row: a multiple of the mean run, in bounds. */
 const answersInRow = { perMean: 3, fewest: 30, most: 300 };
 
 /** The probe ends after this many losses, if elections keep explaining them. */

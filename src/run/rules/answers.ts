@@ -1,4 +1,4 @@
-/** The rule that a healthy cluster answers its requests. */
+/** The rule that a healthy cluster responds to its requests. */
 
 import { clientTimeout } from '#packages/core/client/connection';
 import { attemptsOf } from '#packages/core/metrics/attempts';

@@ -52,7 +52,7 @@ describe('a saved repro', () => {
 
   it('keeps the original if the shrunk version cannot be written', () => {
     const kept = keepRepro(out, 'raft-6', repro(9));
-    mkdirSync(`${kept.path}.${process.pid}.new`);
+    mkdirSync(join(out, `.raft-6.repro.json-${process.pid}.new`));
     const { path, trouble = '' } = replaceRepro(kept, 'raft-6', repro(4));
     assert.match(trouble, /could not be written/);
     assert.equal(readRepro(path).operations, 9);
