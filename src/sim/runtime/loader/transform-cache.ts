@@ -5,7 +5,8 @@
 
 import { hash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { createRequire, getCompileCacheDir } from 'node:module';
+// An older Node lacks the named export, and would fail before the check of its version.
+import nodeModule, { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import type { Message, TransformFailure, TransformOptions } from 'esbuild';
 
@@ -50,7 +51,7 @@ function write(entry: string, result: Entry): void {
 function entryOf(file: string, options: object, key: string): string | undefined {
   const [modules] = /^.*?\/node_modules\//.exec(file) ?? [];
   if (modules !== undefined) return join(modules, '.cache', 'dissent', key);
-  const folder = getCompileCacheDir();
+  const folder = nodeModule.getCompileCacheDir();
   return folder && join(folder, 'simulated', hash('sha256', JSON.stringify([file, options])));
 }
 
