@@ -118,7 +118,11 @@ export const ways: readonly Way[] = [
       ['dissent.yaml', /# (leader|follower):/g, '$1:'],
       ['src/storage.js', 'this.#write({ index, entries });', '$& fs.fsyncSync(this.#file);'],
     ],
-    bug: ['src/raft.js', '[{ term, command }]', '[{ term, command }, { term, command }]'],
+    bug: [
+      'src/raft.js',
+      "this.emit('commit', this.#storage.log[++this.#commitIndex].command);",
+      "{ $& if (this.#role === 'leader') this.emit('commit', this.#storage.log[this.#commitIndex].command); }",
+    ],
     gate: ['compare real'],
   },
   {
