@@ -33,7 +33,7 @@ export interface PursuitOptions<Ran> {
   /** The kinds of fault that the hunt may inject. */
   readonly kinds: readonly string[];
   readonly effort: 'full' | 'brief';
-  run(spec: TestSpec): Promise<Ran>;
+  readonly run: (spec: TestSpec) => Promise<Ran>;
 }
 
 export interface Pursued<Ran> {

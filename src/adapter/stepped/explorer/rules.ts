@@ -17,9 +17,9 @@ export interface Rules {
 }
 
 export interface RuleListener {
-  onViolation(name: string): void;
+  readonly onViolation: (name: string) => void;
   /** Called once, with the first lead and the node that took its step. */
-  onLead(name: string, culprit: string): void;
+  readonly onLead: (name: string, culprit: string) => void;
 }
 
 /** Returns a witness that tells the listener of each rule that is violated. */
