@@ -8,7 +8,7 @@ import { useWarmWorker } from '#test/support/warm-worker';
 describe('a script whose operations depend on earlier responses', () => {
   useWarmWorker();
   it('repeats the recorded operations, and passes a correct node when some are removed', async () => {
-    const systemOptions = { bin: resolve('examples/maelstrom/kafka.js') };
+    const systemOptions = { bin: resolve('examples/maelstrom/kafka.js'), tolerates: 'none' };
     const drawn = drawTest({ system: 'maelstrom', workload: 'kafka', systemOptions, time: 3 }, 1);
     const spec = { ...drawn, schedule: [], rate: 80 };
     const whole = scripted({ spec, outcome: await runSimulated(spec) });
