@@ -124,8 +124,15 @@ describe('an unanswered request of the history', () => {
   it('is suspect if it is indeterminate, or a read that timed out', () => {
     const read = (error) => request(2, 'fail', { f: 'read', error });
     assert.deepEqual(suspectsIn(request(1), request(2, 'info')), ['n1']);
-    assert.deepEqual(suspectsIn(request(1), read(clientTimeout)), ['n1']);
-    assert.deepEqual(suspectsIn(request(1), read('not the leader')), []);
+    const served = request(1, 'ok', { f: 'read' });
+    assert.deepEqual(suspectsIn(served, read(clientTimeout)), ['n1']);
+    assert.deepEqual(suspectsIn(served, read('not the leader')), []);
+  });
+
+  it('is not suspect if it is a write to a node that serves only reads', () => {
+    const history = historyOf(request(1, 'ok', { f: 'read' }), request(2, 'info'));
+    const { unanswered, declines } = calmRequestsIn(evidenceIn({ spec, history }));
+    assert.deepEqual([unanswered, declines('n1', false), declines('n1', true)], [[], true, false]);
   });
 
   it('is not suspect during a fault, or until its node has served again', () => {

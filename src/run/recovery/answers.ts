@@ -37,12 +37,12 @@ class Requester {
   readonly #requests: ReturnType<typeof serviceRequests>;
   readonly #marker: Marker<unknown> | undefined;
 
-  constructor(recovery: Recovery, node: string) {
+  constructor(recovery: Recovery, node: string, { declines }: CalmRequests) {
     const { marker } = recovery.plan.evidence.includes('read-back') ? markerOf(recovery) : {};
     const isExact = marker && !isPartial(marker);
     this.#recovery = recovery;
     this.#sender = sender(recovery.core, node);
-    this.#requests = serviceRequests(recovery);
+    this.#requests = serviceRequests(recovery).filter(({ isRead }) => !declines(node, isRead));
     this.#marker =
       isExact && !isOnlyEventual(recovery.run.spec.consistencyModels) ? marker : undefined;
   }
@@ -151,7 +151,7 @@ export async function probeAnswers(recovery: Recovery): Promise<boolean> {
   const byNode = [...Map.groupBy(suspects, (node) => node).values()];
   const [node] = byNode.sort((a, b) => b.length - a.length)[0] ?? [];
   if (node === undefined || !isHealthy(recovery)) return true;
-  const requester = new Requester(recovery, node);
+  const requester = new Requester(recovery, node, calm);
   core.signal.addEventListener('abort', requester.close);
   try {
     return await countLosses(withRecoveryLimit(recovery), node, requester, calm);

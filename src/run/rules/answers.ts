@@ -21,11 +21,16 @@ export interface CalmRequests {
   readonly sent: number;
   /** The node of each request that timed out or was indeterminate. */
   readonly unanswered: readonly string[];
+  /** Whether the node has served none of the reads, or of the writes, since the last fault. */
+  readonly declines: (node: string, isRead: boolean) => boolean;
 }
 
+/** A follower may serve reads and drop every write, so the two are counted apart. */
+const accessOf = (node: string, isRead: boolean): string => `${isRead ? 'read' : 'write'} ${node}`;
+
 /**
- * Returns the requests of the history that met no fault, and whose node had served another since
- * the last one.
+ * Returns the requests of the history that met no fault, and whose node had served another of
+ * their kind since the last one.
  */
 export function calmRequestsIn({ spec, history }: Evidence): CalmRequests {
   const attempts = attemptsOf(history);
@@ -44,15 +49,16 @@ export function calmRequestsIn({ spec, history }: Evidence): CalmRequests {
     }
     if (fromNs < calmNs || untilNs > (faults.at(-1)?.startNs ?? Infinity)) continue;
     const node = attempts.nodeNames[attempts.node[at] ?? 0] ?? '';
-    const firstServedNs = servedNs.get(node) ?? Infinity;
+    const access = accessOf(node, attempts.isRead[at] === 1);
+    const firstServedNs = servedNs.get(access) ?? Infinity;
     const isServed = attempts.isServed[at] === 1;
-    if (isServed) servedNs.set(node, Math.min(firstServedNs, untilNs));
-    else if (fromNs < firstServedNs) continue;
+    servedNs.set(access, Math.min(firstServedNs, isServed ? untilNs : Infinity));
+    if (!isServed && fromNs < firstServedNs) continue;
     calm.sent += 1;
     const { type, error } = isServed ? {} : (attempts.at(at).completion ?? {});
     if (type === 'info' || error?.includes(clientTimeout)) calm.unanswered.push(node);
   }
-  return calm;
+  return { ...calm, declines: (node, isRead) => servedNs.get(accessOf(node, isRead)) === Infinity };
 }
 
 export const requestsAreAnswered: Rule = {
