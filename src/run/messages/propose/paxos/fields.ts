@@ -117,7 +117,7 @@ export function ballotAt(
   if (field === undefined || parts.length === 0) return field;
   const path = field.replace(/\?$/, '');
   // A part such as `pid` may itself have the name of a ballot.
-  const own = parts.find((part) => path.endsWith(`.${part}`));
+  const own = parts.find((part) => /\D/.test(part) && path.endsWith(`.${part}`));
   const isPart = own !== undefined && fields.every((one) => !isStructure(one.get(path)));
   const whole = isPart ? path.slice(0, -own.length - 1) : path;
   return parts.map((part) => marked(fields, `${whole}.${part}`) as string);
