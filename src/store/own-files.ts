@@ -3,7 +3,7 @@
  * that the adapter names.
  */
 
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { filesNamedBy } from '../run/program-files/adapter-files.ts';
 import { withImports } from '../run/program-files/imports.ts';
@@ -48,13 +48,21 @@ export function ownFilesOf(spec: TestSpec): OwnFiles {
   const missing = named.filter((path) => !existsSync(path));
   const { found: programs = [], omitted = {} } =
     systemFile !== undefined && existsSync(systemFile) ? filesNamedBy(systemFile) : {};
-  const { files: found } = withImports([...named, ...programs].map((path) => resolve(path)));
+  const given = [...named, ...programs].map((path) => resolve(path)).filter(existsSync);
+  if (given.length === 0) return { files: [], spec, missing, omitted };
+  // Imports resolve to real paths, so a folder behind a symbolic link would have two names.
+  const base = commonFolder(given);
+  const realOf = (path: string): string => join(realpathSync(base), relative(base, path));
+  const { files: found } = withImports(given.map(realOf));
   if (found.size === 0) return { files: [], spec, missing, omitted };
   const root = commonFolder([...found]);
   const targetOf = (path: string): string =>
-    missing.includes(path) ? path : join(ownFolder, relative(root, resolve(path)));
+    missing.includes(path) ? path : join(ownFolder, relative(root, realOf(resolve(path))));
   return {
-    files: [...found].map((source) => ({ source, target: targetOf(source) })),
+    files: [...found].map((source) => ({
+      source,
+      target: join(ownFolder, relative(root, source)),
+    })),
     spec: {
       ...spec,
       ...(systemFile === undefined ? {} : { systemFile: targetOf(systemFile) }),
